@@ -33,7 +33,10 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
               && task.state() != TaskState.ORPHANED
               && !task.node().isNone()
               && (old == null || old.state().number() < TaskState.ASSIGNED.number());
-      if (given) {
+      // One entry can create a service and roll it back, which leaves no spec to judge by.
+      if (given
+          && (before.services().contains(task.serviceId())
+              || after.services().contains(task.serviceId()))) {
         check(before, after, task);
       }
     }

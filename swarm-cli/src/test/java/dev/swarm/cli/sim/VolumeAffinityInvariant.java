@@ -134,6 +134,15 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
                         .isEmpty())
         .forEach(
             move -> move.volumes().forEach(name -> moved(name, move.source(), move.destination())));
+    // Writers follow another writer, or a node's report, to a copy. The data check judges that
+    // copy.
+    latestData.replaceAll(
+        (writer, node) ->
+            writer
+                .record(after)
+                .filter(now -> now.redirected() && !writer.record(before).equals(Optional.of(now)))
+                .map(VolumeWriter::node)
+                .orElse(node));
     if (decisions.values().stream().noneMatch(index -> index >= before.index())) {
       return;
     }

@@ -2,7 +2,6 @@ package dev.swarm.core.progress;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -14,11 +13,9 @@ import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.UpdatePolicy;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.Progress;
@@ -137,16 +134,10 @@ public final class ServiceConvergence {
   /** An update with {@code --move-volumes} ends only when the data has moved. */
   private static ServiceProgress withMoves(
       Snapshot snapshot, Service service, ServiceProgress progress) {
-    if (!Storage.mountsLocal(service.spec().getTask())
-        || progress.getProgress().getState() == Progress.State.FAILED) {
+    if (progress.getProgress().getState() == Progress.State.FAILED) {
       return progress;
     }
-    return snapshot.table(StoredKinds.VOLUMES).stream()
-        .filter(
-            copy ->
-                copy.departs(service.name(), NodeVolume.Departure.WITH_DATA)
-                    && Volumes.isAskedToMove(snapshot, copy))
-        .min(Comparator.comparing(copy -> copy.id()))
+    return Volumes.awaitedBy(snapshot, service)
         .map(
             copy ->
                 Volumes.operations(snapshot, copy.name(), copy.node())

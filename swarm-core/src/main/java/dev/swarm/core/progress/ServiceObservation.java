@@ -1,5 +1,6 @@
 package dev.swarm.core.progress;
 
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -8,6 +9,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.placement.Filters;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.StatusWarnings;
@@ -64,7 +66,17 @@ record ServiceObservation(
 
   /** Whether the task runs, or is about to, on a node that it must leave. */
   boolean isStranded(Task task) {
-    return task.occupiesNode() && !isAvailable(task.node());
+    // After a failed move, a task keeps running on its drained node.
+    boolean staysWithData =
+        task.isRunnable()
+            && Storage.mountsLocal(task.template().spec())
+            && nodes
+                .apply(task.node())
+                .filter(Node::isReady)
+                .flatMap(Node::drain)
+                .filter(Drain::moveVolumes)
+                .isPresent();
+    return task.occupiesNode() && !isAvailable(task.node()) && !staysWithData;
   }
 
   static boolean hasFailed(Task task) {

@@ -14,6 +14,7 @@ import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.ServiceRollout.Outcome;
 import docker.swarmkit.v1.ServiceSpec;
@@ -124,6 +125,9 @@ public record Rollouts(Snapshot state, Service service, Instant now) {
   /** Whether the version has replaced all older tasks, and has shown that it can run. */
   private boolean hasTakenOver() {
     ServiceTasks index = state.tasksOf(service.id());
+    if (Volumes.awaitedBy(state, service).isPresent()) {
+      return false;
+    }
     if (JobRuns.of(service).isPresent()) {
       return true;
     }

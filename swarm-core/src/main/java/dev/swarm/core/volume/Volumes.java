@@ -123,6 +123,18 @@ public final class Volumes {
         .sorted(Comparator.comparing(VolumeOperation::id));
   }
 
+  /** Returns a copy that must move before the service's update is complete. */
+  public static Optional<NodeVolume> awaitedBy(Snapshot snapshot, Service service) {
+    return !Storage.mountsLocal(service.spec().getTask())
+        ? Optional.empty()
+        : snapshot.table(StoredKinds.VOLUMES).stream()
+            .filter(
+                copy ->
+                    copy.departs(service.name(), NodeVolume.Departure.WITH_DATA)
+                        && isAskedToMove(snapshot, copy))
+            .min(Comparator.comparing(copy -> copy.id()));
+  }
+
   /** Whether an update or a deploy waits for the copy to be moved. */
   public static boolean isAskedToMove(Snapshot snapshot, NodeVolume copy) {
     return copy.state() != NodeVolume.State.LEFT_BEHIND

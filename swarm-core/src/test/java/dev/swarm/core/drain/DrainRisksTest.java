@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.stage.ClusterFixture;

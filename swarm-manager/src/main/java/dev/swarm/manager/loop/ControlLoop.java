@@ -1,6 +1,7 @@
 package dev.swarm.manager.loop;
 
 import dev.swarm.core.codec.TimeRewind;
+import dev.swarm.core.control.volume.VolumeWaits;
 import dev.swarm.core.loop.Draft;
 import dev.swarm.core.loop.KeyQueue;
 import dev.swarm.core.loop.Rules;
@@ -96,7 +97,9 @@ public final class ControlLoop implements Requests {
     replica.listen(
         new CommitListener() {
           @Override
-          public void committed(Snapshot snapshot, List<Delta> deltas) {}
+          public void committed(Snapshot snapshot, List<Delta> deltas) {
+            time.applied();
+          }
 
           @Override
           public void leading(boolean leads) {
@@ -298,6 +301,11 @@ public final class ControlLoop implements Requests {
     ControlLoopIteration controlLoopIteration =
         new ControlLoopIteration(new Draft(rules, snapshot(), now, ids), faults);
     try {
+      Draft draft = controlLoopIteration.draft();
+      time.jump(draft.snapshot().at(), now)
+          .map(jump -> VolumeWaits.extend(draft.snapshot(), jump))
+          .filter(changes -> !changes.isEmpty())
+          .ifPresent(changes -> draft.add(changes, draft.encode(changes), keys::wake));
       intake.decide(controlLoopIteration, REPORTS_BYTES);
       requests.decide(controlLoopIteration, REQUESTS_UNTIL_BYTES);
       keys.reconcile(controlLoopIteration.draft(), KEYS_UNTIL_BYTES);

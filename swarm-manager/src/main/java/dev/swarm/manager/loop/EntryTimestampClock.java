@@ -17,7 +17,10 @@ final class EntryTimestampClock {
   /** Lets time synchronization correct a clock that is behind after a boot. */
   private static final Duration REWIND_AFTER = Duration.ofMinutes(5);
 
+  private static final Duration JUMP_MIN = Duration.ofSeconds(5);
+
   private final Clock clock;
+  private volatile long appliedNanos;
   private Instant last = Instant.EPOCH;
   private long lastNanos;
   private OptionalLong farAheadSinceNanos = OptionalLong.empty();
@@ -25,6 +28,24 @@ final class EntryTimestampClock {
   EntryTimestampClock(Clock clock) {
     this.clock = clock;
     lastNanos = clock.nanoTime();
+    appliedNanos = lastNanos;
+  }
+
+  /** Notes that an entry was applied. Thread-safe. */
+  void applied() {
+    appliedNanos = clock.nanoTime();
+  }
+
+  /**
+   * Returns how much of the time since the latest entry this manager did not see pass, if that is
+   * much.
+   */
+  Optional<Duration> jump(Instant newest, Instant now) {
+    return Optional.of(
+            Duration.between(newest, now)
+                .minusNanos(clock.nanoTime() - appliedNanos)
+                .truncatedTo(ChronoUnit.MILLIS))
+        .filter(unseen -> unseen.compareTo(JUMP_MIN) > 0);
   }
 
   /** Returns the next Raft entry's timestamp, never before {@code newest}, the latest entry's. */
