@@ -76,7 +76,7 @@ services:
     stop_grace_period: 2m
     deploy:
       placement:
-        # The volume is local to one node, so give this label to that node only.
+        # The database stays with its volume, which can move to any node with this label.
         constraints: [node.labels.db == true]
 
 networks:

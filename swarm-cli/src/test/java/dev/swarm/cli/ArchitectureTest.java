@@ -69,10 +69,19 @@ class ArchitectureTest {
                   "text",
                   "user")),
           Map.entry("spec", Set.of("constraint", "docker", "net", "template", "text")),
-          Map.entry("rollout", Set.of("model", "schedule", "spec", "store")),
+          Map.entry("rollout", Set.of("model", "schedule", "spec", "store", "volume")),
           Map.entry(
               "progress",
-              Set.of("model", "placement", "rollout", "schedule", "spec", "store", "text", "wire")),
+              Set.of(
+                  "model",
+                  "placement",
+                  "rollout",
+                  "schedule",
+                  "spec",
+                  "store",
+                  "text",
+                  "volume",
+                  "wire")),
           Map.entry(
               "deploy",
               Set.of(
@@ -98,7 +107,7 @@ class ArchitectureTest {
           Map.entry("port", Set.of()),
           Map.entry("schedule", Set.of("model", "spec", "store")),
           Map.entry("sim", Set.of("port")),
-          Map.entry("store", Set.of("model", "spec", "template", "wire")),
+          Map.entry("store", Set.of("constraint", "model", "spec", "template", "wire")),
           Map.entry("network", Set.of("model", "spec", "store", "template")),
           Map.entry("kernel", Set.of("model", "network", "store")),
           Map.entry("gossip", Set.of("model", "network", "store")),
@@ -183,7 +192,8 @@ class ArchitectureTest {
                   "plan",
                   "schedule",
                   "spec",
-                  "store")),
+                  "store",
+                  "volume")),
           Map.entry(
               "health",
               Set.of(
@@ -204,6 +214,7 @@ class ArchitectureTest {
                   "drain",
                   "loop",
                   "model",
+                  "move",
                   "orchestrator",
                   "plan",
                   "port",
@@ -254,7 +265,8 @@ class ArchitectureTest {
                   "placement",
                   "plan",
                   "spec",
-                  "store")),
+                  "store",
+                  "volume")),
           Map.entry(
               "adopt",
               Set.of(
@@ -455,7 +467,7 @@ class ArchitectureTest {
   void onlyTheAdmissionStepGivesAServiceASpec() {
     noClasses()
         .that()
-        .haveNameNotMatching(".*[.](Service|ServiceAdmission|CanarySplit)")
+        .haveNameNotMatching(".*[.](Service|ServiceAdmission|VolumeAdmission|CanarySplit)")
         // These decode a stored service, or describe one to a client that has no store.
         .and()
         .haveNameNotMatching(".*[.](FromWire|RemoteStackCluster|RemoteStackPreview)")

@@ -18,7 +18,6 @@ import dev.swarm.v1.GetDrainStatusRequest;
 import dev.swarm.v1.ImportVolumeRequest;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.MoveVolumeRequest;
-import dev.swarm.v1.RemoveVolumeRequest;
 import dev.swarm.v1.VolumeMove;
 import dev.swarm.v1.VolumeReference;
 import dev.swarm.v1.VolumesGrpc;
@@ -122,7 +121,7 @@ class VolumeTransferTest {
     missingVolumeIsNotFoundOnANamedNode();
     cancelledMoveLeavesNothingBehind();
     moveContinuesUnderANewLeader();
-    drainMovesTheVolumeBackOnceItsOldCopyIsRemoved();
+    drainMovesTheVolumeBackOverItsOldCopy();
   }
 
   private SwarmNode startManager(String name) throws IOException {
@@ -260,7 +259,7 @@ class VolumeTransferTest {
     assertEquals(List.of(LABELS), on("m2").list().stream().map(Volume::labels).toList());
   }
 
-  private void drainMovesTheVolumeBackOnceItsOldCopyIsRemoved() throws IOException {
+  private void drainMovesTheVolumeBackOverItsOldCopy() throws IOException {
     assertEquals(
         List.of("m2 CURRENT true", "w LEFT_BEHIND false"),
         volumes()
@@ -269,17 +268,13 @@ class VolumeTransferTest {
             .stream()
             .map(copy -> copy.getNodeName() + " " + copy.getState() + " " + copy.getInUse())
             .toList());
-    assertRefused(() -> moveTo("w"), "swarm volume rm");
-    volumes()
-        .removeVolume(
-            RemoveVolumeRequest.newBuilder().setVolume(DATA.toBuilder().setNode("w")).build());
-
     var drains = DrainsGrpc.newBlockingStub(managers.getLast().channel());
     String node = managers.get(1).id();
     drains.drainNode(DrainNodeRequest.newBuilder().setNodeId(node).setMoveVolumes(true).build());
     var status = GetDrainStatusRequest.newBuilder().setNodeId(node).build();
     await("the drain is complete", () -> drains.getDrainStatus(status).getComplete());
     awaitTaskOn("w");
+    assertTrue(awaitEnd().getSentBytes() < content.length / 10, "the old copy was not reused");
     assertArrayEquals(content, Files.readAllBytes(on("w").data("data").resolve("table")));
 
     try (ArchiveCall call = export(true)) {

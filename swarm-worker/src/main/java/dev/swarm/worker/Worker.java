@@ -163,7 +163,7 @@ public final class Worker implements AutoCloseable {
     volumes =
         new VolumeHandler(
             given,
-            b.marks.or(() -> VolumeHandler.marksOf(given)),
+            b.marks.or(() -> VolumeHandler.marksOf(given, b.random)),
             requests,
             b.volumeThreads,
             inventory -> loop.execute(() -> reporter.report(inventory)));

@@ -342,12 +342,14 @@ final class ConvergenceChecker {
         || task.status().err().contains("bring them together")
         || !PlacementInvariant.meets(holder, service.spec().getTask().getPlacement())
         || !Mounts.Kind.of(task.template().spec()).isLocal()
+        || (holder.isActive()
+            && !service.spec().getAnnotations().containsLabels(Mounts.DELAY_LABEL))
         || sharesVolume(now, service, task, holder)
         || isIncomplete(now, task, holder);
   }
 
   /** Whether another replica writes one of the task's volumes, so that a timeout would split it. */
-  private static boolean sharesVolume(Snapshot now, Service service, Task task, Node holder) {
+  static boolean sharesVolume(Snapshot now, Service service, Task task, Node holder) {
     return now.services().stream()
         .anyMatch(
             other ->

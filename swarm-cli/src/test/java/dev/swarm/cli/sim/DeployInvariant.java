@@ -132,7 +132,16 @@ final class DeployInvariant implements InvariantChecker.Invariant {
       List<ServiceSpec> found = specs(after, deploy).stream().filter(judged).toList();
       require(
           found.size() == specs(baseline, deploy).stream().filter(judged).count()
-              && found.stream().allMatch(spec -> wasCompleted(spec, baseline)),
+              && found.stream()
+                  .allMatch(
+                      spec ->
+                          wasCompleted(spec, baseline)
+                              || deploy.getWarningsList().stream()
+                                  .anyMatch(
+                                      warning ->
+                                          warning.contains(
+                                              spec.getAnnotations().getName()
+                                                  + " keeps its current constraints"))),
           "deploy " + deploy.getId() + " " + WRONG_ROLLBACK);
       return;
     }

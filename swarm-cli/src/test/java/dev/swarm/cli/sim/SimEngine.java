@@ -366,6 +366,9 @@ final class SimEngine implements Engine {
                       .history()
                       .started(task, host.toString(), container.created, simulation.elapsed());
               simulation.note(container.observed() + " starts");
+              if (!isNative()) {
+                simulation.history().ranWithoutDaemon(container.observed());
+              }
               read(container);
               write(container);
               if (Mounts.Kind.of(task.getSpec()).isLocal()) {

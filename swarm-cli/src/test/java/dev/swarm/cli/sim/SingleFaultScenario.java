@@ -8,6 +8,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.Mount;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -166,7 +167,13 @@ final class SingleFaultScenario {
         now.tasksIn(task.serviceId(), task.slot()).stream().filter(Task::isRunnable).toList();
     // The log's time runs at half speed while the leader's clock is behind it.
     Duration waited = simulation.faults().clocksJumped() ? down.dividedBy(2) : down;
-    return wanted.size() == 1
+    Node node = now.nodes().find(task.node()).orElseThrow();
+    // A volume's readers and other writers decide together when to leave it.
+    boolean alone =
+        !ConvergenceChecker.sharesVolume(now, service, task, node)
+            && Mounts.localVolumes(task.template().spec()).noneMatch(Mount::getReadonly);
+    return alone
+        && wanted.size() == 1
         && waited.compareTo(
                 OnDisconnect.of(task.template().service())
                     .map(OnDisconnect::stopAfter)

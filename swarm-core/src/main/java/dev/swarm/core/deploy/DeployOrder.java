@@ -3,9 +3,11 @@ package dev.swarm.core.deploy;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.v1.Dependency;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackService;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Groups the services of a stack into stages, by the length of their chains of dependencies. */
 public final class DeployOrder {
@@ -84,7 +88,22 @@ public final class DeployOrder {
     services.forEach(
         service ->
             service.getAfterList().forEach(each -> after.merge(each.getService(), each, stronger)));
-    return new Stage(List.copyOf(after.values()), services);
+    return new Stage(List.copyOf(after.values()), writersFirst(services));
+  }
+
+  /** A volume's readers would otherwise start on other nodes, before its writer has chosen one. */
+  private static List<StackService> writersFirst(List<StackService> services) {
+    Set<String> written =
+        services.stream().flatMap(service -> volumes(service, false)).collect(Collectors.toSet());
+    return services.stream()
+        .sorted(Comparator.comparing(service -> volumes(service, true).anyMatch(written::contains)))
+        .toList();
+  }
+
+  private static Stream<String> volumes(StackService service, boolean readOnly) {
+    return service.getSpec().getTask().getContainer().getMountsList().stream()
+        .filter(mount -> Storage.isLocal(mount) && mount.getReadonly() == readOnly)
+        .map(Mount::getSource);
   }
 
   /** Searches without recursion, because a chain can be as long as the stack is large. */

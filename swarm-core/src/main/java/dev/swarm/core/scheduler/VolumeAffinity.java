@@ -442,7 +442,15 @@ final class VolumeAffinity {
             .map(VolumeUsers.User::service)
             .toList();
     boolean reads = VolumeNames.written(task.template()).isEmpty();
-    if (node.isDown() ? reads && !others.isEmpty() : reads || !others.isEmpty()) {
+    // The data of a node that is only full can be moved, so a default timeout does not give it up.
+    boolean full =
+        node.isReady()
+            && node.isActive()
+            && !node.lacksItsEngine()
+            && snapshot.featureLevel() >= FeatureLevel.VOLUMES
+            && !isShared(task)
+            && RescheduleDelay.configured(service.spec().getAnnotations()).isEmpty();
+    if (node.isDown() ? reads && !others.isEmpty() : reads || full || !others.isEmpty()) {
       return RescheduleDelay.NEVER;
     }
     return Stream.concat(Stream.of(service), others.stream())

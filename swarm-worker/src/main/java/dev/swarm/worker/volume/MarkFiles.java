@@ -1,17 +1,22 @@
 package dev.swarm.worker.volume;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.VolumeStore.Volume;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +25,9 @@ import java.util.stream.Stream;
  */
 record MarkFiles(VolumeStore volumes) implements MarkStore {
   private static final int BYTES_MAX = 1024;
+
+  /** More files than this always count as data, so that a scan stays cheap. */
+  private static final int IMAGE_FILES_MAX = 5000;
 
   @Override
   public List<Copy> list() {
@@ -58,7 +66,10 @@ record MarkFiles(VolumeStore volumes) implements MarkStore {
     @Override
     public Optional<VolumeMark> mark() throws IOException {
       try (InputStream in = Files.newInputStream(file())) {
-        return Optional.of(VolumeMark.parseFrom(in.readNBytes(BYTES_MAX)));
+        VolumeMark mark = VolumeMark.parseFrom(in.readNBytes(BYTES_MAX));
+        return mark.getDataId() != 0
+            ? Optional.of(mark)
+            : digest().filter(now -> now == mark.getImageFiles()).map(_ -> VolumeMarks.NONE);
       } catch (NoSuchFileException | InvalidProtocolBufferException e) {
         return Optional.empty();
       }
@@ -66,7 +77,27 @@ record MarkFiles(VolumeStore volumes) implements MarkStore {
 
     @Override
     public void store(VolumeMark mark) throws IOException {
-      DurableFiles.replace(file(), mark.toByteArray());
+      VolumeMark stored =
+          mark.getDataId() != 0
+              ? mark
+              : mark.toBuilder().setImageFiles(digest().orElse(0L)).build();
+      DurableFiles.replace(file(), stored.toByteArray());
+    }
+
+    private Optional<Long> digest() throws IOException {
+      try (Stream<Path> tree = Files.walk(NodeVolumes.directory(volume))) {
+        List<Path> files = tree.limit(IMAGE_FILES_MAX + 1).sorted().toList();
+        long digest = 1;
+        for (Path file : files) {
+          FileTime changed =
+              (FileTime) Files.getAttribute(file, "unix:ctime", LinkOption.NOFOLLOW_LINKS);
+          digest =
+              31 * (31 * digest + file.toString().hashCode()) + changed.to(TimeUnit.NANOSECONDS);
+        }
+        return files.size() > IMAGE_FILES_MAX ? Optional.empty() : Optional.of(digest);
+      } catch (UncheckedIOException e) {
+        return Optional.empty();
+      }
     }
 
     void delete() throws IOException {

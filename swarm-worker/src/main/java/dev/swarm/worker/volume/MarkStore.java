@@ -16,6 +16,7 @@ public interface MarkStore {
 
     boolean hasFiles() throws IOException;
 
+    /** A mark without a data ID holds only while the files stay unchanged. */
     Optional<VolumeMark> mark() throws IOException;
 
     /** Replaces the mark atomically and durably. */

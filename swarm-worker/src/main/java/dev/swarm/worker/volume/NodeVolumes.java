@@ -214,10 +214,9 @@ final class NodeVolumes {
         if (!copy.mark().equals(Optional.of(expected))) {
           throw new IOException("a task has begun to use the volume of that name");
         }
-        copy.store(VolumeMarks.NONE);
+        copy.delete();
         Files.move(directory(volume), to, StandardCopyOption.ATOMIC_MOVE);
         createEmpty(directory(volume));
-        copy.delete();
       }
     }
 

@@ -18,7 +18,6 @@ import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.session.RequestHandlers;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -27,6 +26,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.random.RandomGeneratorFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,11 +46,6 @@ public final class VolumeHandler {
   private final Optional<NodeMarks> marks;
   private final Optional<InventoryScanner> scanner;
 
-  /** Creates a handler that reports to nobody. */
-  public VolumeHandler(Engine engine, RequestHandlers requests, Executor threads) {
-    this(engine, marksOf(engine), requests, threads, _ -> {});
-  }
-
   public VolumeHandler(
       Engine engine,
       Optional<NodeMarks> marks,
@@ -67,10 +63,14 @@ public final class VolumeHandler {
   }
 
   /** Returns the marks of an engine's volumes, if it has any. */
-  public static Optional<NodeMarks> marksOf(Engine engine) {
+  public static Optional<NodeMarks> marksOf(Engine engine, RandomGenerator random) {
     return engine
         .volumes()
-        .map(present -> new NodeMarks(new MarkFiles(present), new SecureRandom()));
+        .map(
+            present ->
+                new NodeMarks(
+                    new MarkFiles(present),
+                    RandomGeneratorFactory.getDefault().create(random.nextLong())));
   }
 
   /** Returns an engine that runs no task on a missing or superseded copy. */

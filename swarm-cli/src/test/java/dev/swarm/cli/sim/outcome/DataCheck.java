@@ -1,7 +1,9 @@
 package dev.swarm.cli.sim.outcome;
 
+import com.google.protobuf.Timestamp;
 import dev.swarm.cli.sim.outcome.Container.Write;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Optional;
@@ -34,8 +36,41 @@ record DataCheck(RunHistory history) {
             write ->
                 history.isSameReplica(write.by(), reader)
                     || !isPerNode(write.volume(), reader.started()))
-        .filter(write -> !isGivenUp(write, reader))
+        .filter(
+            write ->
+                isTracked(write, reader)
+                    && !isGivenUp(write, reader)
+                    && !cameFirstAndWasReplaced(reader, write))
         .findFirst();
+  }
+
+  /** The promise needs feature level 8 and, across a restore, a node that reports its volumes. */
+  private boolean isTracked(Write write, Container reader) {
+    return !history.mayBeBelowLevel(8, write.by().created())
+        && !history.mayBeBelowLevel(8, reader.started())
+        && (history.hadDaemon(write.by())
+            || history
+                .events(write.by().created(), reader.started())
+                .noneMatch(event -> event.is("swarm restore")));
+  }
+
+  /**
+   * A reader that was created before any writer had no data to find, but must not stay without it.
+   */
+  private boolean cameFirstAndWasReplaced(Container reader, Write write) {
+    return reader.end() != Container.End.NONE
+        && history
+            .writes()
+            .filter(other -> other.volume().equals(write.volume()))
+            .filter(other -> !isGivenUp(other, reader))
+            .allMatch(
+                other ->
+                    other.by() != reader && !createdAt(other.by()).isBefore(createdAt(reader)));
+  }
+
+  private static Instant createdAt(Container container) {
+    Timestamp at = container.task().getMeta().getCreatedAt();
+    return Instant.ofEpochSecond(at.getSeconds(), at.getNanos());
   }
 
   /**
@@ -74,6 +109,9 @@ record DataCheck(RunHistory history) {
         .filter(one -> one.volumes().getOrDefault(write.volume(), Set.of()).contains(write))
         .forEach(one -> holders.add(one.host()));
     Duration patience = patience(write.by().service(), reader.started());
+    if (timedOutAsAsked(write, reader)) {
+      return true;
+    }
     return history
         .events(write.by().created(), reader.started())
         .anyMatch(
@@ -83,6 +121,32 @@ record DataCheck(RunHistory history) {
                         host ->
                             givesUp(event, write.volume(), host)
                                 || outlasts(event, host, patience, reader)));
+  }
+
+  /** A service's own {@code --reschedule-after} also ends the wait for a node that has no room. */
+  private boolean timedOutAsAsked(Write write, Container reader) {
+    return history
+        .containers(write.by().service())
+        .filter(
+            next ->
+                next.started().compareTo(reader.started()) <= 0
+                    && !next.host().equals(write.by().host())
+                    && history.isSameReplica(next, write.by()))
+        .anyMatch(
+            next ->
+                history
+                    .events(Duration.ZERO, next.started())
+                    .filter(one -> one.concerns(next.service()))
+                    .flatMap(one -> one.line().values("reschedule-after").stream())
+                    .filter(value -> Character.isDigit(value.charAt(0)))
+                    .anyMatch(
+                        value ->
+                            write
+                                    .by()
+                                    .created()
+                                    .plus(ScriptLine.seconds(value))
+                                    .compareTo(next.started())
+                                <= 0));
   }
 
   private static boolean givesUp(Operation event, String volume, String host) {

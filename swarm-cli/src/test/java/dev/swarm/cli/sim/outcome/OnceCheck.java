@@ -56,7 +56,7 @@ record OnceCheck(RunHistory history) {
     }
     return outages.isEmpty()
             || isCancelledReplacement(first)
-            || isOldRelease(outages.getLast().from())
+            || history.mayBeBelowLevel(8, outages.getLast().from())
             || history.containers().anyMatch(other -> supersedes(other, first, outages))
         ? Optional.empty()
         : Optional.of(
@@ -74,27 +74,6 @@ record OnceCheck(RunHistory history) {
                     history.isSameReplica(stopped, other) && !other.host().equals(stopped.host()))
             .flatMap(other -> Outage.of(history, other.host()).stream())
             .anyMatch(outage -> outage.overlaps(stopped.created(), stopped.created()));
-  }
-
-  /**
-   * Until all managers are upgraded, the swarm behaves like its oldest release, which cannot undo a
-   * failover.
-   */
-  private boolean isOldRelease(Duration at) {
-    return history
-            .operations()
-            .flatMap(one -> one.line().value("feature-level").stream())
-            .anyMatch(level -> Integer.parseInt(level) < 8)
-        && history
-            .operations()
-            .noneMatch(
-                one ->
-                    one.is("upgrade")
-                        && one.result() == Operation.Result.ACCEPTED
-                        && one.ended().compareTo(at) < 0
-                        && history
-                            .events(one.ended(), at)
-                            .noneMatch(later -> later.is("swarm restore")));
   }
 
   /** Whether another task of the replica took over during the outage, or was there first. */

@@ -4,8 +4,10 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Everything that the user could observe in one run. Times count from the start of the run. */
@@ -15,6 +17,8 @@ public final class RunHistory {
   private final List<Operation> operations = new ArrayList<>();
   private final List<Container> containers = new ArrayList<>();
   private final List<Container.Write> writes = new ArrayList<>();
+
+  private final Set<Container> withoutDaemon = new HashSet<>();
 
   public Operation begin(ScriptLine line, Duration at) {
     operations.add(new Operation(line, at));
@@ -93,5 +97,28 @@ public final class RunHistory {
                     .filter(until -> until.compareTo(command.ended()) >= 0)
                     .filter(until -> events(from, until.minusNanos(1)).allMatch(command::equals))
                     .findFirst());
+  }
+
+  /** Whether the swarm began below a feature level, and has not certainly been upgraded. */
+  boolean mayBeBelowLevel(int wanted, Duration at) {
+    return operations()
+            .flatMap(one -> one.line().value("feature-level").stream())
+            .anyMatch(level -> Integer.parseInt(level) < wanted)
+        && operations()
+            .noneMatch(
+                one ->
+                    one.is("upgrade")
+                        && one.result() == Operation.Result.ACCEPTED
+                        && one.ended().compareTo(at) < 0
+                        && events(one.ended(), at).noneMatch(later -> later.is("swarm restore")));
+  }
+
+  /** Notes that a container's host runs Docker Engine without the Swarm daemon. */
+  public void ranWithoutDaemon(Container container) {
+    withoutDaemon.add(container);
+  }
+
+  boolean hadDaemon(Container container) {
+    return !withoutDaemon.contains(container);
   }
 }
