@@ -11,6 +11,7 @@ import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.spec.VolumeKind;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Driver;
@@ -148,7 +149,13 @@ final class SpecRules {
     String field = "task.container.mounts";
     Mount.VolumeOptions options = mount.getVolumeOptions();
     return other(field + ".type", Stream.of(mount.getType().name()), Set.of("VOLUME", "TMPFS"))
-        .or(() -> labels(field + ".volume_options", options.getLabelsMap(), stack, Set.of()))
+        .or(
+            () ->
+                labels(
+                    field + ".volume_options",
+                    options.getLabelsMap(),
+                    stack,
+                    Set.of(VolumeKind.LABEL)))
         .or(() -> volumeDriver(mount));
   }
 

@@ -138,7 +138,7 @@ final class VisibleFields {
           ListVolumesResponse: copies warnings compose_containers;
           ComposeContainer: name node_name service running binds networks;
           VolumeCopy: name node_id node_name state driver services in_use size_bytes data_left_on
-            move;
+            move kind;
           VolumeMove: id name source_node_id source_node_name destination_node_id
             destination_node_name state ended message sent_bytes total_bytes started_at;
           GetCallerResponse: user engine_api grpc; UserSpec: name role stacks networks;

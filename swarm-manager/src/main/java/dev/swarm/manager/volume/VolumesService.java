@@ -17,6 +17,7 @@ import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.stream.DuplexCalls;
 import dev.swarm.manager.tls.Caller;
+import dev.swarm.manager.tls.RequestIds;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.MoveVolumeRequest;
@@ -30,6 +31,7 @@ import dev.swarm.v1.VolumeFrame.KindCase;
 import dev.swarm.v1.VolumeMove;
 import dev.swarm.v1.VolumeReference;
 import dev.swarm.v1.VolumesGrpc;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -231,7 +233,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   }
 
   private <R> R submit(Decision<R> decision) {
-    return state.submit(decision).toCompletableFuture().join();
+    return state.submit(RequestIds.current().once(decision)).toCompletableFuture().join();
   }
 
   private <R> void answer(StreamObserver<R> out, Handler<R> handler) {
@@ -244,7 +246,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
                 throw new CompletionException(e);
               }
             },
-            threads),
+            Context.current().fixedContextExecutor(threads)),
         out);
   }
 }
