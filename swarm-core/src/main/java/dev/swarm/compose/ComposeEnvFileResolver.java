@@ -8,6 +8,7 @@ import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -17,7 +18,7 @@ final class ComposeEnvFileResolver {
       new YamlMappingSchema()
           .field("path", ComposeValueSchemas.TEXT)
           .field("required", ComposeValueSchemas.BOOLEAN)
-          .ignored("format");
+          .unchecked("format");
 
   /** The schema of {@code env_file}: one file or a list, normalized to a list of mappings. */
   static final ComposeSchema SCHEMA =
@@ -48,7 +49,7 @@ final class ComposeEnvFileResolver {
    * Returns the service with all its variables in {@code environment}, and without {@code
    * env_file}.
    */
-  Mapping resolve(Mapping service) throws IOException {
+  Mapping resolve(Mapping service) {
     if (service.get("env_file").isEmpty() && service.get("environment").isEmpty()) {
       return service;
     }
@@ -66,11 +67,52 @@ final class ComposeEnvFileResolver {
         .with("environment", new Mapping(service.place().member("environment"), all, keys));
   }
 
-  private void addFile(Map<String, YamlValue> all, Mapping file) throws IOException {
+  /**
+   * Reads a project's {@code env_file} or {@code label_file} into the mapping at {@code target}.
+   */
+  Mapping resolveInProject(Mapping service, String key, String target, ComposeWarnings warnings) {
+    if (!service.has(key)) {
+      return service;
+    }
+    Mapping own = service.child(target);
+    Map<String, String> outer = new HashMap<>(service.map(target));
+    outer.keySet().removeIf(name -> !own.has(name));
+    outer.putAll(variables);
+    Map<String, String> read = new LinkedHashMap<>();
+    Map<String, YamlValue> all = new LinkedHashMap<>();
+    for (Mapping file : service.mappings(key)) {
+      Path path = ComposePathResolver.resolve(folder, file.scalar("path").orElseThrow());
+      try {
+        if (isAbsent(file, path)) {
+          continue;
+        }
+        if (file.get("format")
+            .map(format -> ComposeValueSchemas.oneOf("raw").read(format, warnings))
+            .isPresent()) {
+          new EnvVariableReader(variables)
+              .read(path).stream()
+                  .map(TextSplitter::pair)
+                  .forEach(pair -> read.put(pair.key(), pair.value()));
+        } else {
+          DotEnvReader.read(path, outer, read, warnings);
+        }
+      } catch (IOException e) {
+        throw file.place().error(Reason.of(e));
+      }
+    }
+    read.forEach((name, value) -> all.put(name, Scalar.text(service.at(key), value)));
+    all.putAll(own.entries());
+    return service.without(key).with(target, new Mapping(own.place(), all, own.keys()));
+  }
+
+  private static boolean isAbsent(Mapping file, Path path) {
+    return file.has("required") && !file.on("required") && !Files.exists(path);
+  }
+
+  private void addFile(Map<String, YamlValue> all, Mapping file) {
     Scalar name = file.scalar("path").orElseThrow();
     Path path = ComposePathResolver.resolve(folder, name);
-    boolean required = file.get("required").isEmpty() || file.on("required");
-    if (!required && !Files.exists(path)) {
+    if (isAbsent(file, path)) {
       return;
     }
     try {

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * One or more Compose files, merged and validated as {@code swarm stack deploy} does. Relative
@@ -28,6 +29,20 @@ public final class ComposeFile implements StackSource {
 
   ComposeFile(ComposeProject project) {
     this.project = project;
+  }
+
+  /**
+   * Starts to read the project in a directory as {@code swarm compose up} does. A deploy of the
+   * result also builds and pushes its images, and sends its relative bind mounts.
+   *
+   * {@snippet :
+   * ComposeFile shop = ComposeFile.project(Path.of("shop")).profile("mail").read();
+   * swarm.stacks().deploy(shop.projectName().orElseThrow(), shop).await(ofMinutes(5));
+   * }
+   */
+  public static ProjectReader project(Path directory) {
+    Arguments.notNull("directory", directory);
+    return new ProjectReader(directory);
   }
 
   /**
@@ -90,5 +105,29 @@ public final class ComposeFile implements StackSource {
   @Override
   public List<String> warnings() {
     return project.warnings().stream().map(String::strip).toList();
+  }
+
+  /**
+   * Returns the services of the profiles that are not active. For a stack's file, the variable
+   * {@code COMPOSE_PROFILES} activates profiles.
+   */
+  @Override
+  public List<String> inactiveServices(String stack) {
+    Arguments.notNull("stack", stack);
+    return project.inactiveServices().stream().map(StackNamespace.named(stack)::scope).toList();
+  }
+
+  /** Returns the project's name; empty if the files were read as a stack. */
+  public Optional<String> projectName() {
+    return project.isProject() ? project.tree().text("name") : Optional.empty();
+  }
+
+  /** Returns the merged files as YAML, with their variables substituted. */
+  public String yaml() {
+    return project.yaml();
+  }
+
+  ComposeProject contents() {
+    return project;
   }
 }

@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Merges an override Compose file into a base file. Mappings are merged by key and scalars are
  * replaced. Most lists are concatenated, but an entry such as a volume replaces one with the same
  * target.
  */
-final class ComposeFileMerger {
+record ComposeFileMerger(ComposeDialect dialect) {
   /**
    * For each Compose list, the field by which entries of the base and override files are matched.
    */
@@ -26,9 +27,20 @@ final class ComposeFileMerger {
   private static final Set<String> WHOLE =
       Set.of("command", "entrypoint", "test", "aliases", "env_file");
 
-  private ComposeFileMerger() {}
+  /** Removes the values whose paths, which start with {@code prefix}, an override replaces. */
+  static Mapping without(Mapping base, String prefix, Set<String> paths) {
+    Mapping result = base.retain(key -> !paths.contains(prefix + key));
+    for (String key : result.names()) {
+      String below = prefix + key + ".";
+      if (base.entries().get(key) instanceof Mapping child
+          && paths.stream().anyMatch(path -> path.startsWith(below))) {
+        result = result.with(key, without(child, below, paths));
+      }
+    }
+    return result;
+  }
 
-  static Mapping merge(Mapping base, Mapping over) {
+  Mapping merge(Mapping base, Mapping over) {
     Map<String, YamlValue> entries = new LinkedHashMap<>(base.entries());
     Map<String, SourcePosition> keys = new LinkedHashMap<>(base.keys());
     over.entries()
@@ -41,11 +53,14 @@ final class ComposeFileMerger {
     return new Mapping(base.place(), entries, keys);
   }
 
-  private static YamlValue merge(String key, YamlValue base, YamlValue over) {
+  private YamlValue merge(String key, YamlValue base, YamlValue over) {
     if (base instanceof Mapping old && over instanceof Mapping next) {
       return key.equals("logging") && hasOtherDriver(old, next) ? next : merge(old, next);
     }
     if (base instanceof Sequence old && over instanceof Sequence next) {
+      if (dialect == ComposeDialect.PROJECT) {
+        return Set.of("command", "entrypoint", "test").contains(key) ? next : union(key, old, next);
+      }
       if (WHOLE.contains(key)) {
         return next.items().isEmpty() ? old : next;
       }
@@ -64,6 +79,38 @@ final class ComposeFileMerger {
     String old = base.text("driver").orElse("");
     String next = over.text("driver").orElse("");
     return !old.isEmpty() && !next.isEmpty() && !old.equals(next);
+  }
+
+  /** In a project, an entry takes the position of the entry that it replaces. */
+  private static Sequence union(String list, Sequence base, Sequence over) {
+    Map<Object, YamlValue> items = new LinkedHashMap<>();
+    Stream.concat(base.items().stream(), over.items().stream())
+        .forEach(item -> items.put(identity(list, item), item));
+    return new Sequence(over.place(), List.copyOf(items.values()));
+  }
+
+  private static Object identity(String list, YamlValue item) {
+    if (item instanceof Scalar scalar) {
+      return list.equals("devices")
+          ? scalar.text().replaceFirst("^[^:]*:([^:]*).*", "$1")
+          : scalar.text();
+    }
+    if (!(item instanceof Mapping entry) || item.place().path().matches("x-.*|\\w+\\..+\\.x-.*")) {
+      return item;
+    }
+    return switch (list) {
+      case "volumes" -> key("target", entry);
+      case "secrets", "configs" ->
+          entry.text("target").orElse(key("source", entry)).replaceFirst("^/(run/secrets/)?", "");
+      case "ports" ->
+          List.of(
+              key("host_ip", entry),
+              key("published", entry),
+              key("target", entry),
+              entry.text("protocol").orElse("tcp"));
+      case "config" -> key("subnet", entry);
+      default -> item;
+    };
   }
 
   private static List<YamlValue> items(String keyField, Sequence base, Sequence over) {

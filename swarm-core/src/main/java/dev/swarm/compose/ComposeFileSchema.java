@@ -67,23 +67,30 @@ final class ComposeFileSchema {
   static final YamlMappingSchema FILE =
       new YamlMappingSchema()
           .field("version", TEXT)
-          .field("services", ComposeFileSchema::services)
+          .field("services", services(ComposeServiceSchema.SERVICE))
           .field("networks", named(NETWORK))
           .field("volumes", named(VOLUME))
           .field("secrets", named(SECRET))
           .field("configs", named(CONFIG))
           .ignored("name")
           .unsupported("models")
-          .forbidden("pass the other file with an additional -c flag instead", "include");
+          .forbidden(
+              "pass the other file with an additional -c flag instead, or use 'swarm compose up'",
+              "include");
 
   private ComposeFileSchema() {}
 
+  static ComposeSchema services(YamlMappingSchema service) {
+    return (all, warnings) -> services(service, all, warnings);
+  }
+
   /** Counts the ports of all services, because YAML aliases can repeat a large range. */
-  private static YamlValue services(YamlValue all, ComposeWarnings composeWarnings) {
+  private static YamlValue services(
+      YamlMappingSchema schema, YamlValue all, ComposeWarnings composeWarnings) {
     AtomicInteger ports = new AtomicInteger();
     ComposeSchema counted =
         (each, warnings) -> {
-          Mapping service = ComposeServiceSchema.SERVICE.read(each, warnings);
+          Mapping service = schema.read(each, warnings);
           ComposePortSchema.checkCount(
               ports.addAndGet(service.items("ports").size()), service.place());
           return service;

@@ -7,7 +7,9 @@ import dev.swarm.host.TextFileReader;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -26,6 +28,48 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
     return service.with("volumes", new Sequence(volumes.place(), items));
   }
 
+  private static boolean isAbsolute(String path) {
+    return path.isEmpty() || path.matches("/.*|[a-zA-Z]:[\\\\/].*|\\\\\\\\.*");
+  }
+
+  /** Returns the source of a bind mount that is relative to the project or the home directory. */
+  static Optional<Scalar> relativeBind(Mapping mount) {
+    return mount
+        .scalar("source")
+        .filter(
+            source -> mount.text("type").orElse("").equals("bind") && !isAbsolute(source.text()));
+  }
+
+  /** Resolves the paths that a project uses only after its files are merged. */
+  Mapping inputs(Mapping service) {
+    Mapping result = service;
+    for (String key : List.of("env_file", "label_file")) {
+      if (service.has(key)) {
+        result =
+            result.with(
+                key, service.mappings(key).stream().map(file -> absolute(file, "path")).toList());
+      }
+    }
+    return service.has("build") ? result.edit("build", this::build) : result;
+  }
+
+  private Mapping build(Mapping build) {
+    Mapping result = absolute(build, "context");
+    for (String name : build.child("additional_contexts").names()) {
+      result = result.edit("additional_contexts", all -> absolute(all, name));
+    }
+    return result;
+  }
+
+  /** Resolves the path at {@code key}, unless it is a URL or names a service. */
+  Mapping absolute(Mapping parent, String key) {
+    return parent
+        .scalar(key)
+        .filter(given -> !given.text().matches("([\\w-]+://|git@|github\\.com/|service:).*"))
+        .map(given -> parent.with(key, path(given)))
+        .orElse(parent);
+  }
+
   private Mapping bind(Mapping volume) {
     boolean isBind = volume.text("type").orElse("").equals("bind");
     return isBind
@@ -39,7 +83,7 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
   /**
    * Expands {@code ~} and resolves a relative path. Absolute Unix and Windows paths are unchanged.
    */
-  private String path(Scalar scalar) {
+  String path(Scalar scalar) {
     String source = scalar.text();
     if (source.startsWith("~")) {
       String home = variables.get("HOME");
@@ -48,8 +92,7 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
       }
       return home + source.substring(1);
     }
-    boolean absolute = source.isEmpty() || source.matches("/.*|[a-zA-Z]:[\\\\/].*|\\\\\\\\.*");
-    return absolute ? source : resolve(folder, scalar).normalize().toString();
+    return isAbsolute(source) ? source : resolve(folder, scalar).normalize().toString();
   }
 
   /**

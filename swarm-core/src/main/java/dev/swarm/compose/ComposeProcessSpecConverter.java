@@ -27,6 +27,7 @@ final class ComposeProcessSpecConverter {
           "env_file",
           "environment",
           "ports",
+          "profiles",
           "restart",
           "runtime",
           "scale",

@@ -1,8 +1,6 @@
 package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
-import dev.swarm.core.text.TextDecoder;
-import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -10,26 +8,34 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The validated and merged contents of one or more Compose files. */
 public final class ComposeProject {
   static final String STDIN = "-";
 
-  private static final int FILE_BYTES_MAX = 4 << 20;
-
+  private final Mapping whole;
   private final Mapping tree;
-  private final Map<String, String> variables;
+  private final ComposeLoader loader;
   private final List<String> warnings;
   private final Map<String, Map<String, String>> optionLabels = new LinkedHashMap<>();
 
-  private ComposeProject(
-      Mapping tree, Map<String, String> variables, Path folder, ComposeWarnings composeWarnings) {
+  /**
+   * Creates a project.
+   *
+   * @param whole the merged files
+   * @param tree the part of them that is deployed
+   */
+  ComposeProject(Mapping whole, Mapping tree, ComposeLoader loader) {
+    this.whole = whole;
     this.tree = tree;
-    this.variables = Map.copyOf(variables);
+    this.loader = loader;
+    ComposeWarnings composeWarnings = loader.shared().warnings;
     for (String name : serviceNames()) {
       optionLabels.put(
           name,
-          ComposeContainerOptionConverter.labels(services().child(name), folder, composeWarnings));
+          ComposeContainerOptionConverter.labels(
+              services().child(name), loader.folder(), composeWarnings));
     }
     for (String name : ComposeObjectConverter.usedNetworks(services())) {
       Mapping keys = tree.child("networks").child(name);
@@ -40,6 +46,14 @@ public final class ComposeProject {
       }
     }
     this.warnings = composeWarnings.texts();
+  }
+
+  private ComposeProject(ComposeProject original, Mapping tree) {
+    this.tree = tree;
+    whole = original.whole;
+    loader = original.loader;
+    warnings = original.warnings;
+    optionLabels.putAll(original.optionLabels);
   }
 
   /**
@@ -53,31 +67,37 @@ public final class ComposeProject {
   public static ComposeProject load(
       List<String> files, InputStream in, Map<String, String> variables, boolean interpolate)
       throws IOException {
-    Path folder = folder(files.getFirst());
-    ComposeWarnings composeWarnings = new ComposeWarnings();
-    VariableInterpolator variableInterpolator = new VariableInterpolator(variables);
-    ComposeEnvFileResolver environment = new ComposeEnvFileResolver(folder, variables);
-    Optional<Mapping> merged = Optional.empty();
-    for (String file : files) {
-      String name = file.equals(STDIN) ? "stdin" : file;
-      String text =
-          file.equals(STDIN)
-              ? TextDecoder.read(in, name, FILE_BYTES_MAX)
-              : TextFileReader.read(Path.of(file), FILE_BYTES_MAX);
-      Mapping raw = YamlReader.read(name, text, composeWarnings);
-      Mapping read =
-          ComposeFileSchema.FILE.read(
-              interpolate ? variableInterpolator.mapping(raw) : raw, composeWarnings);
-      Mapping resolved =
-          located(resolve(read, environment), new ComposePathResolver(folder, variables));
-      merged =
-          Optional.of(merged.map(base -> ComposeFileMerger.merge(base, resolved)).orElse(resolved));
+    return load(files, in, variables, interpolate, List.of());
+  }
+
+  /** Like the other {@code load}, with the profiles to use instead of {@code COMPOSE_PROFILES}. */
+  public static ComposeProject load(
+      List<String> files,
+      InputStream in,
+      Map<String, String> variables,
+      boolean interpolate,
+      List<String> profiles)
+      throws IOException {
+    var shared = new ComposeLoader.Shared(ComposeDialect.STACK, in, interpolate);
+    ComposeLoader loader =
+        new ComposeLoader(shared, folder(files.getFirst()), Map.copyOf(variables));
+    Mapping whole = loader.load(files);
+    Mapping active = ComposeProfiles.of(profiles, variables).select(whole.child("services"));
+    for (String name : whole.child("services").retain(each -> !active.has(each)).names()) {
+      Mapping service = whole.child("services").child(name);
+      shared.warnings.differs(
+          "service " + name,
+          service
+              .at("profiles")
+              .describe(
+                  "service %s is not deployed; to deploy it, activate its profile with --profile %s"
+                      .formatted(name, ComposeProfiles.namesOf(service).getFirst())));
     }
-    return new ComposeProject(merged.orElseThrow(), variables, folder, composeWarnings);
+    return new ComposeProject(whole, whole.with("services", active), loader);
   }
 
   /** Returns the file's directory, or the working directory for standard input. */
-  private static Path folder(String file) {
+  static Path folder(String file) {
     Path here = Path.of("").toAbsolutePath();
     if (file.equals(STDIN)) {
       return here;
@@ -86,22 +106,34 @@ public final class ComposeProject {
     return parent == null ? here : parent;
   }
 
-  private static Mapping located(Mapping file, ComposePathResolver paths) {
-    Mapping located = ComposePathResolver.each(file, "services", paths::binds);
-    for (String section : List.of("secrets", "configs")) {
-      located = ComposePathResolver.each(located, section, paths::file);
-    }
-    return located;
+  ComposeProject withTree(Mapping translated) {
+    return new ComposeProject(this, translated);
   }
 
-  private static Mapping resolve(Mapping file, ComposeEnvFileResolver environment)
-      throws IOException {
-    Mapping services = file.child("services");
-    Map<String, YamlValue> resolved = new LinkedHashMap<>();
-    for (var service : services.entries().entrySet()) {
-      resolved.put(service.getKey(), environment.resolve((Mapping) service.getValue()));
-    }
-    return file.with("services", new Mapping(services.place(), resolved, services.keys()));
+  boolean isProject() {
+    return loader.shared().dialect == ComposeDialect.PROJECT;
+  }
+
+  ComposeLoader loader() {
+    return loader;
+  }
+
+  /** Returns the services of all profiles. */
+  Mapping allServices() {
+    return whole.child("services");
+  }
+
+  Mapping whole() {
+    return whole;
+  }
+
+  Set<String> inactiveServices() {
+    return allServices().retain(name -> !services().has(name)).names();
+  }
+
+  /** Returns the warnings about what Docker Compose would read differently. */
+  public List<String> differences() {
+    return loader.shared().warnings.differences();
   }
 
   public ComposeFile file() {
@@ -122,7 +154,7 @@ public final class ComposeProject {
   }
 
   Map<String, String> variables() {
-    return variables;
+    return loader.variables();
   }
 
   /** Returns the service names, without the stack's prefix. */
@@ -136,6 +168,7 @@ public final class ComposeProject {
   }
 
   public String yaml() {
-    return YamlWriter.write(tree);
+    // Docker Compose escapes dollar signs, so that its output can be read again.
+    return isProject() ? YamlWriter.write(tree).replace("$", "$$") : YamlWriter.write(whole);
   }
 }

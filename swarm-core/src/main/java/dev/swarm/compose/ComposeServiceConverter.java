@@ -46,7 +46,9 @@ record ComposeServiceConverter(ComposeProject project, StackNamespace stack) {
     if (service.text("image").orElse("").isEmpty()) {
       throw service
           .place()
-          .error("no image: a swarm does not build images, so specify one with \"image:\"");
+          .error(
+              "no image: a swarm does not build images, so specify one with \"image:\""
+                  + (service.has("build") ? ", or use 'swarm compose up'" : ""));
     }
     ContainerSpec.Builder container = ComposeContainerSpecConverter.container(service, stack);
     new ComposeMountConverter(project, stack).addMounts(service, container);

@@ -173,7 +173,7 @@ final class ComposeServiceSchema {
                   .field("file", TEXT)
                   .field("registry", TEXT))
           .ignored("depends_on", "annotations", "pull_policy", "attach")
-          .unchecked("shm_size", "devices", "gpus", "security_opt", "privileged")
+          .unchecked("profiles", "shm_size", "devices", "gpus", "security_opt", "privileged")
           .deprecated("container_name", "Setting the container name is not supported.")
           .deprecated(
               "expose",
@@ -182,7 +182,8 @@ final class ComposeServiceSchema {
           .forbidden(LIMITS, "cpu_quota", "cpu_shares", "cpuset", "mem_limit", "memswap_limit")
           .forbidden(LIMITS, "cpus", "mem_reservation", "pids_limit", "cpu_period")
           .forbidden(VOLUMES, "volume_driver", "volumes_from")
-          .forbidden("define the service in full, or use a YAML anchor", "extends")
+          .forbidden(
+              "define the service in full, or use a YAML anchor or 'swarm compose up'", "extends")
           .unsupported(
               "build",
               "cgroupns_mode",
@@ -197,7 +198,6 @@ final class ComposeServiceSchema {
               "pid",
               "userns_mode",
               "platform",
-              "profiles",
               "develop",
               "device_cgroup_rules",
               "label_file",
@@ -254,7 +254,7 @@ final class ComposeServiceSchema {
   }
 
   /** Reads a secret or config reference. A plain name is short for {@code source: name}. */
-  private static YamlValue file(YamlValue yamlValue, ComposeWarnings composeWarnings) {
+  static YamlValue file(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     if (yamlValue instanceof Scalar) {
       return Mapping.empty(yamlValue.place()).with("source", TEXT.read(yamlValue, composeWarnings));
     }
@@ -266,7 +266,7 @@ final class ComposeServiceSchema {
   }
 
   /** Normalizes {@code extra_hosts} to a list of {@code name:address} strings. */
-  private static YamlValue hosts(YamlValue yamlValue, ComposeWarnings composeWarnings) {
+  static YamlValue hosts(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     List<YamlValue> lines = new ArrayList<>();
     if (yamlValue instanceof Mapping mapping) {
       mapping.entries().forEach((name, address) -> hosts(name, address, lines, composeWarnings));

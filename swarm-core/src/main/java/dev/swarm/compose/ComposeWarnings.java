@@ -1,8 +1,10 @@
 package dev.swarm.compose;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -15,6 +17,17 @@ final class ComposeWarnings {
   private final TreeSet<String> unsupported = new TreeSet<>();
   private final TreeMap<String, String> deprecated = new TreeMap<>();
   private final Set<String> warnings = new LinkedHashSet<>();
+
+  private final Map<String, String> differences = new LinkedHashMap<>();
+
+  /** Records, once for each subject, that a stack reads something unlike Docker Compose. */
+  void differs(String subject, String warning) {
+    differences.putIfAbsent(subject, warning + "\n");
+  }
+
+  List<String> differences() {
+    return List.copyOf(differences.values());
+  }
 
   void unsupported(String key) {
     unsupported.add(key);
@@ -40,6 +53,7 @@ final class ComposeWarnings {
       texts.add("Ignoring deprecated options:\n\n" + String.join("\n\n", lines) + "\n\n");
     }
     warnings.forEach(warning -> texts.add(warning + "\n"));
+    texts.addAll(differences());
     return texts;
   }
 }

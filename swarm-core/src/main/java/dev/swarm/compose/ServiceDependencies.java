@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Reads the {@code depends_on} of a Compose project's services. The schema does not validate that
@@ -28,13 +29,14 @@ public final class ServiceDependencies {
           Goal.COMPLETED,
           "service_completed_successfully");
 
-  private static final ComposeSchema LONG_SYNTAX =
+  static final ComposeSchema LONG_SYNTAX =
       new YamlMappingSchema()
           .field("condition", ComposeValueSchemas.TEXT)
           .field("required", ComposeValueSchemas.BOOLEAN)
           .field("restart", ComposeValueSchemas.BOOLEAN);
 
   private final Mapping services;
+  private final Set<String> inactive;
   private final StackNamespace stack;
 
   /** The position of each dependency, by the full names of the two services. */
@@ -42,6 +44,7 @@ public final class ServiceDependencies {
 
   ServiceDependencies(ComposeProject project, StackNamespace stack) {
     this.services = project.services();
+    this.inactive = project.inactiveServices();
     this.stack = stack;
   }
 
@@ -112,6 +115,9 @@ public final class ServiceDependencies {
   }
 
   private void add(StackService.Builder into, String name, Goal goal, SourcePosition position) {
+    if (inactive.contains(name)) {
+      return;
+    }
     if (!services.entries().containsKey(name)) {
       throw position.error("undefined service \"" + name + "\"; declare it under \"services:\"");
     }

@@ -6,6 +6,7 @@ import dev.swarm.compose.YamlValue.ScalarType;
 import dev.swarm.compose.YamlValue.Sequence;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +21,49 @@ final class VariableInterpolator {
   private static final Pattern OPERATOR = Pattern.compile(":?[-?+]");
   private static final int DEPTH_MAX = 16;
 
-  private final Map<String, String> variables;
+  /** Is notified of each use of a variable that is not set. */
+  interface UnsetListener {
+    void unset(String name, SourcePosition position, boolean hasDefault);
 
-  VariableInterpolator(Map<String, String> variables) {
+    /** Says where to set a required variable. */
+    default String remedy(String name) {
+      return "set it in the environment of this command, or in .env";
+    }
+  }
+
+  private final Map<String, String> variables;
+  private final ComposeDialect dialect;
+  private final UnsetListener listener;
+
+  VariableInterpolator(
+      Map<String, String> variables, ComposeDialect dialect, UnsetListener listener) {
     this.variables = variables;
+    this.dialect = dialect;
+    this.listener = listener;
+  }
+
+  /** Returns an interpolator for a project, which warns about unset variables. */
+  static VariableInterpolator ofProject(Map<String, String> variables, ComposeWarnings warnings) {
+    return new VariableInterpolator(
+        variables,
+        ComposeDialect.PROJECT,
+        (name, position, hasDefault) -> {
+          if (!hasDefault) {
+            warnings.warn(
+                position.describe(
+                    "variable "
+                        + name
+                        + " is not set, and becomes empty; set it in .env, or write $$ for a dollar"
+                        + " sign"));
+          }
+        });
+  }
+
+  private String valueOf(String name, SourcePosition position) {
+    if (!variables.containsKey(name)) {
+      listener.unset(name, position, false);
+    }
+    return variables.getOrDefault(name, "");
   }
 
   YamlValue apply(YamlValue yamlValue) {
@@ -39,7 +79,7 @@ final class VariableInterpolator {
     return new Mapping(mapping.place(), entries, mapping.keys());
   }
 
-  private Scalar scalar(Scalar scalar) {
+  Scalar scalar(Scalar scalar) {
     if (scalar.kind() != ScalarType.TEXT || scalar.text().indexOf('$') < 0) {
       return scalar;
     }
@@ -67,18 +107,22 @@ final class VariableInterpolator {
         at = end + 1;
       } else {
         Matcher name = NAME.matcher(text).region(at + 1, text.length());
-        if (!name.lookingAt()) {
+        if (name.lookingAt()) {
+          out.append(valueOf(name.group(), sourcePosition));
+          at = name.end();
+        } else if (dialect == ComposeDialect.PROJECT) {
+          out.append(c);
+          at++;
+        } else {
           throw invalid(text, sourcePosition);
         }
-        out.append(variables.getOrDefault(name.group(), ""));
-        at = name.end();
       }
     }
     return out.toString();
   }
 
   /** Returns whether every {@code $} in {@code text} starts a variable or a {@code $$} escape. */
-  private static boolean isTemplate(String text) {
+  private boolean isTemplate(String text) {
     for (int at = text.indexOf('$'); at >= 0; at = text.indexOf('$', at)) {
       Matcher name = NAME.matcher(text).region(at + 1, text.length());
       if (text.startsWith("$$", at)) {
@@ -98,7 +142,7 @@ final class VariableInterpolator {
     return true;
   }
 
-  private static int closing(String text, int from, SourcePosition sourcePosition) {
+  private int closing(String text, int from, SourcePosition sourcePosition) {
     int end = end(text, from);
     if (end < 0) {
       throw invalid(text, sourcePosition);
@@ -107,10 +151,11 @@ final class VariableInterpolator {
   }
 
   /** Returns the index of the brace that closes the variable at {@code from}, or -1. */
-  private static int end(String text, int from) {
+  private int end(String text, int from) {
     int open = 0;
     for (int at = from + 1; at < text.length(); at++) {
-      if (text.charAt(at) == '{' && text.charAt(at - 1) == '$') {
+      if (text.charAt(at) == '{'
+          && (dialect == ComposeDialect.PROJECT || text.charAt(at - 1) == '$')) {
         open++;
       } else if (text.charAt(at) == '}' && --open == 0) {
         return at;
@@ -126,36 +171,44 @@ final class VariableInterpolator {
     }
     String value = variables.get(name.group());
     if (name.end() == inner.length()) {
-      return value == null ? "" : value;
+      return valueOf(name.group(), sourcePosition);
     }
     Matcher operator = OPERATOR.matcher(inner).region(name.end(), inner.length());
     if (!operator.lookingAt()) {
       throw invalid(whole, sourcePosition);
     }
     String rest = inner.substring(operator.end());
+    if (value == null) {
+      listener.unset(name.group(), sourcePosition, true);
+    }
     // A default such as a password hash contains dollar signs that must not be read as variables.
-    String word = isTemplate(rest) ? substitute(rest, sourcePosition, depth + 1) : rest;
+    Supplier<String> word =
+        () ->
+            dialect == ComposeDialect.PROJECT || isTemplate(rest)
+                ? substitute(rest, sourcePosition, depth + 1)
+                : rest;
     return choose(name.group(), value, operator.group(), word, sourcePosition);
   }
 
-  private static String choose(
+  private String choose(
       String name,
       @Nullable String value,
       String operator,
-      String word,
+      Supplier<String> word,
       SourcePosition sourcePosition) {
     boolean there = value != null && !(operator.startsWith(":") && value.isEmpty());
     return switch (operator.charAt(operator.length() - 1)) {
-      case '-' -> there && value != null ? value : word;
-      case '+' -> there ? word : "";
+      case '-' -> there && value != null ? value : word.get();
+      case '+' -> there ? word.get() : "";
       default -> {
         if (!there || value == null) {
           throw sourcePosition.error(
               "required variable "
                   + name
                   + " is missing a value"
-                  + (word.isEmpty() ? "" : ": " + word)
-                  + "; set it in the environment of this command");
+                  + (word.get().isEmpty() ? "" : ": " + word.get())
+                  + "; "
+                  + listener.remedy(name));
         }
         yield value;
       }

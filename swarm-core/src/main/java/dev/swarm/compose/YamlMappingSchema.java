@@ -21,6 +21,12 @@ final class YamlMappingSchema implements ComposeSchema {
 
   private final Map<String, KeyHandler> rules = new TreeMap<>();
 
+  YamlMappingSchema copy() {
+    YamlMappingSchema copy = new YamlMappingSchema();
+    copy.rules.putAll(rules);
+    return copy;
+  }
+
   YamlMappingSchema field(String name, ComposeSchema shape) {
     rules.put(
         name,

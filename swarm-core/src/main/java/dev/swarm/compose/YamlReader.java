@@ -11,6 +11,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.exceptions.Mark;
@@ -38,9 +40,11 @@ final class YamlReader {
 
   private final String file;
   private final ComposeWarnings composeWarnings;
+  private final Optional<Set<String>> replaced;
   private int values;
 
-  private YamlReader(String file, ComposeWarnings composeWarnings) {
+  private YamlReader(String file, ComposeWarnings composeWarnings, Optional<Set<String>> replaced) {
+    this.replaced = replaced;
     this.file = file;
     this.composeWarnings = composeWarnings;
   }
@@ -49,11 +53,15 @@ final class YamlReader {
    * Parses one YAML document.
    *
    * @param file the file name for error messages
+   * @param replaced receives the paths that are tagged {@code !reset} or {@code !override}; without
+   *     it, those tags are errors
    * @throws ComposeError if the YAML is invalid or the document is not a mapping
    */
-  static Mapping read(String file, String text, ComposeWarnings composeWarnings) {
+  static Mapping read(
+      String file, String text, ComposeWarnings composeWarnings, Optional<Set<String>> replaced) {
     try {
-      return new YamlReader(file, composeWarnings).document(YamlDocumentParser.parse(text));
+      return new YamlReader(file, composeWarnings, replaced)
+          .document(YamlDocumentParser.parse(text));
     } catch (YamlDocumentParser.InvalidYaml e) {
       throw new SourcePosition(file, e.line(), e.column(), "")
           .error(String.valueOf(e.getMessage()));
@@ -70,7 +78,8 @@ final class YamlReader {
       throw place(each.next(), "")
           .error(
               "a second document begins here; put each YAML document in its own file and pass each"
-                  + " file with -c");
+                  + " file with "
+                  + (replaced.isPresent() ? "-f" : "-c"));
     }
     if (yamlValue instanceof Mapping mapping) {
       return mapping;
@@ -116,6 +125,14 @@ final class YamlReader {
         throw place(tuple.getKeyNode(), sourcePosition.path())
             .error("a YAML mapping key must be a string");
       }
+      if (replaces(tuple.getValueNode())) {
+        replaced
+            .orElseThrow()
+            .add(sourcePosition.member(key.getValue()).path().replaceAll("\\.<<(\\[\\d+])?", ""));
+        if (tuple.getValueNode().getTag().getValue().equals("!reset")) {
+          continue;
+        }
+      }
       YamlValue yamlValue =
           value(tuple.getValueNode(), sourcePosition.member(key.getValue()).path(), depth + 1);
       SourcePosition keyPlace = place(key, sourcePosition.member(key.getValue()).path());
@@ -148,7 +165,7 @@ final class YamlReader {
 
   private Scalar scalar(ScalarNode node, SourcePosition sourcePosition) {
     String text = node.getValue();
-    String tag = node.getTag().getValue();
+    String tag = replaces(node) ? "str" : node.getTag().getValue();
     ScalarType scalarType =
         switch (tag.startsWith(TAGS) ? tag.substring(TAGS.length()) : tag) {
           case "null" -> ScalarType.NULL;
@@ -197,8 +214,12 @@ final class YamlReader {
     return new Scalar(sourcePosition, scalarType, canonical, false);
   }
 
-  private static void standard(Node node, SourcePosition sourcePosition, Tag expected) {
-    if (!node.getTag().equals(expected)) {
+  private boolean replaces(Node node) {
+    return replaced.isPresent() && Set.of("!reset", "!override").contains(node.getTag().getValue());
+  }
+
+  private void standard(Node node, SourcePosition sourcePosition, Tag expected) {
+    if (!node.getTag().equals(expected) && !replaces(node)) {
       throw sourcePosition.error(
           "the tag " + node.getTag().getValue() + " is not supported; remove it");
     }

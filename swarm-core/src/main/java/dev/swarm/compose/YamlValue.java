@@ -4,6 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** A YAML scalar, list or mapping in a Compose file, with its position. Immutable. */
 sealed interface YamlValue {
@@ -38,6 +42,10 @@ sealed interface YamlValue {
 
     static Scalar integer(SourcePosition sourcePosition, long number) {
       return new Scalar(sourcePosition, ScalarType.INTEGER, Long.toString(number), false);
+    }
+
+    static Scalar yes(SourcePosition sourcePosition) {
+      return new Scalar(sourcePosition, ScalarType.BOOLEAN, "true", false);
     }
 
     boolean isNull() {
@@ -116,6 +124,52 @@ sealed interface YamlValue {
       changed.put(key, yamlValue);
       places.putIfAbsent(key, yamlValue.place());
       return new Mapping(place, changed, places);
+    }
+
+    Mapping with(String key, String text) {
+      return with(key, Scalar.text(at(key), text));
+    }
+
+    Mapping with(String key, List<? extends YamlValue> items) {
+      return with(key, new Sequence(at(key), List.copyOf(items)));
+    }
+
+    /** Adds an item to the list at {@code key}, which may be missing. */
+    Mapping plus(String key, YamlValue item) {
+      return with(key, Stream.concat(items(key).stream(), Stream.of(item)).toList());
+    }
+
+    /** Changes the mapping at {@code key}, which may be missing. */
+    Mapping edit(String key, UnaryOperator<Mapping> change) {
+      return with(key, change.apply(child(key)));
+    }
+
+    Mapping retain(Predicate<String> key) {
+      Map<String, YamlValue> kept = new LinkedHashMap<>(entries);
+      kept.keySet().removeIf(key.negate());
+      return new Mapping(place, kept, keys);
+    }
+
+    boolean has(String key) {
+      return get(key).isPresent();
+    }
+
+    Set<String> names() {
+      return entries.keySet();
+    }
+
+    /** Returns the values, which must be mappings. */
+    List<Mapping> children() {
+      return names().stream().map(this::child).toList();
+    }
+
+    List<Mapping> mappings(String key) {
+      return items(key).stream().map(Mapping.class::cast).toList();
+    }
+
+    /** Returns the position of a key, or of this mapping if the key is missing. */
+    SourcePosition at(String key) {
+      return keys.getOrDefault(key, place);
     }
 
     Mapping without(String key) {

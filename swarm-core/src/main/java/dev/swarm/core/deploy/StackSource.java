@@ -20,4 +20,9 @@ public interface StackSource {
   default List<String> warnings() {
     return List.of();
   }
+
+  /** Returns the full names of services that a deploy neither submits nor prunes. */
+  default List<String> inactiveServices(String stack) {
+    return List.of();
+  }
 }

@@ -86,6 +86,11 @@ final class ServiceProgressLines {
   }
 
   static String cut(String error) {
-    return TextWidthCalculator.truncate(Printable.of(error), ERROR_WIDTH_MAX);
+    // The engine's prefix would leave no room for the path, and the path's end identifies it.
+    String text = Printable.of(error);
+    int missing = text.indexOf("bind source path does not exist");
+    return missing >= 0
+        ? text.substring(missing)
+        : TextWidthCalculator.truncate(text, ERROR_WIDTH_MAX);
   }
 }

@@ -24,6 +24,7 @@ public final class StackConfigCommand {
         "Output the final config file, after doing merges and interpolations",
         List.of(
             filesFlag(),
+            profileFlag(),
             Flag.toggle("skip-interpolation", "Skip interpolation and output only merged config")),
         StackConfigCommand::run);
   }
@@ -33,11 +34,17 @@ public final class StackConfigCommand {
         .withLetter('c');
   }
 
+  static Flag profileFlag() {
+    return Flag.list("profile", "name", "Activate the services of a profile, or of all with \"*\"");
+  }
+
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    commandContext.print(
-        load(commandContext, parsedFlags, !parsedFlags.on("skip-interpolation")).yaml());
+    ComposeProject project =
+        load(commandContext, parsedFlags, !parsedFlags.on("skip-interpolation"));
+    project.differences().forEach(commandContext.err()::print);
+    commandContext.print(project.yaml());
     return 0;
   }
 
@@ -51,6 +58,10 @@ public final class StackConfigCommand {
     }
     CommandContext.ClientEnvironment clientEnvironment = commandContext.clientEnvironment();
     return ComposeProject.load(
-        files, clientEnvironment.in(), clientEnvironment.environment(), interpolate);
+        files,
+        clientEnvironment.in(),
+        clientEnvironment.environment(),
+        interpolate,
+        parsedFlags.values("profile", name -> name));
   }
 }

@@ -39,6 +39,7 @@ final class StackDeployRequest {
     flags.addAll(
         List.of(
             StackConfigCommand.filesFlag(),
+            StackConfigCommand.profileFlag(),
             Flag.toggle("ordered", "Deploy each service after those in its depends_on"),
             Flag.toggle("prune", "Remove services that are no longer in the Compose files"),
             Flag.value(
@@ -96,6 +97,7 @@ final class StackDeployRequest {
         .setId(now.getEpochSecond() + "-" + now.getNano() + "-" + ProcessHandle.current().pid())
         .setSpec(spec)
         .setPrune(flags.on("prune"))
+        .addAllKeep(flags.on("prune") ? project.file().inactiveServices(stack) : List.of())
         .setRollbackOnFailure(flags.on("rollback-on-failure"))
         .setTimeout(Durations.toWire(timeout))
         .build();

@@ -10,6 +10,7 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.cli.json.RevisionJsonMappings;
 import dev.swarm.core.deploy.DeployRequests;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.port.Reason;
@@ -27,7 +28,8 @@ import java.util.Optional;
 record StackRequests(CommandContext context, String stack) {
   /** Returns empty if the managers cannot run the request themselves. */
   Optional<JsonNode> postIfSupported(String operation, DeployRequest request) throws IOException {
-    if (!DeployRequests.fits(request)) {
+    if (!DeployRequests.fits(request)
+        || (request.getKeepCount() > 0 && context.featureLevel() < FeatureLevel.COMPOSE_PROJECTS)) {
       return Optional.empty();
     }
     Requests<JsonNode> post =

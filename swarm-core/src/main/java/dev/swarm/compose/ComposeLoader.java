@@ -1,0 +1,278 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.TextDecoder;
+import dev.swarm.host.TextFileReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads, validates and merges Compose files. For a project, also follows {@code include} and {@code
+ * extends}.
+ *
+ * @param folder the base of relative paths
+ */
+record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, String> variables) {
+  static final List<String> SECTIONS =
+      List.of("services", "networks", "volumes", "secrets", "configs");
+
+  private static final int FILE_BYTES_MAX = 4 << 20;
+  private static final int DEPTH_MAX = 32;
+  private static final int READS_MAX = 2_000;
+
+  /** The state that the loaders of included and extended files share. */
+  static final class Shared {
+    final ComposeDialect dialect;
+    final ComposeWarnings warnings = new ComposeWarnings();
+
+    /** The relative bind sources as they were written, by their absolute paths. */
+    final Map<String, String> relativeBinds = new HashMap<>();
+
+    private final InputStream in;
+    private final boolean interpolate;
+    private final Map<String, String> texts = new HashMap<>();
+    private int reads;
+
+    Shared(ComposeDialect dialect, InputStream in, boolean interpolate) {
+      this.dialect = dialect;
+      this.in = in;
+      this.interpolate = interpolate;
+    }
+  }
+
+  /** One file, and the paths that it replaces instead of merging. */
+  private record Document(Mapping tree, Set<String> replaced) {}
+
+  Mapping load(List<String> files) throws IOException {
+    return load(files, 0);
+  }
+
+  private Mapping load(List<String> files, int depth) throws IOException {
+    Optional<Mapping> merged = Optional.empty();
+    for (String file : files) {
+      Document document = read(file);
+      Mapping tree = isProject() ? expand(document, depth) : document.tree();
+      merged = Optional.of(merged.map(base -> merge(base, "", document, tree)).orElse(tree));
+    }
+    Mapping all = merged.orElseThrow();
+    return isProject() ? ComposePathResolver.each(all, "services", this::withBuildContext) : all;
+  }
+
+  /** Returns the last {@code name:} of the files, which other values can refer to. */
+  Optional<String> declaredName(List<String> files) throws IOException {
+    Optional<String> name = Optional.empty();
+    for (String file : files.reversed()) {
+      if (name.isEmpty()) {
+        Mapping only = parse(file, new HashSet<>()).retain("name"::equals);
+        name =
+            ProjectSchema.FILE
+                .read(
+                    VariableInterpolator.ofProject(variables, shared.warnings).mapping(only),
+                    shared.warnings)
+                .text("name")
+                .filter(text -> !text.isEmpty());
+      }
+    }
+    return name;
+  }
+
+  private boolean isProject() {
+    return shared.dialect == ComposeDialect.PROJECT;
+  }
+
+  private Mapping merge(Mapping base, String prefix, Document document, Mapping over) {
+    return new ComposeFileMerger(shared.dialect)
+        .merge(ComposeFileMerger.without(base, prefix, document.replaced()), over);
+  }
+
+  private Mapping parse(String file, Set<String> replaced) throws IOException {
+    boolean stdin = file.equals(ComposeProject.STDIN);
+    String name = stdin ? "stdin" : file;
+    String text = shared.texts.get(file); // a pipe can be read only once
+    if (text == null) {
+      text =
+          stdin
+              ? TextDecoder.read(shared.in, name, FILE_BYTES_MAX)
+              : TextFileReader.read(Path.of(file), FILE_BYTES_MAX);
+      shared.texts.put(file, text);
+    }
+    return YamlReader.read(
+        name, text, shared.warnings, isProject() ? Optional.of(replaced) : Optional.empty());
+  }
+
+  private Document read(String file) throws IOException {
+    Set<String> replaced = new HashSet<>();
+    Mapping raw = parse(file, replaced);
+    ComposePathResolver paths = new ComposePathResolver(folder, variables);
+    Mapping tree =
+        ComposePathResolver.each(
+            isProject() ? readProject(raw, paths) : readStack(raw), "services", paths::binds);
+    for (String section : List.of("secrets", "configs")) {
+      tree =
+          ComposePathResolver.each(
+              tree,
+              section,
+              object -> isProject() ? paths.absolute(object, "file") : paths.file(object));
+    }
+    return new Document(tree, replaced);
+  }
+
+  private Mapping readStack(Mapping raw) {
+    StackDifferences differences = new StackDifferences(folder, shared.warnings);
+    VariableInterpolator interpolator =
+        new VariableInterpolator(variables, ComposeDialect.STACK, differences);
+    Mapping tree =
+        ComposeFileSchema.FILE.read(
+            shared.interpolate ? interpolator.mapping(raw) : raw, shared.warnings);
+    tree.child("services")
+        .children()
+        .forEach(service -> differences.check(service, folder, variables));
+    return ComposePathResolver.each(
+        tree.with("services", tree.child("services")),
+        "services",
+        new ComposeEnvFileResolver(folder, variables)::resolve);
+  }
+
+  private Mapping readProject(Mapping raw, ComposePathResolver paths) {
+    Mapping tree =
+        ProjectSchema.FILE.read(
+            VariableInterpolator.ofProject(variables, shared.warnings).mapping(raw),
+            shared.warnings);
+    return ComposePathResolver.each(
+        tree,
+        "services",
+        service -> {
+          service
+              .mappings("volumes")
+              .forEach(
+                  mount ->
+                      ComposePathResolver.relativeBind(mount)
+                          .ifPresent(
+                              source ->
+                                  shared.relativeBinds.put(paths.path(source), source.text())));
+          Mapping result = inherit(paths.inputs(service), "environment");
+          return result.has("build")
+              ? result.edit("build", build -> inherit(build, "args"))
+              : result;
+        });
+  }
+
+  /** Gives each name without a value the value of that variable. */
+  private Mapping inherit(Mapping parent, String key) {
+    Mapping values = parent.child(key);
+    for (String name : values.names()) {
+      String value = variables.get(name);
+      if (!values.has(name) && value != null) {
+        values = values.with(name, value);
+      }
+    }
+    return parent.has(key) ? parent.with(key, values) : parent;
+  }
+
+  private Mapping withBuildContext(Mapping service) {
+    return service.has("build") && !service.child("build").has("context")
+        ? service.edit("build", build -> build.with("context", folder.toString()))
+        : service;
+  }
+
+  private Mapping expand(Document document, int depth) {
+    Mapping included = Mapping.empty(document.tree().place());
+    for (Mapping entry : document.tree().mappings("include")) {
+      included =
+          new ComposeFileMerger(shared.dialect)
+              .merge(include(entry, depth).retain(SECTIONS::contains), included);
+    }
+    Document whole =
+        new Document(
+            merge(included, "", document, document.tree().without("include")), document.replaced());
+    Mapping services = whole.tree().child("services");
+    for (String name : services.names()) {
+      services = services.with(name, extended(whole, name, depth));
+    }
+    return whole.tree().with("services", services);
+  }
+
+  private Mapping include(Mapping entry, int depth) {
+    checkDepth(entry, depth);
+    List<String> files = entry.items("path").stream().map(each -> path(each).toString()).toList();
+    if (files.isEmpty()) {
+      throw entry.place().error("\"path:\" is missing: name the file to include");
+    }
+    Path base =
+        entry
+            .get("project_directory")
+            .map(this::path)
+            .orElse(ComposeProject.folder(files.getFirst()));
+    try {
+      List<Path> envFiles = entry.items("env_file").stream().map(this::path).toList();
+      return new ComposeLoader(
+              shared, base, DotEnvReader.environment(envFiles, base, variables, shared.warnings))
+          .load(files, depth + 1);
+    } catch (IOException e) {
+      throw entry.place().error(Reason.of(e));
+    }
+  }
+
+  private Mapping extended(Document document, String name, int depth) {
+    Mapping service = document.tree().child("services").child(name);
+    if (!service.has("extends")) {
+      return service;
+    }
+    Mapping reference = service.child("extends");
+    checkDepth(reference, depth);
+    ComposeLoader loader = this;
+    Document source = document;
+    if (reference.has("file")) {
+      String file = path(reference.get("file").orElseThrow()).toString();
+      loader = new ComposeLoader(shared, ComposeProject.folder(file), variables);
+      try {
+        source = loader.read(file);
+      } catch (IOException e) {
+        throw reference.at("file").error(Reason.of(e));
+      }
+    }
+    String base = reference.text("service").orElse("");
+    if (!source.tree().child("services").has(base)) {
+      throw reference
+          .place()
+          .error(
+              "%s has no service \"%s\"; name one of its services in \"service:\""
+                  .formatted(source.tree().place().file(), base));
+    }
+    Mapping merged =
+        merge(
+            loader.extended(source, base, depth + 1),
+            "services." + name + ".",
+            document,
+            service.without("extends"));
+    return new Mapping(service.place(), merged.entries(), merged.keys());
+  }
+
+  private void checkDepth(Mapping reference, int depth) {
+    if (depth > DEPTH_MAX || ++shared.reads > READS_MAX) {
+      throw reference
+          .place()
+          .error(
+              "\"include\" or \"extends\" forms a cycle, or is used too often; remove this"
+                  + " reference");
+    }
+  }
+
+  private Path path(YamlValue value) {
+    if (((Scalar) value).text().matches("(\\w+://|git@).*")) {
+      throw value
+          .place()
+          .error("remote files are not supported; download the file, and give its path");
+    }
+    return ComposePathResolver.resolve(folder, (Scalar) value).normalize();
+  }
+}

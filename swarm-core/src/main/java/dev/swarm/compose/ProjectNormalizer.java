@@ -1,0 +1,93 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reduces a project to its active services and the objects they use, and adds implied values. */
+final class ProjectNormalizer {
+  private ProjectNormalizer() {}
+
+  static Mapping normalize(Mapping whole, ComposeProfiles profiles, ComposeLoader loader) {
+    Mapping active = profiles.select(whole.child("services"));
+    var files = new ComposeEnvFileResolver(loader.folder(), loader.variables());
+    ComposeWarnings warnings = loader.shared().warnings;
+    Mapping tree =
+        ComposePathResolver.each(
+            whole.with("services", active),
+            "services",
+            given -> {
+              Mapping service = files.resolveInProject(given, "env_file", "environment", warnings);
+              service =
+                  withDefaults(files.resolveInProject(service, "label_file", "labels", warnings));
+              checkDependencies(service.child("depends_on"), active, whole.child("services"));
+              return service;
+            });
+    for (String section : List.of("networks", "volumes", "secrets", "configs")) {
+      Set<String> used =
+          tree.child("services").children().stream()
+              .flatMap(service -> references(service, section))
+              .collect(Collectors.toSet());
+      Mapping kept = tree.child(section).retain(used::contains);
+      tree = kept.names().isEmpty() ? tree.without(section) : tree.with(section, kept);
+    }
+    return tree;
+  }
+
+  private static Stream<String> references(Mapping service, String section) {
+    return section.equals("networks")
+        ? service.child(section).names().stream()
+        : Stream.of(service, service.child("build"))
+            .flatMap(user -> user.mappings(section).stream())
+            .flatMap(each -> each.text("source").stream());
+  }
+
+  private static Mapping withDefaults(Mapping given) {
+    Mapping service = given;
+    for (YamlValue link : given.items("links")) {
+      String name = ((Scalar) link).text().split(":", 2)[0];
+      service =
+          service.edit(
+              "depends_on",
+              all -> all.has(name) ? all : all.with(name, ProjectSchema.started(link.place())));
+    }
+    if (given.child("networks").names().isEmpty()
+        && !given.has("network_mode")
+        && !ComposeProcessSpecConverter.isProcess(given)) {
+      service =
+          service.edit(
+              "networks",
+              all -> all.with(ComposeObjectConverter.DEFAULT_NETWORK, Mapping.empty(all.place())));
+    }
+    if (given.has("volumes")) {
+      service =
+          service.with(
+              "volumes",
+              given.mappings("volumes").stream()
+                  .map(
+                      mount ->
+                          mount.with(
+                              "target",
+                              mount.text("target").orElseThrow().replaceAll("(?<=.)/+$", "")))
+                  .toList());
+    }
+    return service;
+  }
+
+  private static void checkDependencies(Mapping dependencies, Mapping active, Mapping all) {
+    for (String name : dependencies.names()) {
+      if (all.has(name)
+          && !active.has(name)
+          && !dependencies.child(name).text("required").orElse("").equals("false")) {
+        throw dependencies
+            .at(name)
+            .error(
+                "service %s is not active; activate its profile with --profile %s, or set \"required: false\""
+                    .formatted(name, ComposeProfiles.namesOf(all.child(name)).getFirst()));
+      }
+    }
+  }
+}

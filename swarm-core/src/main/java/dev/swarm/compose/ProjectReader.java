@@ -1,0 +1,192 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.core.Arguments;
+import dev.swarm.core.PublicApi;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds and reads a project as {@code docker compose} does. The methods correspond to its flags.
+ * Not thread-safe.
+ */
+@PublicApi
+public final class ProjectReader {
+  private static final List<String> NAMES =
+      List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
+  private static final List<String> OVERRIDES =
+      List.of(
+          "compose.override.yml",
+          "compose.override.yaml",
+          "docker-compose.override.yml",
+          "docker-compose.override.yaml");
+  private static final String NAME_VARIABLE = "COMPOSE_PROJECT_NAME";
+
+  private final Path start;
+  private final List<String> files = new ArrayList<>();
+  private final List<Path> envFiles = new ArrayList<>();
+  private final List<String> profiles = new ArrayList<>();
+  private Optional<Path> directory = Optional.empty();
+  private String name = "";
+  private Map<String, String> variables = System.getenv();
+  private InputStream in = InputStream.nullInputStream();
+
+  ProjectReader(Path start) {
+    this.start = start;
+  }
+
+  /** Adds a file, which overrides the earlier ones. No default file is then read. */
+  public ProjectReader file(Path file) {
+    Arguments.notNull("file", file);
+    files.add(start.resolve(file).toString());
+    return this;
+  }
+
+  /** Adds a file that messages call {@code stdin}. The caller closes the stream. */
+  public ProjectReader file(InputStream in) {
+    Arguments.notNull("in", in);
+    this.in = in;
+    files.add(ComposeProject.STDIN);
+    return this;
+  }
+
+  /** Adds a file of variables, to use instead of {@code .env}. */
+  public ProjectReader envFile(Path file) {
+    Arguments.notNull("file", file);
+    envFiles.add(start.resolve(file));
+    return this;
+  }
+
+  /** Activates a profile, or all profiles with {@code *}. */
+  public ProjectReader profile(String profile) {
+    Arguments.notNull("profile", profile);
+    profiles.add(profile);
+    return this;
+  }
+
+  /** Sets the project's name. */
+  public ProjectReader name(String name) {
+    Arguments.notNull("name", name);
+    this.name = name;
+    return this;
+  }
+
+  /** Sets the base of relative paths, which is otherwise the first file's directory. */
+  public ProjectReader directory(Path directory) {
+    Arguments.notNull("directory", directory);
+    this.directory = Optional.of(start.resolve(directory));
+    return this;
+  }
+
+  /** Sets the variables to use instead of this process's environment. */
+  public ProjectReader variables(Map<String, String> variables) {
+    Arguments.notNull("variables", variables);
+    this.variables = Map.copyOf(variables);
+    return this;
+  }
+
+  /**
+   * Reads the project.
+   *
+   * @throws IOException if there is no Compose file, or a file cannot be read
+   * @throws ComposeError if a file is invalid
+   */
+  public ComposeFile read() throws IOException {
+    var shared = new ComposeLoader.Shared(ComposeDialect.PROJECT, in, true);
+    List<Path> sources =
+        envFiles.isEmpty() ? paths(variables.getOrDefault("COMPOSE_ENV_FILES", ""), ",") : envFiles;
+    Map<String, String> all =
+        DotEnvReader.environment(sources, folder(files), variables, shared.warnings);
+    List<String> found = files.isEmpty() ? find(all).stream().map(Path::toString).toList() : files;
+    Path folder = folder(found);
+    if (sources.isEmpty() && !folder.equals(folder(files))) {
+      all = DotEnvReader.environment(sources, folder, all, shared.warnings);
+    }
+    String project = projectName(new ComposeLoader(shared, folder, all), found);
+    all.put(NAME_VARIABLE, project);
+    ComposeLoader loader = new ComposeLoader(shared, folder, Map.copyOf(all));
+    Mapping whole = loader.load(found).without("version").with("name", project);
+    return new ComposeProject(
+            whole,
+            ProjectNormalizer.normalize(whole, ComposeProfiles.of(profiles, all), loader),
+            loader)
+        .file();
+  }
+
+  private Path folder(List<String> given) {
+    return directory
+        .or(
+            () ->
+                given.stream()
+                    .filter(file -> !file.equals(ComposeProject.STDIN))
+                    .findFirst()
+                    .map(ComposeProject::folder))
+        .orElse(start)
+        .toAbsolutePath()
+        .normalize();
+  }
+
+  private List<Path> paths(String list, String separator) {
+    return Stream.of(list.split(Pattern.quote(separator), -1))
+        .filter(each -> !each.isEmpty())
+        .map(start::resolve)
+        .toList();
+  }
+
+  private List<Path> find(Map<String, String> all) throws IOException {
+    List<Path> listed =
+        paths(
+            all.getOrDefault("COMPOSE_FILE", ""),
+            all.getOrDefault("COMPOSE_PATH_SEPARATOR", File.pathSeparator));
+    if (!listed.isEmpty()) {
+      return listed;
+    }
+    if (!Files.isDirectory(folder(files))) {
+      throw new IOException("cannot read the project: " + folder(files) + " is not a directory");
+    }
+    for (Path at = directory.orElse(start);
+        at != null;
+        at = at.toAbsolutePath().normalize().getParent()) {
+      Optional<Path> main = first(at, NAMES);
+      if (main.isPresent()) {
+        return Stream.concat(main.stream(), first(at, OVERRIDES).stream()).toList();
+      }
+    }
+    throw new IOException(
+        "no compose.yaml or docker-compose.yml in %s or its parents; name the file with -f"
+            .formatted(folder(files)));
+  }
+
+  private static Optional<Path> first(Path folder, List<String> names) {
+    return names.stream().map(folder::resolve).filter(Files::exists).findFirst();
+  }
+
+  private String projectName(ComposeLoader loader, List<String> found) throws IOException {
+    String chosen = name.isEmpty() ? loader.variables().getOrDefault(NAME_VARIABLE, "") : name;
+    if (chosen.isEmpty()) {
+      chosen =
+          loader
+              .declaredName(found)
+              .orElse(Objects.toString(loader.folder().getFileName(), ""))
+              .toLowerCase(Locale.ROOT)
+              .replaceAll("^[^a-z0-9]+|[^a-z0-9_-]", "");
+    }
+    if (!chosen.matches("[a-z0-9][a-z0-9_-]*")) {
+      throw new ComposeError(
+          "invalid project name \"%s\": choose one with -p that has lowercase letters, digits, - and _, and begins with a letter or digit"
+              .formatted(chosen));
+    }
+    return chosen;
+  }
+}

@@ -1,0 +1,121 @@
+package dev.swarm.compose;
+
+import static dev.swarm.compose.ComposeValueSchemas.BOOLEAN;
+import static dev.swarm.compose.ComposeValueSchemas.BYTES;
+import static dev.swarm.compose.ComposeValueSchemas.CPUS;
+import static dev.swarm.compose.ComposeValueSchemas.INTEGER;
+import static dev.swarm.compose.ComposeValueSchemas.LABELS;
+import static dev.swarm.compose.ComposeValueSchemas.TEXT;
+import static dev.swarm.compose.ComposeValueSchemas.TEXTS;
+import static dev.swarm.compose.ComposeValueSchemas.TEXT_OR_TEXTS;
+import static dev.swarm.compose.ComposeValueSchemas.VARIABLES;
+import static dev.swarm.compose.ComposeValueSchemas.list;
+import static dev.swarm.compose.ComposeValueSchemas.map;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.compose.YamlValue.Sequence;
+import dev.swarm.core.text.NumberParser;
+
+/** Extends the schema of a stack's file with the keys that only a project uses. */
+final class ProjectSchema {
+  private static final YamlMappingSchema BUILD =
+      new YamlMappingSchema()
+          .field("context", TEXT)
+          .field("dockerfile", TEXT)
+          .field("dockerfile_inline", TEXT)
+          .field("target", TEXT)
+          .field("network", TEXT)
+          .field("args", VARIABLES)
+          .field("labels", LABELS)
+          .field("additional_contexts", LABELS)
+          .field("ssh", ComposeValueSchemas.oneOr(VARIABLES))
+          .field("cache_from", TEXTS)
+          .field("cache_to", TEXTS)
+          .field("tags", TEXTS)
+          .field("platforms", TEXTS)
+          .field("entitlements", TEXTS)
+          .field("no_cache", BOOLEAN)
+          .field("pull", BOOLEAN)
+          .field("shm_size", BYTES)
+          .field("extra_hosts", ComposeServiceSchema::hosts)
+          .field("secrets", list(ComposeServiceSchema::file))
+          .unsupported(
+              "isolation", "privileged", "ulimits", "provenance", "sbom", "no_cache_filter");
+
+  private static final YamlMappingSchema SERVICE =
+      ComposeServiceSchema.SERVICE
+          .copy()
+          .field("build", shortFor("context", BUILD))
+          .field(
+              "extends",
+              shortFor(
+                  "service", new YamlMappingSchema().field("service", TEXT).field("file", TEXT)))
+          .field("depends_on", ProjectSchema::dependencies)
+          .field("label_file", ComposeEnvFileResolver.SCHEMA)
+          .field("container_name", TEXT)
+          .field("links", TEXTS)
+          .field("expose", TEXTS)
+          .field("profiles", TEXTS)
+          .field("network_mode", TEXT)
+          .field("platform", TEXT)
+          .field("pull_policy", TEXT)
+          .field("runtime", TEXT)
+          .field("cpus", CPUS)
+          .field("cpu_quota", INTEGER)
+          .field("cpu_period", INTEGER)
+          .field("pids_limit", INTEGER)
+          .field("mem_limit", BYTES)
+          .field("mem_reservation", BYTES)
+          .field("mem_swappiness", INTEGER)
+          .field("memswap_limit", ComposeValueSchemas.checked(ProjectSchema::swapLimit))
+          .unsupported("cpu_shares")
+          .ignored("develop")
+          .unchecked("cpuset", "volumes_from", "volume_driver");
+
+  static final YamlMappingSchema FILE =
+      ComposeFileSchema.FILE
+          .copy()
+          .field("name", TEXT)
+          .field("services", ComposeFileSchema.services(SERVICE))
+          .field(
+              "include",
+              list(
+                  shortFor(
+                      "path",
+                      new YamlMappingSchema()
+                          .field("path", TEXT_OR_TEXTS)
+                          .field("env_file", TEXT_OR_TEXTS)
+                          .field("project_directory", TEXT))));
+
+  private ProjectSchema() {}
+
+  /** Returns the bytes of {@code memswap_limit}, or -1 for no limit. */
+  static long swapLimit(String text) {
+    return text.equals("-1") ? -1 : NumberParser.bytes(text);
+  }
+
+  /** Reads a scalar as a mapping with only that key. */
+  private static ComposeSchema shortFor(String key, YamlMappingSchema schema) {
+    return (value, warnings) ->
+        schema.read(
+            value instanceof Scalar ? Mapping.empty(value.place()).with(key, value) : value,
+            warnings);
+  }
+
+  private static YamlValue dependencies(YamlValue value, ComposeWarnings warnings) {
+    if (!(value instanceof Sequence)) {
+      return map(ServiceDependencies.LONG_SYNTAX).read(value, warnings);
+    }
+    Mapping all = Mapping.empty(value.place());
+    for (YamlValue name : ((Sequence) TEXTS.read(value, warnings)).items()) {
+      all = all.with(((Scalar) name).text(), started(name.place()));
+    }
+    return all;
+  }
+
+  /** Returns the dependency that a plain service name stands for. */
+  static Mapping started(SourcePosition position) {
+    return Mapping.empty(position).with("condition", "service_started");
+  }
+}

@@ -1,0 +1,120 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.host.TextFileReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Warns when a stack reads a file differently than Docker Compose. No warning quotes a value. */
+final class StackDifferences implements VariableInterpolator.UnsetListener {
+  private static final Pattern DECORATED =
+      Pattern.compile("\\s*([^#=\\s]+)=(?:([\"'].*)|(.* #.*)|\\s.*|.*\\s)");
+
+  private final ComposeWarnings warnings;
+  private final Path dotEnv;
+  private final Map<String, Boolean> inDotEnv = new HashMap<>();
+
+  StackDifferences(Path folder, ComposeWarnings warnings) {
+    this.warnings = warnings;
+    dotEnv = folder.resolve(".env");
+  }
+
+  private boolean isInDotEnv(String name) {
+    return inDotEnv.computeIfAbsent(
+        name,
+        _ ->
+            lines(dotEnv).stream()
+                .anyMatch(
+                    Pattern.compile("^\\s*(export\\s+)?" + Pattern.quote(name) + "\\s*[=:]")
+                        .asPredicate()));
+  }
+
+  @Override
+  public void unset(String name, SourcePosition position, boolean hasDefault) {
+    if (isInDotEnv(name)) {
+      warnings.differs(
+          name, position.describe("variable " + name + " is not set; " + remedy(name)));
+    } else if (!hasDefault) {
+      warnings.differs(
+          name,
+          position.describe(
+              "variable "
+                  + name
+                  + " is not set, and becomes empty; export it, or put it in .env and use 'swarm"
+                  + " compose up'"));
+    }
+  }
+
+  @Override
+  public String remedy(String name) {
+    return isInDotEnv(name)
+        ? "a stack ignores its value in .env, so export it, or use 'swarm compose up'"
+        : "set it in the environment of this command";
+  }
+
+  /** Checks a service whose paths are as written. */
+  void check(Mapping service, Path folder, Map<String, String> variables) {
+    service
+        .child("environment")
+        .entries()
+        .forEach(
+            (name, value) -> {
+              if (YamlValue.isNull(value) && !variables.containsKey(name)) {
+                unset(name, value.place(), true);
+              }
+            });
+    for (Mapping file : service.mappings("env_file")) {
+      checkEnvFile(
+          ComposePathResolver.resolve(folder, file.scalar("path").orElseThrow()).normalize());
+    }
+    for (Mapping mount : service.mappings("volumes")) {
+      ComposePathResolver.relativeBind(mount)
+          .ifPresent(
+              source ->
+                  warnings.differs(
+                      source.place().toString(),
+                      source
+                          .place()
+                          .describe(
+                              "a stack does not send "
+                                  + source.text()
+                                  + " to the nodes, so each node needs the same absolute path as"
+                                  + " this machine; to send it, use 'swarm compose up'")));
+    }
+  }
+
+  private void checkEnvFile(Path file) {
+    List<String> lines = lines(file);
+    for (int i = 0; i < lines.size(); i++) {
+      Matcher line = DECORATED.matcher(lines.get(i));
+      if (line.matches()) {
+        SourcePosition position = new SourcePosition(file.toString(), i + 1, 1, line.group(1));
+        String kept =
+            line.group(2) != null
+                ? "quotes"
+                : line.group(3) != null ? "comments" : "surrounding spaces";
+        warnings.differs(
+            position.toString(),
+            position.describe(
+                "a stack keeps " + kept + " in the value; remove them, or use 'swarm compose up'"));
+      }
+    }
+  }
+
+  /** A pipe can be read only once, and a check must not fail a deploy. */
+  private static List<String> lines(Path file) {
+    try {
+      return Files.isRegularFile(file)
+          ? TextFileReader.read(file, DotEnvReader.BYTES_MAX).lines().toList()
+          : List.of();
+    } catch (IOException e) {
+      return List.of();
+    }
+  }
+}
