@@ -6,6 +6,9 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 
@@ -41,5 +44,18 @@ public final class ComposeFixture {
 
   public static StackSpec spec(String yaml) throws IOException {
     return project(yaml).file().toSpec("app", false);
+  }
+
+  /** Writes files, each of which starts with a line {@code == PATH}, and returns the directory. */
+  public static Path write(Path directory, String files) throws IOException {
+    String[] parts = files.split("(?m)^== ", -1);
+    for (int i = 1; i < parts.length; i++) {
+      String[] part = parts[i].split("\n", 2);
+      Path file = directory.resolve(part[0]);
+      Files.createDirectories(file.resolveSibling(""));
+      Files.setPosixFilePermissions(
+          Files.writeString(file, part[1]), PosixFilePermissions.fromString("rw-r--r--"));
+    }
+    return directory;
   }
 }

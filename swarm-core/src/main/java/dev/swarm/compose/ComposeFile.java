@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One or more Compose files, merged and validated as {@code swarm stack deploy} does. Relative
@@ -84,7 +85,7 @@ public final class ComposeFile implements StackSource {
   /**
    * {@inheritDoc} Reads the files of its secrets and configs on each call.
    *
-   * @param ordered whether {@code depends_on} applies
+   * @param ordered whether {@code depends_on} applies; in a project, it always does
    * @throws ComposeError if the stack is invalid, or the file of a secret or config cannot be read
    * @throws IllegalArgumentException if the stack's name is invalid
    */
@@ -92,6 +93,13 @@ public final class ComposeFile implements StackSource {
   public StackSpec toSpec(String stack, boolean ordered) {
     Arguments.notNull("stack", stack);
     StackNamespace namespace = StackNamespace.named(stack);
+    return project.isProject()
+        ? new ProjectTranslator(project, namespace).toSpec()
+        : convert(project, namespace, ordered).build();
+  }
+
+  static StackSpec.Builder convert(
+      ComposeProject project, StackNamespace namespace, boolean ordered) {
     StackSpec.Builder spec = StackSpec.newBuilder();
     ComposeServiceConverter services = new ComposeServiceConverter(project, namespace);
     project.serviceNames().forEach(name -> spec.addServicesBuilder().setSpec(services.spec(name)));
@@ -99,7 +107,7 @@ public final class ComposeFile implements StackSource {
       new ServiceDependencies(project, namespace).addTo(spec);
     }
     new ComposeObjectConverter(project, namespace).addObjects(spec);
-    return spec.build();
+    return spec;
   }
 
   @Override
@@ -125,6 +133,25 @@ public final class ComposeFile implements StackSource {
   /** Returns the merged files as YAML, with their variables substituted. */
   public String yaml() {
     return project.yaml();
+  }
+
+  /**
+   * Returns the names of the volumes that are not external, including those of inactive profiles
+   * and of a project's writable directories.
+   */
+  public List<String> volumeNames(String stack) {
+    Arguments.notNull("stack", stack);
+    StackNamespace namespace = StackNamespace.named(stack);
+    YamlValue.Mapping declared = project.whole().child("volumes");
+    LocalBinds binds = new LocalBinds(project, namespace);
+    return Stream.concat(
+            declared.names().stream()
+                .filter(key -> !declared.child(key).on("external"))
+                .map(key -> ComposeValues.name(namespace, key, declared.child(key))),
+            binds.volumes().keySet().stream()
+                .filter(_ -> project.isProject())
+                .map(binds::volumeName))
+        .toList();
   }
 
   ComposeProject contents() {

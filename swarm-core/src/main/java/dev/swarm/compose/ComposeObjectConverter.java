@@ -29,8 +29,8 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
   static final String DEFAULT_NETWORK = "default";
 
   // The smallest sizes that the managers reject, as Docker's do.
-  private static final int SECRET_KIB = 500;
-  private static final int CONFIG_KIB = 1000;
+  static final int SECRET_KIB = 500;
+  static final int CONFIG_KIB = 1000;
 
   void addObjects(StackSpec.Builder spec) {
     for (String name : own("networks", usedNetworks(project.services()))) {

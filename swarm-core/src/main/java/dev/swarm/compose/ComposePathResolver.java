@@ -40,7 +40,7 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
             source -> mount.text("type").orElse("").equals("bind") && !isAbsolute(source.text()));
   }
 
-  /** Resolves the paths that a project uses only after its files are merged. */
+  /** Normalizes the other paths of a project's service. */
   Mapping inputs(Mapping service) {
     Mapping result = service;
     for (String key : List.of("env_file", "label_file")) {
@@ -49,6 +49,18 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
             result.with(
                 key, service.mappings(key).stream().map(file -> absolute(file, "path")).toList());
       }
+    }
+    if (service.has("volumes")) {
+      result =
+          result.with(
+              "volumes",
+              service.mappings("volumes").stream()
+                  .map(
+                      mount ->
+                          mount.with(
+                              "target",
+                              mount.text("target").orElseThrow().replaceAll("(?<=.)/+$", "")))
+                  .toList());
     }
     return service.has("build") ? result.edit("build", this::build) : result;
   }

@@ -33,6 +33,11 @@ final class ComposeWarnings {
     unsupported.add(key);
   }
 
+  /** Drops the warnings about keys that another check handles. */
+  void handled(Set<String> keys) {
+    unsupported.removeAll(keys);
+  }
+
   void deprecated(String key, String reason) {
     deprecated.put(key, reason);
   }

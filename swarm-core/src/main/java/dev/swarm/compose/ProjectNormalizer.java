@@ -62,18 +62,7 @@ final class ProjectNormalizer {
               "networks",
               all -> all.with(ComposeObjectConverter.DEFAULT_NETWORK, Mapping.empty(all.place())));
     }
-    if (given.has("volumes")) {
-      service =
-          service.with(
-              "volumes",
-              given.mappings("volumes").stream()
-                  .map(
-                      mount ->
-                          mount.with(
-                              "target",
-                              mount.text("target").orElseThrow().replaceAll("(?<=.)/+$", "")))
-                  .toList());
-    }
+
     return service;
   }
 

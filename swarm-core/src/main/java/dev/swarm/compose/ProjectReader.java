@@ -117,6 +117,7 @@ public final class ProjectReader {
     all.put(NAME_VARIABLE, project);
     ComposeLoader loader = new ComposeLoader(shared, folder, Map.copyOf(all));
     Mapping whole = loader.load(found).without("version").with("name", project);
+    shared.warnings.handled(ProjectLimits.keys());
     return new ComposeProject(
             whole,
             ProjectNormalizer.normalize(whole, ComposeProfiles.of(profiles, all), loader),

@@ -216,7 +216,10 @@ final class VariableInterpolator {
   }
 
   private static ComposeError invalid(String text, SourcePosition sourcePosition) {
+    // A value without a path is from an env file, and may be a password.
     return sourcePosition.error(
-        "invalid interpolation format: \"" + text + "\"; write $$ for a dollar sign");
+        "invalid interpolation format"
+            + (sourcePosition.path().isEmpty() ? "" : ": \"" + text + "\"")
+            + "; write $$ for a dollar sign");
   }
 }

@@ -125,7 +125,12 @@ final class YamlReader {
         throw place(tuple.getKeyNode(), sourcePosition.path())
             .error("a YAML mapping key must be a string");
       }
-      if (replaces(tuple.getValueNode())) {
+      // A null command restores the image's default.
+      boolean cleared =
+          replaced.isPresent()
+              && tuple.getValueNode().getTag().equals(Tag.NULL)
+              && key.getValue().matches("command|entrypoint");
+      if (cleared || replaces(tuple.getValueNode())) {
         replaced
             .orElseThrow()
             .add(sourcePosition.member(key.getValue()).path().replaceAll("\\.<<(\\[\\d+])?", ""));

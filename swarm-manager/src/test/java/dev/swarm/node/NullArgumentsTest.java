@@ -85,6 +85,7 @@ class NullArgumentsTest {
               InitRequest.of(""),
               AdoptRequest.defaults(),
               DeployOptions.defaults(),
+              ComposeFile.project(Path.of("")),
               DrainOptions.defaults(),
               MaintenanceSettings.defaults(),
               LogQuery.all(),

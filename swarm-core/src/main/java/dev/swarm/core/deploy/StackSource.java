@@ -3,6 +3,7 @@ package dev.swarm.core.deploy;
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.StackSpec;
 import java.util.List;
+import java.util.Objects;
 
 /** Describes a stack to deploy, such as a Compose file or a stack that is built in code. */
 @PublicApi
@@ -23,6 +24,7 @@ public interface StackSource {
 
   /** Returns the full names of services that a deploy neither submits nor prunes. */
   default List<String> inactiveServices(String stack) {
+    Objects.requireNonNull(stack, "stack must not be null");
     return List.of();
   }
 }

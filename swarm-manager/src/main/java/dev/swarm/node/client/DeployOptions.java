@@ -1,9 +1,10 @@
 package dev.swarm.node.client;
 
+import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.ResolveImage;
-import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.deploy.StackSource;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.spec.Durations;
@@ -14,10 +15,13 @@ import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.ImagesGrpc;
 import dev.swarm.v1.ResolveImageRequest;
 import dev.swarm.v1.StackSpec;
-import docker.swarmkit.v1.Service;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The options of a deploy or its plan, like the flags of {@code swarm stack deploy}. Immutable:
@@ -27,13 +31,13 @@ import java.util.Map;
 public final class DeployOptions {
   private final DeployRequest request;
   private final boolean ordered;
-  private final ResolveImage resolveImage;
+  private final Optional<ResolveImage> resolveImage;
   private final Map<String, String> credentials;
 
   private DeployOptions(
       DeployRequest request,
       boolean ordered,
-      ResolveImage resolveImage,
+      Optional<ResolveImage> resolveImage,
       Map<String, String> credentials) {
     this.request = request;
     this.ordered = ordered;
@@ -43,8 +47,7 @@ public final class DeployOptions {
 
   /** Returns options that pin every image to its digest, and set no timeout. */
   public static DeployOptions defaults() {
-    return new DeployOptions(
-        DeployRequest.getDefaultInstance(), false, ResolveImage.ALWAYS, Map.of());
+    return new DeployOptions(DeployRequest.getDefaultInstance(), false, Optional.empty(), Map.of());
   }
 
   /** Removes the services of the stack that its source no longer has. */
@@ -68,10 +71,13 @@ public final class DeployOptions {
     return new DeployOptions(request, true, resolveImage, credentials);
   }
 
-  /** Sets when to ask the registry for the digests of images. */
+  /**
+   * Sets when to ask the registry for the digests of images. The default is {@code ALWAYS}, and
+   * {@code CHANGED} for a Compose project.
+   */
   public DeployOptions resolveImage(ResolveImage when) {
     Arguments.notNull("when", when);
-    return new DeployOptions(request, ordered, when, credentials);
+    return new DeployOptions(request, ordered, Optional.of(when), credentials);
   }
 
   /**
@@ -100,19 +106,47 @@ public final class DeployOptions {
     return credentials.getOrDefault(registryOf(image), "");
   }
 
-  DeployRequest requestFor(String stack, StackSource source, RetryingManagerConnection connection) {
-    ImageLookups lookups =
-        new ImageLookups(image -> lookUp(image, connection), this::credentialsFor);
+  DeployRequest requestFor(StackSource source, ClientProjectCluster cluster) {
     StackSpec spec =
-        lookups.addTo(
-            source.toSpec(stack, ordered),
-            resolveImage,
-            () ->
-                new Services(connection)
-                    .list(Map.of(StackNamespace.LABEL, stack)).stream()
-                        .map(Service::getSpec)
-                        .toList());
-    return request.toBuilder().setStack(stack).setSpec(spec).build();
+        lookups(cluster)
+            .addTo(
+                source.toSpec(cluster.stack(), ordered),
+                resolveImage.orElse(ResolveImage.ALWAYS),
+                cluster::services);
+    return header(source, cluster).setSpec(spec).build();
+  }
+
+  /** Plans the deploy of a Compose project. Returns empty for any other source. */
+  Optional<ProjectDeploy> projectDeploy(StackSource source, ClientProjectCluster cluster) {
+    if (!(source instanceof ComposeFile file) || file.projectName().isEmpty()) {
+      return Optional.empty();
+    }
+    cluster.requireFeatureLevel("deploy a Compose project");
+    try {
+      return Optional.of(
+          new ProjectDeploy(
+              file,
+              header(source, cluster).build(),
+              lookups(cluster),
+              resolveImage.orElse(ResolveImage.CHANGED),
+              cluster));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private DeployRequest.Builder header(StackSource source, ClientProjectCluster cluster) {
+    List<String> keep = request.getPrune() ? source.inactiveServices(cluster.stack()) : List.of();
+    if (!keep.isEmpty()
+        && cluster.services().stream()
+            .anyMatch(spec -> keep.contains(spec.getAnnotations().getName()))) {
+      cluster.requireFeatureLevel("prune a stack that runs services of an inactive profile");
+    }
+    return request.toBuilder().setStack(cluster.stack()).addAllKeep(keep);
+  }
+
+  private ImageLookups lookups(ClientProjectCluster cluster) {
+    return new ImageLookups(image -> lookUp(image, cluster.connection()), this::credentialsFor);
   }
 
   private ImageLookup lookUp(String image, RetryingManagerConnection connection) {

@@ -1,8 +1,13 @@
 package dev.swarm.node.client;
 
+import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.deploy.StackSource;
+import dev.swarm.core.progress.NodeProgress;
+import dev.swarm.core.spec.SystemService;
+import dev.swarm.core.wire.FromWire;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.FinishRevisionRequest;
@@ -15,7 +20,14 @@ import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackRevision;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.SwarmException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
@@ -26,6 +38,7 @@ import java.util.UUID;
 @PublicApi
 public final class Stacks {
   private final RetryingManagerConnection connection;
+  private final SwarmClient client;
   private final RevisionCalls calls;
 
   /**
@@ -47,7 +60,8 @@ public final class Stacks {
     }
   }
 
-  Stacks(RetryingManagerConnection connection) {
+  Stacks(SwarmClient client, RetryingManagerConnection connection) {
+    this.client = client;
     this.connection = connection;
     this.calls = new RevisionCalls(connection);
   }
@@ -62,6 +76,9 @@ public final class Stacks {
    * Creates or updates a stack, and supersedes a deploy of it that is still running. Returns once
    * the managers have accepted the whole stack. A rejected deploy changes nothing.
    *
+   * <p>For a Compose project, first builds and pushes its images and fills its new volumes. The
+   * warnings then also say what became of each mount.
+   *
    * @param source a {@code ComposeFile}, or a stack from {@link Specs#stack}
    * @throws dev.swarm.worker.api.InvalidRequestException if an object is invalid, or the swarm is
    *     below feature level 7
@@ -69,10 +86,21 @@ public final class Stacks {
    */
   public StackDeploy deploy(String stack, StackSource source, DeployOptions options) {
     Arguments.notNull("stack", stack, "source", source, "options", options);
-    DeployResponse response = deploy(options.requestFor(stack, source, connection)).response();
+    ClientProjectCluster cluster = new ClientProjectCluster(client, connection, stack);
+    Optional<ProjectDeploy> project = options.projectDeploy(source, cluster);
+    DeployRequest request;
+    try {
+      request = project.isPresent() ? project.get().prepare() : options.requestFor(source, cluster);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     return new StackDeploy(
         connection,
-        DeployResponse.newBuilder().addAllWarnings(source.warnings()).mergeFrom(response).build());
+        DeployResponse.newBuilder()
+            .addAllWarnings(source.warnings())
+            .addAllWarnings(project.map(ProjectDeploy::mountNotes).orElse(List.of()))
+            .mergeFrom(deploy(request).response())
+            .build());
   }
 
   /** Deploys a complete request, without looking up images. */
@@ -92,13 +120,20 @@ public final class Stacks {
 
   /**
    * Returns what a deploy would do, and changes nothing. The objects that the managers would reject
-   * are the errors of the plan's prediction.
+   * are the errors of the plan's prediction; for a Compose project, they cause a {@code
+   * ComposeError}.
    */
   public StackPlan plan(String stack, StackSource source, DeployOptions options) {
     Arguments.notNull("stack", stack, "source", source, "options", options);
+    ClientProjectCluster cluster = new ClientProjectCluster(client, connection, stack);
+    Optional<ProjectDeploy> project = options.projectDeploy(source, cluster);
     return StackPlan.newBuilder()
         .addAllWarnings(source.warnings())
-        .mergeFrom(plan(options.requestFor(stack, source, connection)))
+        .addAllWarnings(project.map(ProjectDeploy::planNotes).orElse(List.of()))
+        .mergeFrom(
+            project
+                .map(ProjectDeploy::plan)
+                .orElseGet(() -> plan(options.requestFor(source, cluster))))
         .build();
   }
 
@@ -202,6 +237,44 @@ public final class Stacks {
         revision(response.getRecorded()),
         calls.rollouts(response.getServicesList()),
         response.getWarningsList());
+  }
+
+  /**
+   * Removes a stack's services, secrets, configs, networks and revisions, and waits until its tasks
+   * have stopped. Its volumes stay.
+   *
+   * @throws dev.swarm.worker.api.InvalidRequestException if the stack has a system service, or
+   *     another service uses one of its objects
+   * @throws WaitTimeoutException if a task has not stopped in time
+   */
+  public void remove(String stack, Duration timeout) {
+    Arguments.notNull("stack", stack, "timeout", timeout);
+    Map<String, String> label = Map.of(StackNamespace.LABEL, StackNamespace.named(stack).name());
+    for (var service : client.services().list(label)) {
+      if (FromWire.service(service).isSystem()) {
+        throw new InvalidRequestException(
+            SystemService.removalRefusal(service.getSpec().getAnnotations().getName()), null);
+      }
+    }
+    removeHistory(stack);
+    List<String> services =
+        client.services().list(label).stream().map(each -> each.getId()).toList();
+    services.forEach(client.services()::remove);
+    client.secrets().list(label).forEach(each -> client.secrets().remove(each.getId()));
+    client.configs().list(label).forEach(each -> client.configs().remove(each.getId()));
+    client.networks().list(label).forEach(each -> client.networks().remove(each.getId()));
+    var _ =
+        ConditionPoller.await(
+            connection,
+            timeout,
+            "the tasks of stack " + stack + " to stop",
+            poll ->
+                new Tasks(poll)
+                    .list().stream()
+                        .filter(task -> services.contains(task.getServiceId()))
+                        .toList(),
+            NodeProgress::stopped,
+            SwarmException::new);
   }
 
   /** Removes all revisions of a stack, and ends its deploy. Its services are not affected. */

@@ -217,7 +217,7 @@ public final class SwarmClient implements AutoCloseable {
 
   /** Returns the operations on stack revisions. */
   public Stacks stacks() {
-    return new Stacks(retryingManagerConnection);
+    return new Stacks(this, retryingManagerConnection);
   }
 
   /**

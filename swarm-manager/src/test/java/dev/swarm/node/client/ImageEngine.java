@@ -28,7 +28,7 @@ final class ImageEngine extends SimpleEngine {
   protected void run(TaskContext task) throws InterruptedException {
     switch (task.task().getSpec().getContainer().getImage()) {
       case "fail" -> throw new IllegalStateException("out of cheese");
-      case "exit" -> {}
+      case "exit", "exit:latest" -> {}
       default -> {
         while (true) {
           task.log(output.take());

@@ -6,16 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.compose.ComposeFile;
+import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.testing.ComposeFixture;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import docker.swarmkit.v1.Service;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class StacksTest {
   private static final DeployOptions OPTIONS = DeployOptions.defaults();
@@ -111,5 +118,37 @@ class StacksTest {
     stacks.deploy("shop", Specs.stack().service(service("web", "web:1")));
     assertEquals(
         "web:2", client.services().get("web").getSpec().getTask().getContainer().getImage());
+  }
+
+  @Test
+  void projectStartsExitedServicesAgainKeepsInactiveOnesAndIsRemoved(@TempDir Path folder)
+      throws IOException {
+    cluster.addNode("worker");
+    ComposeFixture.write(
+        folder,
+        """
+        == compose.yaml
+        services:
+          web: {image: web, network_mode: host, volumes: ["./site.conf:/site.conf"], deploy: {update_config: {monitor: 1ms}}}
+          reset: {image: exit, network_mode: host, profiles: [tools]}
+        == site.conf
+        one
+        """);
+    DeployOptions options = OPTIONS.prune().resolveImage(ResolveImage.NEVER);
+    ComposeFile all = ComposeFile.project(folder).profile("tools").read();
+    assertTrue(stacks.plan("shop", all, options).getWarnings(0).startsWith("./site.conf: sent as"));
+    stacks.deploy("shop", all, options).await(TIMEOUT);
+    stacks.deploy("shop", all, options).await(TIMEOUT);
+    assertEquals(1, client.tasks().ofService("shop_web").size());
+    assertEquals(2, client.tasks().ofService("shop_reset").size());
+
+    Files.writeString(folder.resolve("site.conf"), "two");
+    stacks.deploy("shop", ComposeFile.project(folder).read(), options).await(TIMEOUT);
+    assertEquals(2, client.tasks().ofService("shop_web").size());
+    assertEquals(2, client.tasks().ofService("shop_reset").size());
+
+    stacks.remove("shop", TIMEOUT);
+    assertEquals(List.of(), services());
+    assertEquals(List.of(), client.configs().list());
   }
 }

@@ -54,6 +54,7 @@ import dev.swarm.cli.client.command.service.ServiceRollbackCommand;
 import dev.swarm.cli.client.command.service.ServiceScaleCommand;
 import dev.swarm.cli.client.command.service.ServiceUpdateActionCommands;
 import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
+import dev.swarm.cli.client.command.stack.ComposeCommands;
 import dev.swarm.cli.client.command.stack.StackCancelCommand;
 import dev.swarm.cli.client.command.stack.StackConfigCommand;
 import dev.swarm.cli.client.command.stack.StackDeployCommand;
@@ -192,6 +193,9 @@ final class CommandCatalog {
           "stack cancel",
           "stack rm",
           "stack config",
+          "compose up",
+          "compose config",
+          "compose down",
           "context create",
           "context import",
           "context use",
@@ -203,7 +207,7 @@ final class CommandCatalog {
   static final List<String> GROUPS =
       List.of(
           "node", "service", "task", "secret", "config", "network", "volume", "image", "stack",
-          "user", "context");
+          "compose", "user", "context");
 
   /**
    * A section of {@code swarm --help}, such as "Backup" with {@code backup} and {@code restore}.
@@ -218,6 +222,7 @@ final class CommandCatalog {
               "Workloads",
               List.of(
                   "stack",
+                  "compose",
                   "service",
                   "task",
                   "exec",
@@ -346,6 +351,9 @@ final class CommandCatalog {
           case "stack rollback" -> StackRollbackCommand.command();
           case "stack rm", "stack remove", "stack down" -> StackRmCommand.command();
           case "stack config" -> StackConfigCommand.command();
+          case "compose up" -> ComposeCommands.up();
+          case "compose config" -> ComposeCommands.config();
+          case "compose down" -> ComposeCommands.down();
           case "context create" -> ContextCommands.create();
           case "context import" -> ContextCommands.importCredential();
           case "context use" -> ContextCommands.use();

@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.stack.ComposeCommands;
 import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.ApiClient;
@@ -57,7 +58,9 @@ public final class CommandDispatcher {
 
   private int run(List<String> arguments) {
     try {
-      return dispatch(globals(arguments));
+      List<String> words = globals(arguments);
+      return dispatch(
+          words.indexOf("compose") == 0 ? ComposeCommands.subcommandFirst(words) : words);
     } catch (UsageError e) {
       printUsageError(String.valueOf(e.getMessage()), "swarm");
       return e.exitCode();

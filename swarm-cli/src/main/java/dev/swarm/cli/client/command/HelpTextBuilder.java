@@ -45,7 +45,7 @@ final class HelpTextBuilder {
 
   private static String summary(String word) {
     return CommandCatalog.GROUPS.contains(word)
-        ? "Manage " + word + "s"
+        ? "Manage " + (word.equals("compose") ? "Compose project" : word) + "s"
         : ServerCommandHelpCatalog.find(word).orElseGet(() -> CommandCatalog.get(word)).summary();
   }
 

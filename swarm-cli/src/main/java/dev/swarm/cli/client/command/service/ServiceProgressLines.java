@@ -86,7 +86,7 @@ final class ServiceProgressLines {
   }
 
   static String cut(String error) {
-    // The engine's prefix would leave no room for the path, and the path's end identifies it.
+    // The engine's prefix would leave no room for the path.
     String text = Printable.of(error);
     int missing = text.indexOf("bind source path does not exist");
     return missing >= 0

@@ -33,7 +33,11 @@ public final class StackDeployCommand {
 
   private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
-    DeployRequest request = StackDeployRequest.read(context, flags, operands.getFirst());
+    return deploy(context, flags, StackDeployRequest.read(context, flags, operands.getFirst()));
+  }
+
+  static int deploy(CommandContext context, ParsedFlags flags, DeployRequest request)
+      throws IOException {
     String stack = request.getStack();
     Optional<JsonNode> reply = new StackRequests(context, stack).postIfSupported("deploy", request);
     DeployWatcher watcher = new DeployWatcher(context, flags);

@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.service.ImageDigestResolver;
 import dev.swarm.cli.client.command.service.RegistryAuthHeaderBuilder;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ComposeProject;
 import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.spec.Durations;
@@ -70,12 +71,9 @@ final class StackDeployRequest {
   /** Validates the Compose files before it contacts the daemon to look up the images. */
   static DeployRequest read(CommandContext context, ParsedFlags flags, String name)
       throws IOException {
-    if (flags.on("detach") && flags.on("rollback-on-failure")) {
-      throw UsageError.conflict("--rollback-on-failure conflicts with --detach");
-    }
     DeployPreloader.start();
-    Duration timeout = timeout(flags);
-    String stack = StackResourceFetcher.named(name).name();
+    DeployRequest.Builder request = header(context, flags, name);
+    String stack = request.getStack();
     ComposeProject project = StackConfigCommand.load(context, flags, true);
     project.warnings().forEach(context.err()::print);
     ResolveImage when =
@@ -91,19 +89,29 @@ final class StackDeployRequest {
                     RemoteStackCluster.of(context, stack).services().stream()
                         .map(service -> service.spec())
                         .toList());
-    Instant now = context.clientEnvironment().clock().instant();
-    return DeployRequest.newBuilder()
-        .setStack(stack)
-        .setId(now.getEpochSecond() + "-" + now.getNano() + "-" + ProcessHandle.current().pid())
-        .setSpec(spec)
-        .setPrune(flags.on("prune"))
-        .addAllKeep(flags.on("prune") ? project.file().inactiveServices(stack) : List.of())
-        .setRollbackOnFailure(flags.on("rollback-on-failure"))
-        .setTimeout(Durations.toWire(timeout))
-        .build();
+    return pruning(request, flags.on("prune"), project.file()).setSpec(spec).build();
   }
 
-  private static ImageLookups lookups(CommandContext context, boolean withAuth) {
+  static DeployRequest.Builder header(CommandContext context, ParsedFlags flags, String name) {
+    if (flags.on("detach") && flags.on("rollback-on-failure")) {
+      throw UsageError.conflict("--rollback-on-failure conflicts with --detach");
+    }
+    Instant now = context.clientEnvironment().clock().instant();
+    return DeployRequest.newBuilder()
+        .setTimeout(Durations.toWire(timeout(flags)))
+        .setStack(StackResourceFetcher.named(name).name())
+        .setId(now.getEpochSecond() + "-" + now.getNano() + "-" + ProcessHandle.current().pid())
+        .setRollbackOnFailure(flags.on("rollback-on-failure"));
+  }
+
+  static DeployRequest.Builder pruning(
+      DeployRequest.Builder request, boolean prune, ComposeFile file) {
+    return prune
+        ? request.setPrune(true).addAllKeep(file.inactiveServices(request.getStack()))
+        : request;
+  }
+
+  static ImageLookups lookups(CommandContext context, boolean withAuth) {
     Map<String, String> environment = context.clientEnvironment().environment();
     return new ImageLookups(
         image ->

@@ -40,15 +40,25 @@ public final class StackPlanCommand {
       throws IOException {
     DeployRequest request =
         StackDeployRequest.read(commandContext, parsedFlags, operands.getFirst());
+    return print(
+        commandContext, request, plan(commandContext, request), parsedFlags.text("format"));
+  }
+
+  static StackPlan plan(CommandContext commandContext, DeployRequest request) throws IOException {
     Optional<JsonNode> reply =
         new StackRequests(commandContext, request.getStack()).postIfSupported("plan", request);
-    StackPlan plan =
-        reply.isPresent()
-            ? DeployJsonMappings.PLAN.readResponse(StackPlan.class, reply.get())
-            : RemoteStackPlanner.plan(commandContext, request);
+    return reply.isPresent()
+        ? DeployJsonMappings.PLAN.readResponse(StackPlan.class, reply.get())
+        : RemoteStackPlanner.plan(commandContext, request);
+  }
+
+  /** Prints a plan, and returns the command's exit code. */
+  static int print(
+      CommandContext commandContext, DeployRequest request, StackPlan plan, String format)
+      throws IOException {
     plan.getWarningsList().forEach(commandContext::warn);
     JsonNode report = new StackPlanReportBuilder(commandContext, request.getSpec(), plan).build();
-    String format = parsedFlags.text("format");
+
     if (format.isEmpty()) {
       commandContext.print(StackPlanFormatter.render(report));
     } else if (format.equals("json")) {

@@ -48,7 +48,11 @@ public final class StackRmCommand {
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
     List<StackNamespace> stacks = operands.stream().map(StackResourceFetcher::named).toList();
-    boolean wait = parsedFlags.has("detach") && !parsedFlags.on("detach");
+    return remove(commandContext, stacks, parsedFlags.has("detach") && !parsedFlags.on("detach"));
+  }
+
+  static int remove(CommandContext commandContext, List<StackNamespace> stacks, boolean wait)
+      throws IOException {
     for (StackNamespace stackNamespace : stacks) {
       SystemServiceCheck.requireNone(
           "remove stack " + stackNamespace.name(),

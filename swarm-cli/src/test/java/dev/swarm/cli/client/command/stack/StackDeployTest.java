@@ -113,6 +113,20 @@ class StackDeployTest {
   }
 
   @Test
+  void pruneKeepsTheRunningServiceOfAnInactiveProfile() throws IOException {
+    String file =
+        FAST
+            + "services: {web: {image: web, deploy: *fast}, mail: {image: mail, profiles: [mail],"
+            + " deploy: *fast}}";
+    cluster.deploy("profiles", file);
+    assertEquals(1, cluster.runningTasks("profiles").size());
+    cluster.deploy("profiles", file, "--profile=mail");
+    cluster.deploy("profiles", file, "--prune");
+    assertEquals(2, cluster.runningTasks("profiles").size());
+    assertTrue(cluster.run(file, "stack", "config", "-c", "-").err().contains("--profile mail"));
+  }
+
+  @Test
   void cancelEndsADeployAndRollsItBackOnRequest() throws IOException {
     String file =
         FAST

@@ -1,0 +1,263 @@
+package dev.swarm.cli.e2e.stories;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.NeedsDockerCompose;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.RealImages;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.SwarmSetup;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.testing.ComposeFixture;
+import dev.swarm.worker.engine.docker.DockerEngine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Deploys Compose projects from a host outside the swarm, without a registry. */
+@NeedsHosts
+@NeedsRealPrograms
+@NeedsDockerCompose
+final class ComposeUpIT {
+  private static final String SHOP =
+      """
+      == compose.yaml
+      services:
+        proxy:
+          image: nginx:stable
+          restart: always
+          ports: ["8080:80"]
+          volumes: ["./nginx.conf:/etc/nginx/conf.d/default.conf:ro"]
+          depends_on: [app]
+        app:
+          build: app
+          container_name: backend
+          init: true
+          environment: {GREETING: $GREETING}
+          depends_on: {migrate: {condition: service_completed_successfully}}
+          deploy: {placement: {constraints: [node.labels.db != true]}}
+        migrate:
+          image: postgres:15
+          command: psql -h db -U postgres -v ON_ERROR_STOP=1 -f /sql/1.sql
+          environment: {PGPASSWORD: $PASSWORD}
+          volumes: ["./sql:/sql:ro"]
+          depends_on: {db: {condition: service_healthy}}
+        db:
+          image: postgres:15
+          restart: unless-stopped
+          environment: {POSTGRES_PASSWORD_FILE: /run/secrets/password}
+          secrets: [password]
+          volumes: ["./data:/var/lib/postgresql/data"]
+          healthcheck: {test: pg_isready -h 127.0.0.1, interval: 1s, retries: 60}
+          deploy: {placement: {constraints: [node.labels.db == true]}}
+      secrets: {password: {environment: PASSWORD}}
+      == .env
+      PASSWORD='pa$$ word'
+      GREETING="hello {{you}}" # a comment
+      == nginx.conf
+      server { listen 80; location / { proxy_pass http://backend; } }
+      == sql/1.sql
+      create table if not exists orders (id int);
+      == app/Dockerfile
+      FROM busybox
+      COPY run.sh /
+      CMD ["sh", "/run.sh"]
+      == app/run.sh
+      echo "v1 $GREETING" >/www/index.html; exec httpd -f -h /www
+      """;
+
+  @AutoClose private final TestEnvironment lab = TestEnvironment.open("compose-up");
+  private final Host manager = lab.host("manager0");
+  private final Host laptop = lab.host("laptop");
+  private final Path project = laptop.disk().resolve("shop");
+
+  @Test
+  @FullSuiteOnly
+  void projectIsDeployedEditedAndRolledBackAfterANodeIsLost() throws IOException {
+    List<Host> workers = List.of(lab.host("worker0"), lab.host("worker1"));
+    SwarmDriver swarm = start(workers);
+    List<Host> nodes = List.of(manager, workers.get(0), workers.get(1));
+    RealImages.nginx("nginx:stable", "", nodes);
+    RealImages.postgres("postgres:15", nodes);
+    manager.swarm("node", "update", "--label-add=db=true", manager.name()).ok();
+    ComposeFixture.write(project, SHOP);
+    laptop.run("install", "-d", "-o999", "-m700", project + "/data").ok();
+
+    lab.journal().step("plan and deploy");
+    expect(2, "./data: volume shop_dir-data, new; filled once", up("admin", "--dry-run"));
+    up("admin").ok();
+    awaitPage("v1");
+    sql("insert into orders values (7)");
+
+    lab.journal().step("a second up restarts nothing");
+    List<String> before = runningTasks();
+    assertEquals(3, before.size());
+    expect(0, "local edits are not sent", up("admin", "--dry-run"));
+    up("deployer").ok();
+    assertEquals(before, runningTasks());
+
+    lab.journal().step("edit the code");
+    Path code = project.resolve("app/run.sh");
+    Files.writeString(code, Files.readString(code).replace("v1", "v2"));
+    up("deployer").ok();
+    awaitPage("v2");
+    assertEquals(2, runningTasks().stream().filter(before::contains).count());
+
+    lab.journal().step("lose the application's node and the client");
+    Host lost =
+        workers.stream().filter(node -> swarm.count("shop_app", node) > 0).findAny().orElseThrow();
+    laptop.powerOff();
+    lost.powerOff();
+    awaitPage("v2");
+
+    lab.journal().step("roll back");
+    manager.swarm("stack", "rollback", "shop").ok();
+    awaitPage("v1");
+    assertEquals("7", sql("select id from orders"));
+  }
+
+  @Test
+  void projectOfDockerComposeKeepsItsDataAndDownKeepsVolumesUnlessAsked() throws IOException {
+    Host old = lab.host("worker0");
+    start(List.of(old));
+    ComposeFixture.write(
+        project,
+        """
+        == compose.yaml
+        services:
+          web:
+            image: busybox
+            init: true
+            command: sh -c 'echo run >>/named/runs; echo run >>/data/runs; sleep 600'
+            volumes: ["named:/named", "./data:/data", "./www:/www:ro", "./large:/large:ro"]
+            deploy: {update_config: {monitor: 1s}}
+        volumes: {named: {}}
+        == www/empty
+        == www/sub/page
+        one
+        == large/blob
+        """
+            + "x".repeat(2 << 20));
+    dockerCompose(old, "up", "--detach");
+    expect(1, "still runs container shop-web-1 on node worker0", up("admin"));
+    dockerCompose(old, "down");
+    expect(1, "only an admin", up("deployer"));
+    up("admin").ok();
+    assertEquals(
+        "run run run run empty sub one blob",
+        inWeb(
+            "cat /named/runs /data/runs /www/empty; ls /www; cat /www/sub/page; ls /large; ! touch"
+                + " /www/new"));
+
+    lab.journal().step("only read-only directories are sent again");
+    ComposeFixture.write(project, "== www/sub/page\ntwo\n== data/runs\nlocal\n");
+    up("deployer").ok();
+    assertEquals("two run run run", inWeb("cat /www/sub/page /data/runs"));
+
+    lab.journal().step("down");
+    expect(0, "Keeping volume shop_named on worker0", compose("deployer", "down"));
+    expect(0, "Removing volume shop_dir-data on worker0", compose("admin", "down", "-v"));
+    assertEquals("", old.docker("volume", "ls", "-q").ok());
+    assertEquals("", manager.swarm("config", "ls", "-q").ok());
+  }
+
+  private SwarmDriver start(List<Host> workers) {
+    Stream.concat(Stream.of(manager), workers.stream())
+        .forEach(node -> node.daemon().with(DockerEngine.PREFER_OFFLINE_IMAGE, "1"));
+    laptop.engine().start();
+    SwarmDriver swarm = SwarmSetup.start(manager, workers.toArray(Host[]::new));
+    manager.swarm("user", "enable").ok();
+    manager
+        .swarm("user", "create", "admin", "--role=admin", "--output=" + credential("admin"))
+        .ok();
+    manager
+        .swarm(
+            "user",
+            "create",
+            "deployer",
+            "--role=deployer",
+            "--stack=shop",
+            "--output=" + credential("deployer"))
+        .ok();
+    return swarm;
+  }
+
+  private Path credential(String user) {
+    return laptop.disk().resolve(user + ".pem");
+  }
+
+  private CommandResult up(String user, String... flags) {
+    return compose(
+        user,
+        Stream.concat(Stream.of("up", "--pull=never"), Stream.of(flags)).toArray(String[]::new));
+  }
+
+  private CommandResult compose(String user, String... words) {
+    return inProject(
+        laptop,
+        List.of(DaemonProcess.program().toString(), "--credential=" + credential(user), "compose"),
+        words);
+  }
+
+  private void dockerCompose(Host host, String... words) {
+    inProject(host, List.of("docker-compose"), words).ok();
+  }
+
+  private CommandResult inProject(Host host, List<String> program, String... words) {
+    List<String> command =
+        new ArrayList<>(
+            List.of("env", "-C", project.toString(), "DOCKER_HOST=" + host.engine().url()));
+    command.addAll(program);
+    command.addAll(List.of(words));
+    CommandResult result = host.run(command.toArray(String[]::new));
+    lab.journal().ran(result);
+    return result;
+  }
+
+  private static void expect(int code, String text, CommandResult result) {
+    assertTrue(
+        result.code() == code && (result.out() + result.err()).contains(text), result::toString);
+  }
+
+  private void awaitPage(String version) {
+    Poller.await(
+        "the proxy serves " + version,
+        SwarmDriver.LIMIT,
+        () ->
+            manager
+                .run("curl", "-sm2", "--noproxy", "*", manager.address() + ":8080")
+                .out()
+                .equals(version + " hello {{you}}\n"));
+  }
+
+  private String sql(String statement) {
+    return manager.swarm("exec", "shop_db", "psql", "-U", "postgres", "-Atc", statement).line();
+  }
+
+  private String inWeb(String script) {
+    return manager.swarm("exec", "shop_web", "sh", "-ec", script).ok().strip().replace('\n', ' ');
+  }
+
+  private List<String> runningTasks() {
+    return manager
+        .swarm("stack", "ps", "--format={{.ID}} {{.CurrentState}}", "shop")
+        .ok()
+        .lines()
+        .filter(line -> line.contains(" Running"))
+        .map(line -> line.split(" ", 2)[0])
+        .sorted()
+        .toList();
+  }
+}

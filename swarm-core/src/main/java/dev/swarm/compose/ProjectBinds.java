@@ -1,0 +1,311 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.core.deploy.StackNamespace;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Replaces a project's local bind mounts with configs, secrets, volumes and image layers. */
+final class ProjectBinds {
+  // Each file is a mount, and part of the managers' state.
+  private static final int FILES_MAX = 100;
+  private static final long DIRECTORY_BYTES_MAX = 4 << 20;
+
+  /** A source that does not fit in configs, and is added to the service's image. */
+  record Embedded(String service, Path source, String target) {}
+
+  private final LocalBinds local;
+  private final Set<String> notes = new LinkedHashSet<>();
+  private final Set<Path> volumes = new TreeSet<>();
+  private final List<Embedded> embedded = new ArrayList<>();
+  private Mapping tree;
+
+  ProjectBinds(ComposeProject project, StackNamespace stack) {
+    local = new LocalBinds(project, stack);
+    tree = project.tree();
+  }
+
+  /** Returns the rewritten project. Call it once, before the other methods. */
+  Mapping translate() {
+    Mapping services = tree.child("services");
+    for (String name : services.names()) {
+      tree = tree.edit("services", all -> all.edit(name, service -> service.without("volumes")));
+      for (Mapping mount : services.child(name).mappings("volumes")) {
+        try {
+          new Bind(name, services.child(name), mount).translate();
+        } catch (IOException | UncheckedIOException e) {
+          throw mount.place().error(LocalCommands.unreadable(e));
+        }
+      }
+    }
+    return tree;
+  }
+
+  LocalBinds local() {
+    return local;
+  }
+
+  /** Returns the directories whose volumes the active services mount. */
+  Set<Path> volumes() {
+    return volumes;
+  }
+
+  List<Embedded> embedded() {
+    return embedded;
+  }
+
+  /** Describes what becomes of the other mounts. */
+  Set<String> notes() {
+    return notes;
+  }
+
+  private static int unix(Path file, String attribute, int otherwise) throws IOException {
+    return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+        ? (int) Files.getAttribute(file, "unix:" + attribute)
+        : otherwise;
+  }
+
+  private static boolean isPrivate(Path file) throws IOException {
+    return (unix(file, "mode", 0444) & 04) == 0;
+  }
+
+  private static boolean fits(Path file) throws IOException {
+    return Files.size(file) >> 10
+        < (isPrivate(file) ? ComposeObjectConverter.SECRET_KIB : ComposeObjectConverter.CONFIG_KIB);
+  }
+
+  /** One entry of a service's {@code volumes}. */
+  private final class Bind {
+    private final String name;
+    private final Mapping service;
+    private final Mapping mount;
+    private final String target;
+    private final Mapping empty;
+
+    Bind(String name, Mapping service, Mapping mount) {
+      this.name = name;
+      this.service = service;
+      this.mount = mount;
+      target = mount.text("target").orElseThrow();
+      empty = Mapping.empty(mount.place());
+    }
+
+    void translate() throws IOException {
+      Path source = local.source(mount).orElse(null);
+      if (source == null) {
+        keep();
+        return;
+      }
+      if (local.volumes().containsKey(source)) {
+        addVolume(source, target);
+      } else if (Files.isRegularFile(source)) {
+        sendFile(source);
+      } else if (Files.notExists(source)) {
+        addDirectory(target);
+        note(source, "does not exist, and is mounted as an empty directory");
+      } else if (Files.readAttributes(source, BasicFileAttributes.class).isDirectory()) {
+        sendDirectory(source);
+      } else {
+        throw mount
+            .place()
+            .error(
+                "a socket or device cannot be sent to the nodes; give its absolute path on the"
+                    + " nodes");
+      }
+      for (Path inner : local.volumesBelow(source)) {
+        String at = below(source.relativize(inner));
+        if (!isHidden(at)) {
+          addVolume(inner, at);
+        }
+      }
+    }
+
+    private void keep() {
+      String type = mount.text("type").orElse("");
+      String source = mount.text("source").orElse("");
+      if (type.equals("bind")) {
+        notes.add(source + ": a path on the task's node; nothing is sent");
+      } else if (type.equals("volume") && source.isEmpty()) {
+        notes.add(
+            "%s in %s: an anonymous volume, which is new for each task; name it to keep its data"
+                .formatted(target, name));
+      }
+      boolean creates =
+          type.equals("bind")
+              && !mount.on("read_only")
+              && !source.endsWith(".sock")
+              && !mount.child("bind").has("create_host_path");
+      add(
+          "volumes",
+          creates
+              ? mount.edit("bind", bind -> bind.with("create_host_path", Scalar.yes(mount.place())))
+              : mount);
+    }
+
+    private void sendFile(Path source) throws IOException {
+      if (fits(source)) {
+        note(
+            source,
+            "sent as read-only %s %s"
+                    .formatted(isPrivate(source) ? "secret" : "config", local.fileName(source))
+                + (mount.on("read_only")
+                    ? ""
+                    : "; if " + name + " writes to the file, mount its directory instead"));
+        addFile(source, target);
+      } else {
+        embed(source);
+      }
+    }
+
+    private void sendDirectory(Path source) throws IOException {
+      List<Path> entries = new ArrayList<>();
+      if (!collect(source, source, entries)
+          || entries.stream().mapToLong(entry -> entry.toFile().length()).sum()
+              > DIRECTORY_BYTES_MAX) {
+        embed(source);
+        return;
+      }
+      addDirectory(target);
+      for (Path entry : entries) {
+        if (Files.isDirectory(entry)) {
+          addDirectory(below(source.relativize(entry)));
+        } else {
+          addFile(entry, below(source.relativize(entry)));
+        }
+      }
+      note(source, "sent with the stack as a read-only directory");
+    }
+
+    /** Lists the files and empty directories. Returns false if configs cannot represent them. */
+    private boolean collect(Path root, Path directory, List<Path> entries) throws IOException {
+      List<Path> children;
+      try (Stream<Path> list = Files.list(directory)) {
+        children = list.sorted().toList();
+      }
+      if (children.isEmpty() && !directory.equals(root)) {
+        entries.add(directory);
+      }
+      for (Path child : children) {
+        if (local.volumes().containsKey(child) || isHidden(below(root.relativize(child)))) {
+          continue;
+        }
+        if (entries.size() >= FILES_MAX) {
+          return false;
+        }
+        if (Files.isRegularFile(child, LinkOption.NOFOLLOW_LINKS) && fits(child)) {
+          entries.add(child);
+        } else if (!Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)
+            || !collect(root, child, entries)) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    private void embed(Path source) {
+      if (targets().anyMatch(other -> target.startsWith(other + "/"))) {
+        throw mount
+            .place()
+            .error(
+                "the source does not fit in configs, and another mount would hide it in the image;"
+                    + " mount it at another path");
+      }
+      embedded.add(new Embedded(name, source, target));
+      note(
+          source,
+          "added to the image of "
+              + name
+              + ", because it does not fit in configs"
+              + (mount.on("read_only")
+                  ? ""
+                  : "; writes are lost with the task, so mount its directory if it is data"));
+    }
+
+    private String below(Path relative) {
+      return target + "/" + LocalBinds.slashed(relative);
+    }
+
+    private Stream<String> targets() {
+      return Stream.concat(
+          Stream.of("volumes", "configs", "secrets")
+              .flatMap(key -> service.mappings(key).stream())
+              .flatMap(other -> other.text("target").stream()),
+          service.texts("tmpfs").stream().map(tmpfs -> tmpfs.split(":", 2)[0]));
+    }
+
+    /** Whether a deeper mount of the service covers the path. */
+    private boolean isHidden(String path) {
+      return targets()
+          .anyMatch(
+              other -> other.startsWith(target + "/") && (path + "/").startsWith(other + "/"));
+    }
+
+    private void addVolume(Path source, String at) {
+      volumes.add(source);
+      String key = declare("volumes", local.volumeName(source), empty);
+      add(
+          "volumes",
+          mount
+              .retain("read_only"::equals)
+              .with("type", "volume")
+              .with("source", key)
+              .with("target", at));
+    }
+
+    /** Like a bind mount, the tmpfs hides the image's files. */
+    private void addDirectory(String at) {
+      add(
+          "volumes",
+          mount
+              .retain("read_only"::equals)
+              .with("type", "tmpfs")
+              .with("target", at)
+              .with("tmpfs", empty.with("mode", Scalar.integer(mount.place(), 0755))));
+    }
+
+    private void addFile(Path file, String at) throws IOException {
+      // A config cannot be empty, but the output of its template can.
+      Mapping data =
+          Files.size(file) == 0
+              ? empty.with("content", "{{\"\"}}").with("template_driver", "golang")
+              : empty.with("file", file.toString());
+      String section = isPrivate(file) ? "secrets" : "configs";
+      Mapping reference =
+          empty
+              .with("source", declare(section, local.fileName(file), data))
+              .with("target", at)
+              .with("mode", Scalar.integer(mount.place(), unix(file, "mode", 0555) & 0555));
+      // For other files the owner does not matter, and would differ between checkouts.
+      for (String owner : isPrivate(file) ? List.of("uid", "gid") : List.<String>of()) {
+        reference = reference.with(owner, Integer.toString(unix(file, owner, 0)));
+      }
+      add(section, reference);
+    }
+
+    /** Returns the object's key, which no declared object can have. */
+    private String declare(String section, String fullName, Mapping object) {
+      String key = "(" + fullName + ")";
+      tree = tree.edit(section, all -> all.with(key, object.with("name", fullName)));
+      return key;
+    }
+
+    private void add(String list, Mapping item) {
+      tree = tree.edit("services", all -> all.edit(name, own -> own.plus(list, item)));
+    }
+
+    private void note(Path source, String text) {
+      notes.add(local.shown(source) + ": " + text);
+    }
+  }
+}

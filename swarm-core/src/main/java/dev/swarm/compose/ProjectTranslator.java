@@ -1,0 +1,262 @@
+package dev.swarm.compose;
+
+import com.google.protobuf.Int64Value;
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.v1.StackService;
+import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.Driver;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ResourceRequirements;
+import docker.swarmkit.v1.ServiceSpec;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** Rewrites a project as the stack that behaves as the project does under Docker Compose. */
+final class ProjectTranslator {
+  private static final String HOST_NETWORK = "(host)"; // no declared network can have this key
+  private static final String VOLUME_KIND = "dev.swarm.volume.kind";
+  private static final long CPU_PERIOD_DEFAULT = 100_000;
+
+  private final ComposeProject project;
+  private final StackNamespace stack;
+  private final ProjectBinds binds;
+  private final ProjectImages images;
+  private final Mapping tree;
+
+  ProjectTranslator(ComposeProject project, StackNamespace stack) {
+    this.project = project;
+    this.stack = stack;
+    ProjectLimits.check(project.tree());
+    binds = new ProjectBinds(project, stack);
+    Mapping bound = binds.translate();
+    images = new ProjectImages(project, stack, binds.embedded());
+    Mapping services = bound.child("services");
+    for (String name : services.names()) {
+      Mapping service = images.named(name, services.child(name));
+      services = services.with(name, networks(name, restart(name, resources(container(service)))));
+    }
+    // A secret that only a build uses stays on the client.
+    Set<String> mounted =
+        services.children().stream()
+            .flatMap(service -> service.mappings("secrets").stream())
+            .flatMap(secret -> secret.text("source").stream())
+            .collect(Collectors.toSet());
+    bound = bound.edit("secrets", all -> all.retain(mounted::contains));
+    Mapping host =
+        Mapping.empty(bound.place())
+            .with("name", "host")
+            .with("external", Scalar.yes(bound.place()));
+    tree =
+        ComposePathResolver.each(
+                bound.with("services", services), "networks", ProjectTranslator::overlay)
+            .edit("networks", all -> all.with(HOST_NETWORK, host));
+  }
+
+  ProjectBinds binds() {
+    return binds;
+  }
+
+  ProjectImages images() {
+    return images;
+  }
+
+  StackSpec toSpec() {
+    StackSpec.Builder spec = ComposeFile.convert(project.withTree(tree), stack, true);
+    Set<String> perNode =
+        spec.getServicesList().stream()
+            .map(StackService::getSpec)
+            .filter(ProjectTranslator::isGlobal)
+            .flatMap(service -> service.getTask().getContainer().getMountsList().stream())
+            .map(Mount::getSource)
+            .collect(Collectors.toSet());
+    for (StackService.Builder service : spec.getServicesBuilderList()) {
+      ServiceSpec.Builder own = service.setStartExited(true).getSpecBuilder();
+      if (own.getTask().hasContainer()) {
+        keepWithData(own, perNode);
+        swap(
+            tree.child("services").child(stack.descope(own.getAnnotations().getName())),
+            own.getTaskBuilder().getResourcesBuilder());
+      }
+    }
+    return spec.build();
+  }
+
+  private static boolean isGlobal(ServiceSpec spec) {
+    return ServiceMode.parse(spec).isGlobal();
+  }
+
+  private static void keepWithData(ServiceSpec.Builder service, Set<String> perNode) {
+    boolean waits = false;
+    for (Mount.Builder mount :
+        service.getTaskBuilder().getContainerBuilder().getMountsBuilderList()) {
+      String source = mount.getSource();
+      Driver driver = mount.getVolumeOptions().getDriverConfig();
+      boolean local =
+          driver.getName().matches("|local")
+              && (driver.getOptionsCount() == 0
+                  || driver.getOptionsOrDefault("o", "").contains("bind"));
+      if (mount.getType() == Mount.Type.VOLUME && !source.isEmpty() && local) {
+        waits = true;
+        if (!perNode.contains(source)
+            && !source.contains("{{")
+            && !mount.getVolumeOptions().containsLabels(VOLUME_KIND)) {
+          mount.getVolumeOptionsBuilder().putLabels(VOLUME_KIND, "single");
+        }
+      }
+      waits |=
+          mount.getType() == Mount.Type.BIND && !mount.getReadonly() && !source.endsWith(".sock");
+    }
+    Annotations.Builder annotations = service.getAnnotationsBuilder();
+    if (waits && !isGlobal(service.build()) && !annotations.containsLabels(RescheduleDelay.LABEL)) {
+      annotations.putLabels(RescheduleDelay.LABEL, "never");
+    }
+  }
+
+  /** Compose's limit includes the memory, and a service's limit does not. */
+  private static void swap(Mapping service, ResourceRequirements.Builder resources) {
+    service.number("mem_swappiness").map(Int64Value::of).ifPresent(resources::setMemorySwappiness);
+    long total = service.text("memswap_limit").map(ProjectSchema::swapLimit).orElse(0L);
+    long memory = resources.getLimits().getMemoryBytes();
+    if (total > 0 && (memory == 0 || total < memory)) {
+      throw service
+          .at("memswap_limit")
+          .error("includes the memory; set a \"mem_limit:\" that is not larger");
+    }
+    if (total != 0 && memory > 0) {
+      resources.setSwapBytes(Int64Value.of(total < 0 ? -1 : total - memory));
+    }
+  }
+
+  private static Mapping overlay(Mapping network) {
+    return network.text("driver").orElse("").equals("overlay")
+        ? network
+        : network
+            .without("driver")
+            .edit(
+                "driver_opts",
+                options -> options.retain(key -> !key.startsWith("com.docker.network.bridge.")));
+  }
+
+  private static Mapping container(Mapping given) {
+    Mapping service = given;
+    // A swarm would expand these as templates.
+    for (var variable : given.map("environment").entrySet()) {
+      if (variable.getValue().contains("{{")) {
+        service =
+            service.edit(
+                "environment",
+                all ->
+                    all.with(variable.getKey(), variable.getValue().replace("{{", "{{\"{{\"}}")));
+      }
+    }
+    // A service spec cannot clear the image's entrypoint, but can replace it.
+    if (given.has("entrypoint") && String.join("", given.texts("entrypoint")).isEmpty()) {
+      service = service.with("entrypoint", given.items("command")).without("command");
+    }
+    Optional<String> architecture = given.text("platform").flatMap(ProjectImages::nodeArchitecture);
+    if (architecture.isPresent()) {
+      Scalar constraint =
+          Scalar.text(given.at("platform"), "node.platform.arch==" + architecture.get());
+      service =
+          service.edit(
+              "deploy",
+              deploy ->
+                  deploy.edit("placement", placement -> placement.plus("constraints", constraint)));
+    }
+    return service;
+  }
+
+  private static Mapping resources(Mapping given) {
+    Mapping service = given;
+    long quota = given.number("cpu_quota").orElse(0L);
+    if (quota > 0 && !given.has("cpus")) {
+      long period =
+          given.number("cpu_period").filter(value -> value > 0).orElse(CPU_PERIOD_DEFAULT);
+      String cpus =
+          BigDecimal.valueOf(quota)
+              .divide(BigDecimal.valueOf(period), 9, RoundingMode.UP)
+              .toPlainString();
+      service =
+          service.with(
+              "cpus",
+              ComposeValueSchemas.CPUS.read(
+                  Scalar.text(given.at("cpu_quota"), cpus), new ComposeWarnings()));
+    }
+    service = resource(service, "cpus", "limits", "cpus");
+    service = resource(service, "mem_limit", "limits", "memory");
+    service = resource(service, "pids_limit", "limits", "pids");
+    return resource(service, "mem_reservation", "reservations", "memory");
+  }
+
+  private static Mapping resource(Mapping service, String key, String section, String name) {
+    if (service.text(key).orElse("-1").equals("-1")) {
+      return service;
+    }
+    UnaryOperator<Mapping> set =
+        amounts -> amounts.has(name) ? amounts : amounts.with(name, service.get(key).orElseThrow());
+    return service
+        .without(key)
+        .edit("deploy", deploy -> deploy.edit("resources", all -> all.edit(section, set)));
+  }
+
+  private Mapping restart(String name, Mapping service) {
+    Mapping deploy = service.child("deploy");
+    String restart = service.text("restart").orElse("");
+    if (!deploy.has("restart_policy") && restart.matches("|no")) {
+      deploy = deploy.edit("restart_policy", policy -> policy.with("condition", "none"));
+    }
+    // A rollback leaves a job alone, so it does not run an old migration.
+    boolean awaited =
+        project.allServices().children().stream()
+            .anyMatch(
+                other ->
+                    other
+                        .child("depends_on")
+                        .child(name)
+                        .text("condition")
+                        .orElse("")
+                        .equals("service_completed_successfully"));
+    return service.with(
+        "deploy", awaited && !deploy.has("mode") ? deploy.with("mode", "replicated-job") : deploy);
+  }
+
+  private Mapping networks(String name, Mapping service) {
+    Mapping none = Mapping.empty(service.at("networks"));
+    if (ComposeProcessSpecConverter.isProcess(service)) {
+      return service;
+    }
+    if (service.text("network_mode").orElse("").equals("host")) {
+      return service.without("ports").with("networks", none.with(HOST_NETWORK, none));
+    }
+    Set<String> aliases = new TreeSet<>();
+    service.text("container_name").ifPresent(aliases::add);
+    service.text("hostname").ifPresent(aliases::add);
+    project.allServices().children().stream()
+        .flatMap(other -> other.texts("links").stream())
+        .filter(link -> link.startsWith(name + ":"))
+        .forEach(link -> aliases.add(link.substring(name.length() + 1)));
+    aliases.removeIf(alias -> alias.equals(name) || !alias.matches("[\\w.-]+"));
+    Mapping result =
+        service.has("network_mode")
+            ? service.with("networks", none.with(ComposeObjectConverter.DEFAULT_NETWORK, none))
+            : service;
+    for (String alias : aliases) {
+      result =
+          ComposePathResolver.each(
+              result,
+              "networks",
+              network -> network.plus("aliases", Scalar.text(network.place(), alias)));
+    }
+    return result;
+  }
+}
