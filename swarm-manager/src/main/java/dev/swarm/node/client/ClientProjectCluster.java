@@ -5,6 +5,7 @@ import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.wire.FromWire;
+import dev.swarm.host.image.ImageSource;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.GetCallerRequest;
 import dev.swarm.v1.GetCallerResponse;
@@ -58,7 +59,12 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
 
   @Override
   public String push(String name, String localImage) throws IOException {
-    return localImage;
+    return client
+        .images()
+        .pushed()
+        .inStack(stack)
+        .push(name, ImageSource.docker(localImage))
+        .getReference();
   }
 
   @Override

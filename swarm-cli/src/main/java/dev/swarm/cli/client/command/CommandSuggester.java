@@ -18,6 +18,10 @@ final class CommandSuggester {
    * @param path the typed command, such as {@code ps} or {@code service scael}
    */
   static String hint(String path) {
+    String ofStack = path.replaceFirst("^compose ", "stack ");
+    if (CommandCatalog.PATHS.contains(ofStack)) {
+      return ". A deployed project is a stack: use 'swarm " + ofStack + "'";
+    }
     List<String> near =
         Stream.concat(
                 misspelt(path).stream(),

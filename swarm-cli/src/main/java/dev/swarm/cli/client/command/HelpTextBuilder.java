@@ -52,7 +52,7 @@ final class HelpTextBuilder {
   static String group(String group) {
     StringBuilder page =
         new StringBuilder(
-            "Usage:  swarm " + group + " COMMAND\n\nManage " + group + "s\n\nCommands:\n");
+            "Usage:  swarm " + group + " COMMAND\n\n" + summary(group) + "\n\nCommands:\n");
     return below(page, group);
   }
 

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.stack;
 
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.image.ImagePushCommand;
 import dev.swarm.cli.http.RequestBody;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.UserJsonMappings;
@@ -9,6 +10,7 @@ import dev.swarm.compose.ProjectCluster;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.text.Printable;
+import dev.swarm.host.image.ImageSource;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackPlan;
@@ -45,7 +47,8 @@ record RemoteProjectCluster(CommandContext context, String stack, boolean quiet)
 
   @Override
   public String push(String name, String localImage) throws IOException {
-    return localImage;
+    return ImagePushCommand.push(context, stack, name, ImageSource.docker(localImage), quiet)
+        .getReference();
   }
 
   @Override
