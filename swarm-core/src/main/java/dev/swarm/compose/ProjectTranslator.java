@@ -6,6 +6,8 @@ import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.v1.Dependency;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.Annotations;
@@ -80,6 +82,7 @@ final class ProjectTranslator {
             .map(Mount::getSource)
             .collect(Collectors.toSet());
     for (StackService.Builder service : spec.getServicesBuilderList()) {
+      service.getAfterBuilderList().forEach(this::awaitDnsName);
       ServiceSpec.Builder own = service.setStartExited(true).getSpecBuilder();
       if (own.getTask().hasContainer()) {
         keepWithData(own, perNode);
@@ -89,6 +92,17 @@ final class ProjectTranslator {
       }
     }
     return spec.build();
+  }
+
+  /**
+   * Compose resolves a container's name once it starts, but a swarm only once a task is healthy.
+   */
+  private void awaitDnsName(Dependency.Builder dependency) {
+    Mapping deploy =
+        tree.child("services").child(stack.descope(dependency.getService())).child("deploy");
+    if (dependency.getGoal() == Goal.STARTED && !deploy.text("mode").orElse("").endsWith("job")) {
+      dependency.setGoal(Goal.CONVERGED);
+    }
   }
 
   private static boolean isGlobal(ServiceSpec spec) {

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.testing.ComposeFixture;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackService;
+import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
@@ -79,6 +81,13 @@ class ProjectTranslatorTest {
     assertTrue(all.get(2).getTask().hasRestart());
     assertEquals(RestartCondition.NONE, all.get(2).getTask().getRestart().getCondition());
     assertEquals("A={{\"{{\"}}b}}", all.get(2).getTask().getContainer().getEnv(0));
+  }
+
+  @Test
+  void dependentServiceWaitsUntilTheNameOfItsDependencyResolves() throws IOException {
+    StackSpec spec =
+        translate("services: {proxy: {image: p, depends_on: [web]}, web: {image: w}}").toSpec();
+    assertEquals(Goal.CONVERGED, spec.getServices(0).getAfter(0).getGoal());
   }
 
   @Test
