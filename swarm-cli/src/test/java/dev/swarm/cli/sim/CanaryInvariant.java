@@ -62,6 +62,7 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
   }
 
   private void check(Snapshot before, Service was, Snapshot after, Service is) {
+    var stable = was.previous().orElseThrow();
     boolean promoted = !status(is).hasCanary() && is.spec().equals(was.spec());
     if (promoted || !stableImage(is).equals(stableImage(was))) {
       if (!mayPromote(was, is)) {
@@ -70,7 +71,8 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
       return;
     }
     if (!status(is).hasCanary()
-        && !is.spec().getTask().equals(was.previous().orElseThrow().getTask())
+        && !(is.spec().getTask().equals(stable.getTask())
+            && is.spec().getEndpoint().equals(stable.getEndpoint()))
         && mayPromote(was, is)) {
       return; // another version with the same image
     }

@@ -324,6 +324,7 @@ final class SimEngine implements Engine {
           }
           if (fails) {
             containers.remove(task.getId());
+            simulation.history().failedToStart(task, simulation.elapsed());
             throw new EngineException("no such image");
           }
           made.phase = Phase.CREATED;
@@ -357,6 +358,7 @@ final class SimEngine implements Engine {
               }
               if (fails) {
                 container.phase = Phase.CREATED;
+                simulation.history().failedToStart(task, simulation.elapsed());
                 throw new EngineException("starting container failed");
               }
               container.phase = Phase.RUNNING;

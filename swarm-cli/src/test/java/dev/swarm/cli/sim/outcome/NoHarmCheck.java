@@ -100,8 +100,23 @@ record NoHarmCheck(RunHistory history) {
                             && (one.image().equals(stopped.image())
                                 || asked.stream().anyMatch(spec -> wasAccepted(one, spec)))))
             .count();
-    // A task of the old version that fails by itself is not the command's doing.
-    return after >= wanted;
+    // A task of the old version that fails by itself can pause the rollback.
+    return after >= wanted
+        || Stream.concat(
+                history.failedStarts(command.began(), until),
+                history
+                    .containers(name)
+                    .filter(
+                        one ->
+                            one.ended(End.CRASHED, command.began(), until)
+                                || one.ended(End.COMPLETED, command.began(), until))
+                    .map(Container::task))
+            .anyMatch(
+                task ->
+                    task.getServiceId().equals(stopped.task().getServiceId())
+                        && task.getSpec()
+                            .getContainer()
+                            .equals(stopped.task().getSpec().getContainer()));
   }
 
   /** Returns the specs that the command rolls out. Some commands continue an earlier update. */

@@ -81,8 +81,11 @@ record OnceCheck(RunHistory history) {
     if (other == stopped || !history.isSameReplica(stopped, other)) {
       return false;
     }
-    return other.created().compareTo(stopped.created()) < 0
-        ? other.runsAt(stopped.created())
+    // A paused node can create its container after the replacement has taken over.
+    boolean wasFirst = other.created().compareTo(stopped.created()) < 0
+            && (other.runsAt(stopped.created())
+                || other.created().compareTo(outages.getFirst().from()) < 0)
+        ; return wasFirst ? other.runsAt(stopped.created())
             && (other.runsAt(stopped.ended())
                 || other.ended().compareTo(stopped.healthy().plus(IN_TRANSIT)) > 0)
         : other.healthy().compareTo(stopped.ended()) <= 0

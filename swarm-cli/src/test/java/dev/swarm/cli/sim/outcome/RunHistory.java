@@ -19,6 +19,20 @@ public final class RunHistory {
   private final List<Container.Write> writes = new ArrayList<>();
 
   private final Set<Container> withoutDaemon = new HashSet<>();
+  private final List<FailedStart> failedStarts = new ArrayList<>();
+
+  private record FailedStart(Task task, Duration at) {}
+
+  /** Records that an engine could not pull or start a task. */
+  public void failedToStart(Task task, Duration at) {
+    failedStarts.add(new FailedStart(task, at));
+  }
+
+  Stream<Task> failedStarts(Duration from, Duration until) {
+    return failedStarts.stream()
+        .filter(one -> one.at().compareTo(from) >= 0 && one.at().compareTo(until) <= 0)
+        .map(FailedStart::task);
+  }
 
   public Operation begin(ScriptLine line, Duration at) {
     operations.add(new Operation(line, at));
