@@ -95,7 +95,10 @@ final class DeployInvariant implements InvariantChecker.Invariant {
   @Override
   public void check(Snapshot before, Snapshot after) {
     // Removing a stack makes the managers forget its deploys.
-    if (before.table(StoredKinds.DEPLOYS).size() > after.table(StoredKinds.DEPLOYS).size()) {
+    if (!after
+        .table(StoredKinds.DEPLOYS)
+        .keys()
+        .containsAll(before.table(StoredKinds.DEPLOYS).keys())) {
       started.clear();
       baselines.clear();
     }

@@ -34,7 +34,13 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
               && !task.node().isNone()
               && (old == null || old.state().number() < TaskState.ASSIGNED.number());
       // One entry can create a service and roll it back, which leaves no spec to judge by.
+      // The end of a restore records tasks that already run.
       if (given
+          && !(before.holdsStill()
+              && simulation
+                  .host(task.node())
+                  .filter(host -> host.engine().has(task.id().value()))
+                  .isPresent())
           && (before.services().contains(task.serviceId())
               || after.services().contains(task.serviceId()))) {
         check(before, after, task);
@@ -51,9 +57,7 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
                     Stream.of(before, after)
                         .anyMatch(
                             services ->
-                                fits(
-                                    nodes.nodes().get(task.node()),
-                                    services.services().get(task.serviceId()))));
+                                fits(nodes.nodes().get(task.node()), versionFor(task, services))));
     if (!fits && !staysWithData(before, task) && !staysWithData(after, task)) {
       simulation.reportViolation(
           "task %s was given to node %s, unfit for it".formatted(task.id(), task.node()));
@@ -62,7 +66,7 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
         Stream.of(before, after)
             .mapToLong(
                 snapshot -> {
-                  Service service = snapshot.services().get(task.serviceId());
+                  Service service = versionFor(task, snapshot);
                   long max =
                       service == null
                           ? 0
@@ -85,6 +89,15 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
           "node %s has %d tasks of service %s, at most %d are allowed"
               .formatted(task.node(), here, task.serviceId(), limit));
     }
+  }
+
+  /** The replicas beside canaries keep the previous spec. */
+  private static @Nullable Service versionFor(Task task, Snapshot state) {
+    return state
+        .services()
+        .find(task.serviceId())
+        .map(service -> service.at(task.slot()))
+        .orElse(null);
   }
 
   /** Whether the operator asked to move one of the task's volumes, which is still on its node. */

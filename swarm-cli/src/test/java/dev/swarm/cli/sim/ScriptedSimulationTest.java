@@ -151,10 +151,11 @@ class ScriptedSimulationTest {
   void requestsBesideTheRaiseOfTheFeatureLevelSucceed() {
     passes(
         """
-        cluster --feature-level=7
+        cluster --feature-level=7 --slow-disks
         swarm service create --name=web web:0 serve
         swarm service create --name=api api:0 serve
         swarm service update --replicas=2 api &
+        sleep 0.01s
         upgrade &
         swarm service update --image=web:1 web
         """);
@@ -201,5 +202,45 @@ class ScriptedSimulationTest {
             swarm service update --image=web:1 web
             """
                 .repeat(2));
+  }
+
+  @Test
+  void toleratedCanaryThatCannotRestartPausesItsUpdate() {
+    passes(
+        """
+        cluster
+        swarm service create --name=web --update-canary=1 --update-failure-action=continue --restart-max-attempts=1 web:0 serve
+        swarm service update --image=web:1 --args=crash web
+        """);
+  }
+
+  @Test
+  void taskWhoseRecordAFullDiskLostSurvivesADaemonCrash() {
+    passes(
+        """
+        cluster --workers=1
+        swarm service create --name=web web:0 serve
+        fault fill-disk --for=8s host-0
+        swarm service create --name=api --replicas=4 api:0 start-slowly &
+        sleep 7s
+        fault crash --for=2s host-0
+        """);
+  }
+
+  @Test
+  void planListsBothTasksOfAPausedStartFirstUpdate() {
+    passes(
+        """
+        cluster
+        TAG=0 swarm stack deploy --compose-file=web.yml shop
+        TAG=1 WEB=start-slowly ORDER=start-first swarm stack deploy --compose-file=web.yml shop &
+        sleep 8s
+        swarm stack cancel shop
+        sleep 35s
+        idle
+        TAG=2 swarm stack plan --compose-file=web.yml shop
+        TAG=2 swarm stack deploy --compose-file=web.yml shop
+        idle
+        """);
   }
 }

@@ -156,6 +156,10 @@ final class SimEngine implements Engine {
     return ids;
   }
 
+  boolean has(String task) {
+    return containers.containsKey(task);
+  }
+
   List<String> completed() {
     return containers.values().stream()
         .filter(one -> one.phase == Phase.EXITED && one.exitCode == 0)

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
@@ -51,10 +52,17 @@ final class SingleFaultScenario {
     switch (kind) {
       case PERIOD_CHANGE -> changePeriod();
       case STARVATION -> {
-        stopped.removeIf(this::mayMoveImmediately);
+        stopped.removeIf(id -> mayMoveWithin(id, 5));
         starve();
       }
-      case MASS_PARTITION -> partitionMany();
+      case MASS_PARTITION -> {
+        // An older level cannot undo a failover, and the oldest ones cannot store the hold.
+        int level = simulation.invariants().newest().featureLevel();
+        if (level < FeatureLevel.REVERSIBLE_FAILOVER) {
+          stopped.removeIf(id -> mayMoveWithin(id, level < FeatureLevel.SAFE_FAILOVER ? 30 : 5));
+        }
+        partitionMany();
+      }
       case POWER_LOSS -> {
         losePower();
         return;
@@ -93,12 +101,12 @@ final class SingleFaultScenario {
   }
 
   /** {@link RescheduleInvariant} checks that such a task stops only after its stand-in runs. */
-  private boolean mayMoveImmediately(String id) {
+  private boolean mayMoveWithin(String id, int seconds) {
     Snapshot now = simulation.invariants().newest();
     Task task = now.tasks().find(new TaskId(id)).orElseThrow();
     Service service = now.services().find(task.serviceId()).orElseThrow();
     return task.slot() instanceof Slot.Replica
-        && Mounts.rescheduleDelay(service.spec(), task).toSeconds() < 5;
+        && Mounts.rescheduleDelay(service.spec(), task).toSeconds() < seconds;
   }
 
   private void passWithoutDown(Duration length) {
@@ -172,6 +180,13 @@ final class SingleFaultScenario {
     boolean alone =
         !ConvergenceChecker.sharesVolume(now, service, task, node)
             && Mounts.localVolumes(task.template().spec()).noneMatch(Mount::getReadonly);
+    // Below feature level 7, the swarm has no setting that shortens the default for volumes.
+    if (now.featureLevel() < FeatureLevel.VOLUMES
+        && Mounts.Kind.of(task.template().spec()).isLocal()
+        && !service.spec().getAnnotations().containsLabels(Mounts.DELAY_LABEL)
+        && waited.toMinutes() < 5) {
+      return false;
+    }
     return alone
         && wanted.size() == 1
         && waited.compareTo(

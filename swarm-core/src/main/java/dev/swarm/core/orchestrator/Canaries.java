@@ -64,6 +64,11 @@ public record Canaries(Snapshot snapshot, Service service) {
         .toList();
   }
 
+  /** Whether the restart policy has left the failed task's slot without a task. */
+  boolean isAbandoned(Task failed) {
+    return snapshot.tasksIn(service.id(), failed.slot()).stream().noneMatch(Task::isRunnable);
+  }
+
   /** Whether the task ended by itself. A failure of its node says nothing about the new version. */
   private boolean hasFailed(Task task) {
     boolean ended =

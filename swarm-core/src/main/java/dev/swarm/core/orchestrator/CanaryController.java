@@ -88,6 +88,13 @@ public final class CanaryController implements Controller<CanaryController.Canar
     if (failures.size() > policy.maxFailureRatio() * service.canaries().size()
         && policy.failureAction() != FailureAction.CONTINUE) {
       fail(canaries, failures.getFirst(), now, plan);
+    } else if (failures.stream().anyMatch(canaries::isAbandoned)) {
+      // No setting tolerates this failure, because a promotion needs every canary.
+      fail(
+          canaries,
+          failures.stream().filter(canaries::isAbandoned).findFirst().orElseThrow(),
+          now,
+          plan);
     } else {
       canaries.healthySince().ifPresent(since -> await(canaries, since, now, plan));
     }

@@ -106,6 +106,25 @@ final class SlotOutcome {
             .build());
   }
 
+  /**
+   * Returns the stops of the slot's other running tasks, which a paused start-first update leaves.
+   */
+  List<TaskChange> furtherStops() {
+    return live(before, key).stream()
+        .filter(task -> task.state() == TaskState.RUNNING && !task.id().value().equals(currentId()))
+        .filter(task -> remaining.stream().noneMatch(kept -> kept.id().equals(task.id())))
+        .map(
+            task ->
+                TaskChange.newBuilder()
+                    .setService(service())
+                    .setTask(taskName())
+                    .setTaskId(task.id().value())
+                    .setKind(TaskChange.Kind.STOP)
+                    .setFromNode(nameOf(task.node()))
+                    .build())
+        .toList();
+  }
+
   private TaskChange.Kind kind() {
     if (current.isEmpty()) {
       return TaskChange.Kind.START;

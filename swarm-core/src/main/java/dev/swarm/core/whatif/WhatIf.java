@@ -65,7 +65,10 @@ public final class WhatIf {
     Simulation baseline = new Simulation(start);
     List<SlotOutcome> outcomes =
         baseline.settle(timedOut) ? outcomes(baseline, List.of()) : List.of();
-    changedAnyway = keys(outcomes.stream().filter(slot -> slot.change().isPresent()));
+    changedAnyway =
+        keys(
+            outcomes.stream()
+                .filter(slot -> slot.change().isPresent() || !slot.furtherStops().isEmpty()));
     pendingAnyway = keys(outcomes.stream().filter(slot -> slot.stuckTask().isPresent()));
   }
 
@@ -179,6 +182,7 @@ public final class WhatIf {
               || removed.contains(slot.key().service());
       if (named || !changedAnyway.contains(slot.key())) {
         slot.change().ifPresent(prediction::addChanges);
+        prediction.addAllChanges(slot.furtherStops());
         slot.volumeLeft(scenario).ifPresent(prediction::addVolumesLeft);
         if (slot.changesNode()) {
           moved.add(slot.service());

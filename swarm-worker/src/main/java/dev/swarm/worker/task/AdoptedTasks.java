@@ -62,4 +62,8 @@ public final class AdoptedTasks {
       }
     }
   }
+
+  boolean areExpected() {
+    return expected;
+  }
 }

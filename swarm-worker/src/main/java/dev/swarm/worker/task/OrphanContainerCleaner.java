@@ -5,6 +5,7 @@ import dev.swarm.worker.engine.Engine;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,11 +18,14 @@ final class OrphanContainerCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(OrphanContainerCleaner.class);
   private static final Duration RETRY = Duration.ofSeconds(5);
 
+  private static final Duration ASSIGNMENTS_TIMEOUT = Duration.ofSeconds(30);
+
   private final Engine engine;
   private final EventLoop loop;
   private final Predicate<String> known;
   private final Runnable cleared;
   private final TreeSet<String> removing = new TreeSet<>();
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
   private boolean listing;
   private boolean closed;
 
@@ -60,7 +64,18 @@ final class OrphanContainerCleaner {
                     }));
   }
 
+  /** Ends the wait for the node's assignments. */
+  void release() {
+    released.complete(null);
+  }
+
   private void removeUnknown(List<String> ids) {
+    if (!released.isDone() && !ids.stream().allMatch(known)) {
+      // A full disk can have lost the record of a task that is still assigned.
+      var _ = released.thenRun(() -> onLoop(() -> removeUnknown(ids)));
+      loop.schedule(ASSIGNMENTS_TIMEOUT, this::release);
+      return;
+    }
     listing = false;
     ids.stream().filter(known.negate()).forEach(removing::add);
     for (String id : List.copyOf(removing)) {

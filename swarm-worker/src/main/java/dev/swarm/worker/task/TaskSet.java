@@ -109,6 +109,9 @@ public final class TaskSet {
     wasAway = true;
     List.copyOf(runners.values()).forEach(TaskRunner::resume);
     watchLimits();
+    if (adoptedTasks.areExpected()) {
+      orphanContainerCleaner.release();
+    }
     orphanContainerCleaner.removeAll();
     return known;
   }
@@ -130,6 +133,7 @@ public final class TaskSet {
     }
     going.forEach(this::assign);
     adoptedTasks.assigned();
+    orphanContainerCleaner.release();
     watchLimits();
     if (restored) {
       restored = false;
@@ -172,7 +176,15 @@ public final class TaskSet {
    */
   private Optional<String> volumeInUse(TaskRunner starting) {
     if (starting.volumes().isEmpty()) {
-      return Optional.empty();
+      Task task = starting.task();
+      return Optional.of(
+              "waiting for the removal of leftover containers that may use this task's ports or"
+                  + " resources")
+          .filter(
+              _ ->
+                  orphanContainerCleaner.mayRun()
+                      && (task.getEndpoint().getPortsCount() > 0
+                          || task.getSpec().getResources().hasReservations()));
     }
     for (TaskRunner other : runners.values()) {
       if (other != starting && other.isStopping()) {
@@ -344,6 +356,7 @@ public final class TaskSet {
 
   /** Stops and removes every task when this node leaves the swarm, then runs {@code done}. */
   public void removeAll(Runnable done) {
+    orphanContainerCleaner.release();
     List.copyOf(runners.values()).forEach(TaskRunner::remove);
     if (runners.isEmpty()) {
       done.run();

@@ -63,8 +63,7 @@ record NoHarmCheck(RunHistory history) {
         command.messages(DeployRequest.class).anyMatch(DeployRequest::getRollbackOnFailure);
     List<Container> before =
         history.containers(name).filter(one -> one.runsAt(command.began())).toList();
-    // Beside an unfinished update, a rollback removes canaries and restores only one of the
-    // versions.
+    // Beside an unfinished update, a rollback removes canaries and restores an earlier version.
     boolean mixed =
         before.stream().anyMatch(one -> !one.task().getSpec().equals(stopped.task().getSpec()));
     long wanted = running(stopped, command.began());
@@ -92,7 +91,11 @@ record NoHarmCheck(RunHistory history) {
             .containers(name)
             .filter(
                 one ->
-                    !rollsBack || before.stream().anyMatch(old -> old.image().equals(one.image())))
+                    !rollsBack
+                        || one.image().equals(stopped.image())
+                        || (mixed
+                            && !submitters(name, one.image(), command.began().minusNanos(1))
+                                .isEmpty()))
             .filter(
                 one ->
                     one.runsAt(until)

@@ -51,6 +51,13 @@ record OnceCheck(RunHistory history) {
     if (!outages.stream().allMatch(Outage::isBrief) || wasRequested(first, decided, outages)) {
       return Optional.empty();
     }
+    // The original task can start after its stand-in, when its node returns from a long outage.
+    if (first.isJob()
+        && first.runsAt(second.created())
+        && Outage.of(history, second.host()).stream()
+            .anyMatch(one -> !one.isBrief() && one.overlaps(first.created(), first.created()))) {
+      return Optional.empty();
+    }
     if (first.isJob()) {
       return Optional.of("a job task runs twice: %s and %s".formatted(first, second));
     }
@@ -82,10 +89,12 @@ record OnceCheck(RunHistory history) {
       return false;
     }
     // A paused node can create its container after the replacement has taken over.
-    boolean wasFirst = other.created().compareTo(stopped.created()) < 0
+    boolean wasFirst =
+        other.created().compareTo(stopped.created()) < 0
             && (other.runsAt(stopped.created())
-                || other.created().compareTo(outages.getFirst().from()) < 0)
-        ; return wasFirst ? other.runsAt(stopped.created())
+                || other.created().compareTo(outages.getFirst().from()) < 0);
+    return wasFirst
+        ? other.runsAt(stopped.created())
             && (other.runsAt(stopped.ended())
                 || other.ended().compareTo(stopped.healthy().plus(IN_TRANSIT)) > 0)
         : other.healthy().compareTo(stopped.ended()) <= 0

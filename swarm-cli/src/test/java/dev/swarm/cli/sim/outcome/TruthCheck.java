@@ -126,18 +126,18 @@ record TruthCheck(RunHistory history) {
   }
 
   private boolean isDisturbed(Container container, Operation report) {
-    return outages(container, report).findAny().isPresent();
+    return outages(container, report, report.ended().plusSeconds(2)).findAny().isPresent();
   }
 
   /** A node reports nothing during its outage, which may be older than the command. */
   private boolean endedUnreported(Container container, Operation report) {
-    return outages(container, report)
+    return outages(container, report, report.ended())
         .anyMatch(outage -> container.ended().compareTo(outage.from().minus(NEWS)) >= 0);
   }
 
-  private Stream<Outage> outages(Container container, Operation report) {
+  private Stream<Outage> outages(Container container, Operation report, Duration until) {
     return Outage.of(history, container.host()).stream()
-        .filter(outage -> outage.overlaps(report.ended().minus(NEWS), report.ended()));
+        .filter(outage -> outage.overlaps(report.ended().minus(NEWS), until));
   }
 
   private Stream<String> drain(Operation drain) {
