@@ -6,6 +6,7 @@ import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.v1.Dependency;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackService;
@@ -26,7 +27,7 @@ import java.util.stream.Collectors;
 /** Rewrites a project as the stack that behaves as the project does under Docker Compose. */
 final class ProjectTranslator {
   private static final String HOST_NETWORK = "(host)"; // no declared network can have this key
-  private static final String VOLUME_KIND = "dev.swarm.volume.kind";
+
   private static final long CPU_PERIOD_DEFAULT = 100_000;
 
   private final ComposeProject project;
@@ -123,8 +124,8 @@ final class ProjectTranslator {
         waits = true;
         if (!perNode.contains(source)
             && !source.contains("{{")
-            && !mount.getVolumeOptions().containsLabels(VOLUME_KIND)) {
-          mount.getVolumeOptionsBuilder().putLabels(VOLUME_KIND, "single");
+            && !mount.getVolumeOptions().containsLabels(VolumeKind.LABEL)) {
+          mount.getVolumeOptionsBuilder().putLabels(VolumeKind.LABEL, VolumeKind.SINGLE.text());
         }
       }
       waits |=

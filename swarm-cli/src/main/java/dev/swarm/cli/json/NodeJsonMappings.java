@@ -5,6 +5,7 @@ import docker.swarmkit.v1.ManagerStatus;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeCSIInfo;
 import docker.swarmkit.v1.NodeDescription;
+import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.NodeTLSInfo;
@@ -88,6 +89,13 @@ public final class NodeJsonMappings {
           .always("Description", "description", DESCRIPTION)
           .always("Status", "status", STATUS)
           .field("ManagerStatus", "manager_status", MANAGER_STATUS)
+          // Constraints match the current role, which the JSON has only in this form.
+          .check(
+              (_, into) -> {
+                if (into instanceof Node.Builder node && node.hasManagerStatus()) {
+                  node.setRole(NodeRole.MANAGER);
+                }
+              })
           .build();
 
   private NodeJsonMappings() {}

@@ -5,6 +5,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
@@ -69,6 +70,9 @@ public final class DeployRequests {
             each -> each.getAnnotationsBuilder().putLabels(StackNamespace.LABEL, stack.name()));
     Set<String> names = new HashSet<>();
     for (StackService.Builder service : spec.getServicesBuilderList()) {
+      if (request.getMoveVolumes()) {
+        MoveVolumes.request(service.getSpecBuilder());
+      }
       String image = service.getSpec().getTask().getContainer().getImage();
       Annotations.Builder annotations = service.getSpecBuilder().getAnnotationsBuilder();
       require(

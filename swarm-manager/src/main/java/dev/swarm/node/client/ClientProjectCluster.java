@@ -2,7 +2,6 @@ package dev.swarm.node.client;
 
 import dev.swarm.compose.ProjectCluster;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.host.image.ImageSource;
@@ -86,11 +85,11 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
     LOG.info("{}: {}", stack, line);
   }
 
-  void requireFeatureLevel(String operation) {
-    if (client.cluster().getFeatureLevel() < FeatureLevel.COMPOSE_PROJECTS) {
+  void requireFeatureLevel(int level, String operation) {
+    if (client.cluster().getFeatureLevel() < level) {
       throw new InvalidRequestException(
           "cannot %s: that requires feature level %d; upgrade all managers"
-              .formatted(operation, FeatureLevel.COMPOSE_PROJECTS),
+              .formatted(operation, level),
           null);
     }
   }

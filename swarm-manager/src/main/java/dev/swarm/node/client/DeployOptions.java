@@ -7,6 +7,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.deploy.StackSource;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.host.registry.ImageLookups;
@@ -53,6 +54,11 @@ public final class DeployOptions {
   /** Removes the services of the stack that its source no longer has. */
   public DeployOptions prune() {
     return with(request.toBuilder().setPrune(true));
+  }
+
+  /** Moves local volumes along with the tasks that must leave their node. */
+  public DeployOptions moveVolumes() {
+    return with(request.toBuilder().setMoveVolumes(true));
   }
 
   /** Restores the whole stack if a service fails or the timeout expires. */
@@ -121,7 +127,7 @@ public final class DeployOptions {
     if (!(source instanceof ComposeFile file) || file.projectName().isEmpty()) {
       return Optional.empty();
     }
-    cluster.requireFeatureLevel("deploy a Compose project");
+    cluster.requireFeatureLevel(FeatureLevel.COMPOSE_PROJECTS, "deploy a Compose project");
     try {
       return Optional.of(
           new ProjectDeploy(
@@ -136,11 +142,15 @@ public final class DeployOptions {
   }
 
   private DeployRequest.Builder header(StackSource source, ClientProjectCluster cluster) {
+    if (request.getMoveVolumes()) {
+      cluster.requireFeatureLevel(FeatureLevel.VOLUME_MARKS, "move volumes in a deploy");
+    }
     List<String> keep = request.getPrune() ? source.inactiveServices(cluster.stack()) : List.of();
     if (!keep.isEmpty()
         && cluster.services().stream()
             .anyMatch(spec -> keep.contains(spec.getAnnotations().getName()))) {
-      cluster.requireFeatureLevel("prune a stack that runs services of an inactive profile");
+      cluster.requireFeatureLevel(
+          FeatureLevel.COMPOSE_PROJECTS, "prune a stack that runs services of an inactive profile");
     }
     return request.toBuilder().setStack(cluster.stack()).addAllKeep(keep);
   }

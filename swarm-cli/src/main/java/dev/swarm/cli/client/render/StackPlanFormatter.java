@@ -178,6 +178,21 @@ public final class StackPlanFormatter {
     } else {
       out.line("No changes: stack " + text(report, "Stack") + " matches its Compose files.");
     }
+    for (JsonNode volume : report.path("Volumes")) {
+      String nodes =
+          volume
+              .path("Nodes")
+              .valueStream()
+              .map(JsonNode::asText)
+              .collect(Collectors.joining(", "));
+      out.line(
+          cut(
+              "Volume %s: %s%s"
+                  .formatted(
+                      text(volume, "Name"),
+                      text(volume, "Kind"),
+                      nodes.isEmpty() ? "" : ", on " + nodes)));
+    }
     for (JsonNode left : report.path("VolumesLeft")) {
       String volumes =
           left.path("Volumes")

@@ -166,6 +166,16 @@ final class ComposeUpIT {
     up("deployer").ok();
     assertEquals("two run run run", inWeb("cat /www/sub/page /data/runs"));
 
+    lab.journal().step("an override moves the service with its volumes");
+    ComposeFixture.write(
+        project,
+        "== compose.override.yaml\n"
+            + "services: {web: {deploy: {placement: {constraints: [node.role==manager]}}}}");
+    expect(2, "Volume shop_named: single, on manager0", up("admin", "--move-volumes", "--dry-run"));
+    up("admin", "--move-volumes").ok();
+    assertEquals(1, manager.engine().tasks().size());
+    assertEquals("run run run run", inWeb("cat /named/runs"));
+
     lab.journal().step("down");
     expect(0, "Keeping volume shop_named on worker0", compose("deployer", "down"));
     expect(0, "Removing volume shop_dir-data on worker0", compose("admin", "down", "-v"));

@@ -69,7 +69,13 @@ public final class ComposeCommands {
 
   public static Command up() {
     Set<String> shared =
-        Set.of("detach", "quiet", "timeout", "rollback-on-failure", "with-registry-auth");
+        Set.of(
+            "detach",
+            "move-volumes",
+            "quiet",
+            "timeout",
+            "rollback-on-failure",
+            "with-registry-auth");
     return Command.of(
         "compose up",
         "",

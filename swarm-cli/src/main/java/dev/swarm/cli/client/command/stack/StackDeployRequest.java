@@ -41,6 +41,8 @@ final class StackDeployRequest {
         List.of(
             StackConfigCommand.filesFlag(),
             StackConfigCommand.profileFlag(),
+            Flag.toggle(
+                "move-volumes", "Move local volumes along if the tasks must leave their node"),
             Flag.toggle("ordered", "Deploy each service after those in its depends_on"),
             Flag.toggle("prune", "Remove services that are no longer in the Compose files"),
             Flag.value(
@@ -101,6 +103,7 @@ final class StackDeployRequest {
         .setTimeout(Durations.toWire(timeout(flags)))
         .setStack(StackResourceFetcher.named(name).name())
         .setId(now.getEpochSecond() + "-" + now.getNano() + "-" + ProcessHandle.current().pid())
+        .setMoveVolumes(flags.on("move-volumes"))
         .setRollbackOnFailure(flags.on("rollback-on-failure"));
   }
 

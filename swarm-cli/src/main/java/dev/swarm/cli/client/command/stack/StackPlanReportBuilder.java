@@ -67,6 +67,12 @@ final class StackPlanReportBuilder {
         .forEach(
             service ->
                 addService(entry(services, service.getName(), service.getAction()), service));
+    ArrayNode volumes = report.putArray("Volumes");
+    for (StackPlan.Volume volume : plan.getVolumesList()) {
+      ObjectNode entry =
+          volumes.addObject().put("Name", volume.getName()).put("Kind", volume.getKind());
+      volume.getNodesList().forEach(entry.putArray("Nodes")::add);
+    }
     JsonNode prediction = WhatIfJsonMappings.PREDICTION.write(plan.getPrediction());
     report.set("Tasks", prediction.path("Changes"));
     List.of("Pending", "VolumesLeft", "Errors")

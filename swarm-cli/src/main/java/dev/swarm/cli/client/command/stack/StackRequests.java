@@ -28,6 +28,9 @@ import java.util.Optional;
 record StackRequests(CommandContext context, String stack) {
   /** Returns empty if the managers cannot run the request themselves. */
   Optional<JsonNode> postIfSupported(String operation, DeployRequest request) throws IOException {
+    if (request.getMoveVolumes()) {
+      context.requireFeatureLevel(FeatureLevel.VOLUME_MARKS, "use --move-volumes");
+    }
     if (!DeployRequests.fits(request)
         || (request.getKeepCount() > 0 && context.featureLevel() < FeatureLevel.COMPOSE_PROJECTS)) {
       return Optional.empty();
