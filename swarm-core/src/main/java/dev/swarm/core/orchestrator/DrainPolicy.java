@@ -91,13 +91,13 @@ public final class DrainPolicy {
     if (drain.isEmpty() || (node.isDown() && !now.isBefore(waitsUntil(node)))) {
       return new TaskReplacementVerdict.Evicted(new Cause.Drained(node.id()));
     }
-    if (withVolumes && !drain.get().stopUnplaceable()) {
+    if (withVolumes) {
       return new TaskReplacementVerdict.Held(Instant.MAX);
     }
     if (drain.get().isOverdue(now)) {
       return new TaskReplacementVerdict.Evicted(new Cause.DrainDeadline(node.id()));
     }
-    return task.slot() instanceof Slot.Replica && !service.isJob() && !withVolumes
+    return task.slot() instanceof Slot.Replica && !service.isJob()
         ? new TaskReplacementVerdict.Draining(drain.get().deadline())
         : new TaskReplacementVerdict.Held(drain.get().deadline());
   }

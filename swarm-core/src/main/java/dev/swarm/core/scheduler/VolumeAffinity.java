@@ -198,15 +198,15 @@ final class VolumeAffinity {
           || (Volumes.withData(snapshot, name).size() > 1 && homes(task).isEmpty())) {
         continue;
       }
-      for (Task writer : rule.writingTasks(name).toList()) {
+      for (Task writer :
+          rule.writingTasks(name)
+              .sorted(Comparator.comparing(other -> !isUsable(other.node())))
+              .toList()) {
         if (writer.serviceId().equals(service.id()) && writer.slot().equals(task.slot())) {
           continue;
         }
         Node node = snapshot.nodes().get(writer.node());
-        if (node != null
-            && !node.isDown()
-            && !node.isDrained()
-            && VolumeUsers.admits(service, node)) {
+        if (node != null && isUsable(node.id())) {
           return Optional.of(
               place(
                   task,
@@ -216,10 +216,19 @@ final class VolumeAffinity {
                       new Choice.Wait(
                           describe(node, "volume " + name) + " but " + problem, Instant.MAX)));
         }
-        if (reads
-            && (node == null
-                ? writer.isUnscheduled() && writer.status().err().isEmpty()
-                : node.isDrained() && writer.isRunnable())) {
+        if (node != null
+            && writer.isRunnable()
+            && VolumeUsers.admits(service, node)
+            && (reads || volumesOn(task, node).isEmpty())) {
+          return Optional.of(
+              new Choice.Wait(
+                  describe(node, "volume " + name)
+                      + ", or for service "
+                      + writer.template().service().getName()
+                      + " to leave it",
+                  Instant.MAX));
+        }
+        if (reads && writer.isUnscheduled() && writer.status().err().isEmpty()) {
           return Optional.of(
               new Choice.Wait(
                   "%sassignment of service %s, which writes volume %s"
@@ -231,6 +240,14 @@ final class VolumeAffinity {
     return Optional.empty();
   }
 
+  private boolean isUsable(NodeId id) {
+    return snapshot
+        .nodes()
+        .find(id)
+        .filter(node -> !node.isDown() && !node.isDrained() && VolumeUsers.admits(service, node))
+        .isPresent();
+  }
+
   /** A replica stays with the host paths that it writes, unless the operator chose its node. */
   private Optional<Choice> byHostPath(Task task) {
     return Storage.writtenHostPath(task.template().spec())
@@ -239,11 +256,7 @@ final class VolumeAffinity {
             path ->
                 VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
                     .flatMap(snapshot.nodes()::find)
-                    .filter(
-                        node ->
-                            !node.isDown()
-                                && !node.isDrained()
-                                && Filters.select(node, needs.policy()))
+                    .filter(node -> isUsable(node.id()))
                     .filter(node -> VolumeRule.hold(snapshot, task, node).isEmpty())
                     .map(
                         node ->
@@ -315,11 +328,7 @@ final class VolumeAffinity {
       return new Choice.Wait(hold.get(), Instant.MAX);
     }
     Optional<VolumeOperation> move = rule.unfinishedMove(task, node.id());
-    if (rule.awaitsMove(task, node)
-        && (move.isPresent() || !node.isDrained())
-        && node.drain()
-            .filter(drain -> drain.stopUnplaceable() && drain.isOverdue(now))
-            .isEmpty()) {
+    if (rule.awaitsMove(task, node) && (move.isPresent() || !node.isDrained())) {
       return beforeMove(task, node, move.filter(VolumeOperation::isUnsuccessful));
     }
     if (keepsVolumes(node) && !service.isSystem()) {

@@ -2,6 +2,7 @@ package dev.swarm.core.scheduler;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -13,6 +14,7 @@ import dev.swarm.core.store.VolumeUsers.User;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
 import docker.swarmkit.v1.Mount;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -68,6 +70,15 @@ final class VolumePreferences implements Predicate<Node> {
         Volumes.withData(snapshot, name).forEach(copy -> withData.add(copy.node()));
       }
       if (single) {
+        // An earlier start without the data may have written a copy before it failed.
+        Volumes.named(snapshot, name).stream()
+            .filter(
+                copy ->
+                    copy.state() == NodeVolume.State.FOUND
+                        && copy.mark().getGeneration() != 0
+                        && companions.isEmpty())
+            .max(Comparator.comparingLong(copy -> copy.mark().getGeneration()))
+            .ifPresent(copy -> withData.add(copy.node()));
         rule.writingTasks(name)
             .filter(other -> other.isRunnable() && other.occupiesNode() && !companions.isEmpty())
             .forEach(other -> withData.add(other.node()));

@@ -11,6 +11,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.spec.Storage;
@@ -43,18 +44,30 @@ final class VolumeRecorder {
   /** Records a task's start. A task that fails to start on another node takes no record along. */
   void advanced(Task before, Task after) {
     boolean runs = before.isRunnable() && VolumeNodes.hasRun(after) && !VolumeNodes.hasRun(before);
-    boolean starts = VolumeNodes.hasStarted(after) && !VolumeNodes.hasStarted(before);
+    boolean marks = store.featureLevel() >= FeatureLevel.VOLUME_MARKS;
+    boolean starts =
+        (VolumeNodes.hasStarted(after) || (marks && mayHaveRun(after) && !mayHaveRun(before)))
+            && !VolumeNodes.hasStarted(before);
     if (!(runs || starts) || VolumeNames.written(after.template()).isEmpty()) {
       return;
     }
     NodeId leftOn = after.attempt().volumeLeftOn();
+    // Nothing can return to a removed node, so the first attempt elsewhere takes over.
+    boolean takesOver =
+        runs || (marks && before.isRunnable() && !leftOn.isNone() && store.node(leftOn) == null);
     Table<String, NodeVolume> earlier = copies();
-    if (store.featureLevel() < FeatureLevel.VOLUME_MARKS) {
-      record(after.template(), after.slot(), after.node(), leftOn, runs);
-    } else if (runs || leftOn.isNone()) {
-      record(after.template(), after.slot(), after.node(), leftOn, runs);
+    if (takesOver || leftOn.isNone() || !marks) {
+      record(after.template(), after.slot(), after.node(), leftOn, takesOver);
+    }
+    if (marks) {
       new VolumeSuccession(store).started(after, earlier).forEach(this::leave);
     }
+  }
+
+  /** A node reports only the latest status, so a short run may show only as a shutdown. */
+  private static boolean mayHaveRun(Task task) {
+    return task.state() == TaskState.SHUTDOWN
+        && (task.isRunnable() || task.status().run().exitCode() != 0);
   }
 
   private void record(TaskTemplate template, Slot slot, NodeId id, NodeId leftOn, boolean runs) {

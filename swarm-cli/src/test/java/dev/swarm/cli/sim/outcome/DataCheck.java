@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 
 /** A task sees all earlier writes to its volumes, unless the operator was told and gave them up. */
 record DataCheck(RunHistory history) {
+  private static final Duration REPORTED_WITHIN = Duration.ofSeconds(5);
+
   Stream<String> violations() {
     return history
         .containers()
@@ -40,7 +42,8 @@ record DataCheck(RunHistory history) {
             write ->
                 isTracked(write, reader)
                     && !isGivenUp(write, reader)
-                    && !cameFirstAndWasReplaced(reader, write))
+                    && !cameFirstAndWasReplaced(reader, write)
+                    && !neverTookOver(write))
         .findFirst();
   }
 
@@ -66,6 +69,35 @@ record DataCheck(RunHistory history) {
             .allMatch(
                 other ->
                     other.by() != reader && !createdAt(other.by()).isBefore(createdAt(reader)));
+  }
+
+  /** A start without the earlier data that fails or is cancelled must not displace that data. */
+  private boolean neverTookOver(Write write) {
+    Container by = write.by();
+    return history
+            .writes()
+            .anyMatch(
+                earlier ->
+                    earlier.volume().equals(write.volume())
+                        && !earlier.by().host().equals(by.host())
+                        && earlier.at().compareTo(by.started()) < 0
+                        && !by.volumes().get(write.volume()).contains(earlier))
+        && history
+            .containers()
+            .filter(
+                one ->
+                    one.host().equals(by.host())
+                        && one.volumes().containsKey(write.volume())
+                        && one.created().compareTo(by.created()) >= 0
+                        && one.service().equals(by.service()))
+            .allMatch(this::wasNeverSeenRunning);
+  }
+
+  private boolean wasNeverSeenRunning(Container one) {
+    return one.ended().compareTo(one.healthy().plus(REPORTED_WITHIN)) < 0
+        || history
+            .events(one.healthy(), one.healthy().plus(REPORTED_WITHIN))
+            .anyMatch(event -> event.line().isFault());
   }
 
   private static Instant createdAt(Container container) {
@@ -119,7 +151,7 @@ record DataCheck(RunHistory history) {
                 holders.stream()
                     .anyMatch(
                         host ->
-                            givesUp(event, write.volume(), host)
+                            givesUp(event, write, host)
                                 || outlasts(event, host, patience, reader)));
   }
 
@@ -149,11 +181,13 @@ record DataCheck(RunHistory history) {
                                 <= 0));
   }
 
-  private static boolean givesUp(Operation event, String volume, String host) {
+  private boolean givesUp(Operation event, Write write, String host) {
+    String volume = write.volume();
     ScriptLine line = event.line();
     if (event.mentions(volume)
         && (event.is("swarm volume resolve", "swarm volume import")
-            || (event.is("swarm volume rm") && line.has("force")))) {
+            || (event.is("swarm volume rm")
+                && (line.has("force") || mayBeUnused(write, event.began()))))) {
       return true;
     }
     if (event.mentions(host)
@@ -162,7 +196,29 @@ record DataCheck(RunHistory history) {
             || line.values("availability").contains("drain"))) {
       return true;
     }
+    // The reply with the warning was lost, or the operator stopped waiting for it.
+    if (event.result() == Operation.Result.UNKNOWN
+        && !line.has("move-volumes")
+        && event.specs().stream()
+            .anyMatch(
+                spec ->
+                    spec.getAnnotations().getName().equals(write.by().service())
+                        && spec.getTask().getPlacement().getConstraintsList().stream()
+                            .anyMatch(
+                                one -> !one.endsWith("==" + host) && !one.endsWith("!=none")))) {
+      return true;
+    }
     return event.warnings().anyMatch(warning -> warning.contains(volume) && warning.contains(host));
+  }
+
+  /** Whether the writer has ended after a command that can remove its service or its mount. */
+  private boolean mayBeUnused(Write write, Duration at) {
+    return history
+            .containers(write.by().service())
+            .noneMatch(one -> one.runsAt(at) && one.volumes().containsKey(write.volume()))
+        && history
+            .events(write.by().created(), at)
+            .anyMatch(one -> one.concerns(write.by().service()));
   }
 
   /** Whether the node was unusable for longer than the operator chose to wait for the data. */

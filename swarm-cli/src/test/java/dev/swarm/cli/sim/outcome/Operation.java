@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim.outcome;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.RollBackStackResponse;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -46,6 +48,7 @@ public final class Operation {
   private final Set<String> mentioned = new HashSet<>();
   private final Duration began;
   private final List<Message> messages = new ArrayList<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
   private Duration ended = RunHistory.NEVER;
   private Result result = Result.UNKNOWN;
 
@@ -84,6 +87,7 @@ public final class Operation {
   /** Records a request or a reply. */
   public void exchanged(Message message) {
     messages.add(message);
+    noteWarnings(message);
   }
 
   public void end(Result outcome, Duration at) {
@@ -121,11 +125,18 @@ public final class Operation {
   }
 
   Stream<String> warnings() {
-    return messages.stream()
-        .flatMap(message -> message.getAllFields().entrySet().stream())
-        .filter(field -> field.getKey().getName().equals("warnings"))
-        .flatMap(field -> ((List<?>) field.getValue()).stream())
-        .map(Object::toString);
+    return warnings.stream();
+  }
+
+  private void noteWarnings(Message message) {
+    for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+      if (field.getName().equals("warnings")) {
+        ((List<?>) message.getField(field)).forEach(warning -> warnings.add(warning.toString()));
+      } else if (field.getName().equals("deployment")
+          && message.getField(field) instanceof Message nested) {
+        noteWarnings(nested);
+      }
+    }
   }
 
   /** Whether this is a fault, or a command that may have changed the cluster. */
