@@ -63,7 +63,13 @@ final class ScriptRunner {
             .noneMatch(
                 task ->
                     task.occupiesNode()
-                        && (!task.isRunnable() || task.state() == TaskState.STARTING));
+                        && (!task.isRunnable()
+                            || task.state() == TaskState.STARTING
+                            || state
+                                .slot(task.serviceId(), task.slot())
+                                .move()
+                                .filter(move -> move.isDrain() && move.from().equals(task.node()))
+                                .isPresent()));
   }
 
   private boolean await(BooleanSupplier condition) {

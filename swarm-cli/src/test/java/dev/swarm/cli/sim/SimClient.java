@@ -138,9 +138,16 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
   }
 
   /** Polls, also during elections, until the progress is done or failed. */
-  <Q, R> CompletionStage<Result> await(
+  <Q, R extends Message> CompletionStage<Result> await(
       MethodDescriptor<Q, R> method, Q request, Function<R, Progress> progress) {
-    return await(() -> send(method, request).thenApply(progress));
+    return await(
+        () ->
+            send(method, request)
+                .thenApply(
+                    reply -> {
+                      operation.noteWarnings(reply);
+                      return progress.apply(reply);
+                    }));
   }
 
   CompletionStage<Result> await(Supplier<CompletionStage<Progress>> progress) {

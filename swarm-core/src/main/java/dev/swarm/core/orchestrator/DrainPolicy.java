@@ -69,7 +69,7 @@ public final class DrainPolicy {
    * Whether the drain leaves the task to the move of its volumes, or of a task that it must run
    * with.
    */
-  private static boolean leavesWithVolumes(Snapshot snapshot, Task task, Node node) {
+  static boolean leavesWithVolumes(Snapshot snapshot, Task task, Node node) {
     if (!movesVolumes(node) || !(task.slot() instanceof Slot.Replica)) {
       return false;
     }
@@ -85,15 +85,13 @@ public final class DrainPolicy {
   /** Decides whether a live task on a drained node must stop now. */
   static TaskReplacementVerdict verdict(
       Snapshot snapshot, Task task, Service service, Node node, Instant now) {
-    boolean withVolumes = leavesWithVolumes(snapshot, task, node);
+
     Optional<Drain> drain =
-        node.drain().filter(found -> withVolumes || mayWait(snapshot, task, service, node, found));
+        node.drain().filter(found -> mayWait(snapshot, task, service, node, found));
     if (drain.isEmpty() || (node.isDown() && !now.isBefore(waitsUntil(node)))) {
       return new TaskReplacementVerdict.Evicted(new Cause.Drained(node.id()));
     }
-    if (withVolumes) {
-      return new TaskReplacementVerdict.Held(Instant.MAX);
-    }
+
     if (drain.get().isOverdue(now)) {
       return new TaskReplacementVerdict.Evicted(new Cause.DrainDeadline(node.id()));
     }

@@ -74,6 +74,9 @@ sealed interface TaskReplacementVerdict {
       return new Evicted(Cause.Plain.VOLUME_CHANGED);
     }
     if (node.isDrained() && !DrainPolicy.exempts(service)) {
+      if (DrainPolicy.leavesWithVolumes(snapshot, task, node)) {
+        return node.isDown() ? down(snapshot, task, service, node, now) : new Held(Instant.MAX);
+      }
       TaskReplacementVerdict drained = DrainPolicy.verdict(snapshot, task, service, node, now);
       if (!node.isDown() || drained instanceof Evicted) {
         return drained;

@@ -11,6 +11,7 @@ import dev.swarm.v1.VolumeClaim;
 import dev.swarm.v1.VolumeMark;
 import docker.swarmkit.v1.Mount;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -43,11 +44,15 @@ public final class VolumeMarks {
   public static VolumeMark written(VolumeMark old, VolumeClaim claim, LongSupplier newId) {
     long generation =
         Math.max(claim.getGeneration(), Math.max(old.getGeneration(), old.getSent() + 1));
-    long id = claim.getReplaces() != 0 ? claim.getReplaces() : old.getDataId();
+    // A copy that a move has just made continues its branch, whatever the managers knew of it.
+    boolean forks =
+        claim.getReplaces() != 0
+            && (claim.getReplaces() != old.getDataId() || !claim.hasExpected());
+    long id = forks ? claim.getReplaces() : old.getDataId();
     return VolumeMark.newBuilder()
         .setDataId(id != 0 ? id : newId.getAsLong())
         .setGeneration(generation)
-        .setBranch(claim.getReplaces() != 0 || old.getSent() != 0 ? generation : old.getBranch())
+        .setBranch(forks || old.getSent() != 0 ? generation : old.getBranch())
         .build();
   }
 
@@ -116,13 +121,26 @@ public final class VolumeMarks {
                     ? mark.toBuilder().clearSent().build()
                     : mark);
       }
-    } else if (claim.getGeneration() != 0
-        && Volumes.find(snapshot, data.name(), task.node())
-            .filter(NodeVolume::isLatest)
-            .isEmpty()) {
+      if (mark.getGeneration() == 0 && Volumes.isSingle(snapshot, data.name())) {
+        // The operator may have chosen an imported copy over the written one.
+        Volumes.named(snapshot, data.name()).stream()
+            .filter(old -> old.state() == NodeVolume.State.LEFT_BEHIND)
+            .map(NodeVolume::mark)
+            .max(Comparator.comparingLong(VolumeMark::getGeneration))
+            .ifPresent(old -> replace(old, claim));
+      }
+    } else if (Volumes.find(snapshot, data.name(), task.node())
+        .filter(here -> here.isLatest() && !here.services().isEmpty())
+        .isEmpty()) {
+      replace(mark, claim);
+    }
+  }
+
+  private static void replace(VolumeMark old, VolumeClaim.Builder claim) {
+    if (claim.getGeneration() != 0) {
       claim
-          .setReplaces(mark.getDataId())
-          .setGeneration(Math.max(claim.getGeneration(), mark.getGeneration() + 1));
+          .setReplaces(old.getDataId())
+          .setGeneration(Math.max(claim.getGeneration(), old.getGeneration() + 1));
     }
   }
 }

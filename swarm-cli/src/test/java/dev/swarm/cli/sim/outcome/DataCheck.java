@@ -163,7 +163,7 @@ record DataCheck(RunHistory history) {
             next ->
                 next.started().compareTo(reader.started()) <= 0
                     && !next.host().equals(write.by().host())
-                    && history.isSameReplica(next, write.by()))
+                    && next.volumes().containsKey(write.volume()))
         .anyMatch(
             next ->
                 history
@@ -173,10 +173,13 @@ record DataCheck(RunHistory history) {
                     .filter(value -> Character.isDigit(value.charAt(0)))
                     .anyMatch(
                         value ->
-                            write
-                                    .by()
-                                    .created()
-                                    .plus(ScriptLine.seconds(value))
+                            ScriptLine.seconds(value)
+                                    .plus(
+                                        history
+                                            .containers(next.service())
+                                            .findFirst()
+                                            .orElseThrow()
+                                            .created())
                                     .compareTo(next.started())
                                 <= 0));
   }

@@ -128,7 +128,8 @@ public final class Operation {
     return warnings.stream();
   }
 
-  private void noteWarnings(Message message) {
+  /** Records the warnings of a reply, which the command prints. */
+  public void noteWarnings(Message message) {
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
       if (field.getName().equals("warnings")) {
         ((List<?>) message.getField(field)).forEach(warning -> warnings.add(warning.toString()));

@@ -70,6 +70,7 @@ record TruthCheck(RunHistory history) {
                     (one.runsAt(at) && !one.isJob())
                         || one.ended(End.COMPLETED, Duration.ZERO, at)
                         || endedUnreported(one, report)
+                        || wasJustMoved(one, at)
                         || one.ended(End.CRASHED, at.minus(reportDelay()), at))
             .toList();
     long found =
@@ -119,6 +120,18 @@ record TruthCheck(RunHistory history) {
             .anyMatch(line -> line.has("slow-disks") || line.has("unknown-outcomes"))
         ? NEWS
         : Duration.ofSeconds(2);
+  }
+
+  /** A move stops its tasks some time after its command began, and can overtake a true report. */
+  private boolean wasJustMoved(Container container, Duration at) {
+    return !container.volumes().isEmpty()
+        && container.ended(End.STOPPED, at.minusSeconds(2), at)
+        && history
+            .events(container.ended(), at)
+            .anyMatch(
+                other ->
+                    other.is("swarm volume move")
+                        || (other.is("swarm node drain") && other.mentions(container.host())));
   }
 
   private static long replicas(ServiceSpec spec) {
