@@ -31,7 +31,7 @@ record ImageBuilder(Host host, Path credential) {
   }
 
   CommandResult swarm(String words) {
-    return host.run(
+    CommandResult result = host.run(
         Stream.concat(
                 Stream.of(
                     "env",
@@ -39,6 +39,6 @@ record ImageBuilder(Host host, Path credential) {
                     "SWARM_CREDENTIAL=" + credential,
                     DaemonProcess.program().toString()),
                 Stream.of(words.split(" ")))
-            .toArray(String[]::new));
+            .toArray(String[]::new)); host.lab().journal().ran(result); return result;
   }
 }
