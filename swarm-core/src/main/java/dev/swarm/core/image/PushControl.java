@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 
 /** Decides the requests that store, list and remove pushed images. */
 public final class PushControl {
-  static final int IMAGES_PER_STACK_MAX = 500;
+  private static final int IMAGES_PER_STACK_MAX = 500;
   private static final int IMAGES_MAX = 5_000;
 
   /** Leaves room for a node's loopback address within Docker's limit of 255. */

@@ -1,5 +1,7 @@
 package dev.swarm.host.image;
 
+import dev.swarm.host.NodeThreads;
+import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -11,7 +13,10 @@ import java.util.Map;
 
 /** Reads an image with the user's {@code docker}, which knows the contexts and credentials. */
 final class DockerImageSource extends ImageSource {
-  private static final int TEXT_BYTES_MAX = 4 << 10;
+  private static final int TEXT_BYTES_MAX = 4 << 20;
+
+  /** A smaller image is saved faster than its new layers are compressed. */
+  private static final long LARGE_BYTES = 100_000_000;
 
   private final String image;
   private final Map<String, String> environment;
@@ -22,24 +27,64 @@ final class DockerImageSource extends ImageSource {
   }
 
   @Override
-  String id() throws IOException {
-    Process docker =
-        start(ProcessBuilder.Redirect.PIPE, "inspect", "--format", "{{.Id}}", "--", image);
+  Found find(String name, JsonParser json) throws IOException {
+    Map<?, ?> details = json.object(run("image", "inspect", "--format", "{{json .}}", "--", image));
+    String id = "sha256:" + String.valueOf(details.get("Id")).replace("sha256:", ""); // for Podman
+    ExportedImage.Export whole = () -> SavedImage.read(save(id), name, json);
+    return new Found(id, () -> hasFasterExport(details) ? newLayers(id, json, whole) : whole.run());
+  }
+
+  /** The image needs a tag of its own, or removing the temporary tag would delete the image. */
+  private static boolean hasFasterExport(Map<?, ?> details) {
+    String size = String.valueOf(details.get("Size"));
+    return details.get("GraphDriver") instanceof Map<?, ?> driver
+        && driver.get("Data") instanceof Map<?, ?> classicStore
+        && !classicStore.isEmpty()
+        && !SavedImage.list(details, "RepoTags").isEmpty()
+        && size.matches("\\d{1,18}")
+        && Long.parseLong(size) >= LARGE_BYTES;
+  }
+
+  private ExportedImage newLayers(String id, JsonParser json, ExportedImage.Export whole)
+      throws IOException {
+    NewLayers layers = new NewLayers(id, json, whole);
+    try (LoopbackHttpServer registry = new LoopbackHttpServer()) {
+      if (run("context", "inspect", "--format", "{{.Endpoints.docker.Host}}").startsWith("unix:")) {
+        registry.start(layers, NodeThreads::start);
+        String tag = registry.address() + "/" + layers.repository();
+        run("image", "tag", id, tag);
+        try {
+          run("image", "push", "--quiet", tag);
+        } finally {
+          run("image", "rm", "--no-prune", tag);
+        }
+      }
+    } catch (IOException e) {
+      // The engine has another loopback interface, as in a virtual machine.
+    }
+    if (!layers.config().isEmpty()) {
+      return layers;
+    }
+    layers.close();
+    return whole.run();
+  }
+
+  private String run(String... arguments) throws IOException {
+    Process docker = start(ProcessBuilder.Redirect.PIPE, arguments);
     try {
+      String output = text(docker.getInputStream());
       await(docker);
-      String id = text(docker.getInputStream());
-      return id.contains(":") ? id : "sha256:" + id; // Podman omits the prefix
+      return output;
     } finally {
       docker.destroy();
     }
   }
 
-  @Override
-  TarFile open(String id) throws IOException {
+  private TarFile save(String id) throws IOException {
     Path file = Files.createTempFile("swarm-image", ".tar");
     try {
       // The tag may name another image by now.
-      Process docker = start(ProcessBuilder.Redirect.appendTo(file.toFile()), "save", id);
+      Process docker = start(ProcessBuilder.Redirect.appendTo(file.toFile()), "image", "save", id);
       try {
         return TarFile.temporary(file, _ -> await(docker));
       } finally {
@@ -52,10 +97,12 @@ final class DockerImageSource extends ImageSource {
   }
 
   private Process start(ProcessBuilder.Redirect output, String... arguments) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder("docker", "image").redirectOutput(output);
+    ProcessBuilder builder = new ProcessBuilder("docker").redirectOutput(output);
     builder.command().addAll(List.of(arguments));
     builder.environment().clear();
     builder.environment().putAll(environment);
+    builder.environment().remove("DOCKER_CONTENT_TRUST"); // a push would ask for a signing key
+
     try {
       return builder.start();
     } catch (IOException e) {

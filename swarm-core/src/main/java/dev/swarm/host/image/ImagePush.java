@@ -9,6 +9,7 @@ import dev.swarm.v1.FinishPushRequest;
 import dev.swarm.v1.FinishPushResponse;
 import dev.swarm.v1.PushedImageInfo;
 import dev.swarm.v1.WriteLayerRequest;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Consumer;
@@ -22,8 +23,8 @@ public record ImagePush(Connection managers, JsonParser json, Consumer<PushProgr
   public interface Connection {
     BeginPushResponse begin(BeginPushRequest request) throws IOException;
 
-    /** Uploads a whole, uncompressed layer. {@code layer} has no data. */
-    void upload(WriteLayerRequest layer, InputStream content) throws IOException;
+    /** Uploads a whole layer. {@code layer} has no data. */
+    void upload(WriteLayerRequest layer, InputStream content, boolean gzipped) throws IOException;
 
     FinishPushResponse finish(FinishPushRequest request) throws IOException;
 
@@ -33,15 +34,12 @@ public record ImagePush(Connection managers, JsonParser json, Consumer<PushProgr
 
   /** Pushes an image, and returns when a majority of the managers has it on disk. */
   public PushedImageInfo run(String stack, String name, ImageSource source) throws IOException {
+    ImageSource.Found found = source.find(name, json);
     BeginPushRequest request =
-        BeginPushRequest.newBuilder()
-            .setStack(stack)
-            .setName(name)
-            .setSourceId(source.id())
-            .build();
+        BeginPushRequest.newBuilder().setStack(stack).setName(name).setSourceId(found.id()).build();
     for (int attempt = 1; ; attempt++) {
       try {
-        return attempt(request, source);
+        return attempt(request, found.export());
       } catch (IOException | RuntimeException e) {
         if (attempt == ATTEMPTS_MAX || !managers.isPushLost(e)) {
           throw e;
@@ -50,12 +48,12 @@ public record ImagePush(Connection managers, JsonParser json, Consumer<PushProgr
     }
   }
 
-  private PushedImageInfo attempt(BeginPushRequest request, ImageSource source) throws IOException {
+  private PushedImageInfo attempt(BeginPushRequest request, ExportedImage.Export export)
+      throws IOException {
     // Exporting an image is slow, so first ask whether the swarm has it or would reject its name.
     BeginPushResponse push = managers.begin(request);
     if (push.getPushId().isEmpty()) {
-      try (TarFile archive = source.open(request.getSourceId())) {
-        SavedImage image = SavedImage.read(archive, request.getName(), json);
+      try (ExportedImage image = export.run()) {
         push = managers.begin(request.toBuilder().setConfig(image.config()).build());
         reportExisting(push);
         upload(request.getStack(), push, image);
@@ -84,31 +82,34 @@ public record ImagePush(Connection managers, JsonParser json, Consumer<PushProgr
             layer -> progress.accept(new PushProgress(layer, PushProgress.State.EXISTS, 0, 0)));
   }
 
-  private void upload(String stack, BeginPushResponse push, SavedImage image) throws IOException {
+  private void upload(String stack, BeginPushResponse push, ExportedImage image)
+      throws IOException {
     for (String digest : push.getMissingList()) {
-      TarFile.Member file = image.layer(push.getLayersList().indexOf(digest));
+      FilePart file = image.layer(push.getLayersList().indexOf(digest));
       LongConsumer read =
           bytes ->
               progress.accept(
                   new PushProgress(digest, PushProgress.State.PUSHING, bytes, file.size()));
-      try (InputStream content = TarFile.uncompressed(image.archive().read(file, read))) {
+      try (BufferedInputStream content = new BufferedInputStream(file.read(read))) {
         managers.upload(
             WriteLayerRequest.newBuilder()
                 .setStack(stack)
                 .setPushId(push.getPushId())
                 .setDigest(digest)
                 .build(),
-            content);
+            content,
+            TarFile.isGzip(content));
       }
       progress.accept(
           new PushProgress(digest, PushProgress.State.PUSHED, file.size(), file.size()));
     }
   }
 
-  /** Splits a layer into the requests of {@code WriteLayer}. */
+  /** Undoes any gzip, and splits a layer into the requests of {@code WriteLayer}. */
   public static void inChunks(
-      WriteLayerRequest layer, InputStream content, Consumer<WriteLayerRequest> send)
+      WriteLayerRequest layer, InputStream stored, Consumer<WriteLayerRequest> send)
       throws IOException {
+    InputStream content = TarFile.uncompressed(stored);
     byte[] chunk = new byte[PushProtocol.CHUNK_BYTES_MAX];
     int count = chunk.length;
     for (long offset = 0; count == chunk.length; offset += count) {

@@ -2,6 +2,7 @@ package dev.swarm.host.image;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -28,20 +29,15 @@ public abstract class ImageSource {
     Arguments.notNull("file", file);
     return new ImageSource() {
       @Override
-      String id() {
-        return "";
-      }
-
-      @Override
-      TarFile open(String id) throws IOException {
-        return TarFile.open(file);
+      Found find(String name, JsonParser json) {
+        return new Found("", () -> SavedImage.read(TarFile.open(file), name, json));
       }
     };
   }
 
-  /** Returns an ID that changes with the image's content; empty if there is none. */
-  abstract String id() throws IOException;
+  /** An image, with an ID that changes with its content; the ID is empty if there is none. */
+  record Found(String id, ExportedImage.Export export) {}
 
-  /** Returns the archive of the image that had this {@link #id}. */
-  abstract TarFile open(String id) throws IOException;
+  /** Finds the image that is pushed as {@code name}. */
+  abstract Found find(String name, JsonParser json) throws IOException;
 }

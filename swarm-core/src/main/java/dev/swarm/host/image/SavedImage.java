@@ -2,7 +2,6 @@ package dev.swarm.host.image;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.docker.PushedReference;
-import dev.swarm.core.wire.PushProtocol;
 import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.util.List;
@@ -14,9 +13,20 @@ import java.util.Map;
  *
  * @param layers the paths of the layers, in the config's order
  */
-record SavedImage(TarFile archive, ByteString config, List<?> layers) {
-  /** Reads the archive's only image, or else the image that has this name. */
+record SavedImage(TarFile archive, ByteString config, List<?> layers) implements ExportedImage {
+  /**
+   * Reads the archive's only image, or else the image that has this name. Takes over the archive.
+   */
   static SavedImage read(TarFile archive, String name, JsonParser json) throws IOException {
+    try {
+      return find(archive, name, json);
+    } catch (IOException | RuntimeException e) {
+      archive.close();
+      throw e;
+    }
+  }
+
+  private static SavedImage find(TarFile archive, String name, JsonParser json) throws IOException {
     String manifest = small(archive, "manifest.json").toStringUtf8();
     List<?> images;
     try {
@@ -39,20 +49,17 @@ record SavedImage(TarFile archive, ByteString config, List<?> layers) {
     throw TarFile.invalid("has no image named " + name);
   }
 
-  private static List<?> list(Map<?, ?> object, String field) {
+  static List<?> list(Map<?, ?> object, String field) {
     return object.get(field) instanceof List<?> list ? list : List.of();
   }
 
   private static ByteString small(TarFile archive, String path) throws IOException {
-    TarFile.Member file = archive.find(path).orElseThrow(() -> TarFile.invalid("lacks " + path));
-    if (file.size() == 0 || file.size() > PushProtocol.CONFIG_BYTES_MAX) {
-      throw TarFile.invalid("has a file " + path + " that is empty or larger than 1 MiB");
-    }
-    return ByteString.readFrom(archive.read(file, _ -> {}));
+    return archive.find(path).orElseThrow(() -> TarFile.invalid("lacks " + path)).readSmall();
   }
 
   /** The containerd store can omit a layer, and still report success. */
-  TarFile.Member layer(int position) throws IOException {
+  @Override
+  public FilePart layer(int position) throws IOException {
     return layers.stream()
         .skip(position)
         .limit(1)
@@ -63,5 +70,10 @@ record SavedImage(TarFile archive, ByteString config, List<?> layers) {
                 new IOException(
                     "the image's archive lacks layer %d, which the engine did not export: remove the image and its base image, then pull or build them again"
                         .formatted(position + 1)));
+  }
+
+  @Override
+  public void close() throws IOException {
+    archive.close();
   }
 }

@@ -11,17 +11,16 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 
 /** Reads the files of an image's tar archive in any order, and skips the others. */
 final class TarFile implements Closeable {
@@ -30,16 +29,13 @@ final class TarFile implements Closeable {
   private static final int ENTRIES_MAX = 100_000;
   private static final Pattern PAX_SIZE = Pattern.compile("(?m)^\\d+ size=(\\d{1,18})$");
 
-  /** The position of a file's content. */
-  record Member(long offset, long size) {}
-
   /** Fills a temporary file. */
   interface Filler {
     void fill(FileChannel file) throws IOException;
   }
 
   private final FileChannel channel;
-  private final Map<String, Member> files = new HashMap<>();
+  private final Map<String, FilePart> files = new HashMap<>();
   private final Map<String, String> links = new HashMap<>();
 
   private TarFile(FileChannel channel, Filler filler) throws IOException {
@@ -54,7 +50,8 @@ final class TarFile implements Closeable {
   }
 
   static TarFile open(Path file) throws IOException {
-    try (InputStream in = uncompressed(new FileInputStream(file.toFile()))) {
+    try (InputStream raw = new FileInputStream(file.toFile());
+        InputStream in = uncompressed(raw)) {
       return Files.isRegularFile(file) && !(in instanceof GZIPInputStream)
           ? new TarFile(FileChannel.open(file), _ -> {})
           : temporary(
@@ -63,47 +60,42 @@ final class TarFile implements Closeable {
     }
   }
 
-  /** Opens a file that disappears when it is closed, or when the process is killed. */
   static TarFile temporary(Path file, Filler filler) throws IOException {
-    return new TarFile(
-        FileChannel.open(
-            file,
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE),
-        filler);
+    return new TarFile(FilePart.temporary(file), filler);
   }
 
   /** Undoes gzip, if the data has it. */
   static InputStream uncompressed(InputStream data) throws IOException {
-    InputStream in = new BufferedInputStream(data);
-    try {
-      in.mark(4);
-      String magic = HexFormat.of().formatHex(in.readNBytes(4));
-      in.reset();
-      if (magic.equals("28b52ffd")) {
-        throw new IOException(
-            "cannot read an image that is compressed with zstd: build or save it with gzip or"
-                + " without compression");
-      }
-      return magic.startsWith("1f8b08") ? new GZIPInputStream(in, BUFFER_BYTES) : in;
-    } catch (IOException e) {
-      in.close();
-      throw e;
+    BufferedInputStream in = new BufferedInputStream(data);
+    return isGzip(in) ? new GZIPInputStream(in, BUFFER_BYTES) : in;
+  }
+
+  static boolean isGzip(BufferedInputStream in) throws IOException {
+    in.mark(4);
+    String magic = HexFormat.of().formatHex(in.readNBytes(4));
+    in.reset();
+    if (magic.equals("28b52ffd")) {
+      throw new ZipException(
+          "cannot read an image that is compressed with zstd: build or save it with gzip or without"
+              + " compression");
     }
+    return magic.startsWith("1f8b08");
   }
 
   private void index() throws IOException {
     long offset = 0;
     String pax = "";
     for (int entries = 0; entries < ENTRIES_MAX; entries++) {
-      byte[] header = read(new Member(offset, BLOCK), _ -> {}).readAllBytes();
+      byte[] header = new FilePart(channel, offset, BLOCK).read(_ -> {}).readAllBytes();
       if (header[0] == 0) {
         return;
       }
       Matcher large = PAX_SIZE.matcher(pax);
-      Member member =
-          new Member(offset + BLOCK, large.find() ? Long.parseLong(large.group(1)) : size(header));
+      FilePart member =
+          new FilePart(
+              channel,
+              offset + BLOCK,
+              large.find() ? Long.parseLong(large.group(1)) : size(header));
       String name = normalized(field(header, 0, 100));
       pax = "";
       switch (header[156]) {
@@ -112,8 +104,7 @@ final class TarFile implements Closeable {
         // Docker links a layer that an image has twice.
         case '2' -> links.put(name, normalized(name + "/../" + field(header, 157, 100)));
         case 'x' ->
-            pax =
-                new String(read(member, _ -> {}).readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8);
+            pax = new String(member.read(_ -> {}).readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8);
         default -> {}
       }
       offset = member.offset() + Math.ceilDiv(member.size(), BLOCK) * BLOCK;
@@ -153,39 +144,9 @@ final class TarFile implements Closeable {
         "the image's archive " + problem + ": a push needs the complete output of 'docker save'");
   }
 
-  Optional<Member> find(String path) {
+  Optional<FilePart> find(String path) {
     String name = normalized(path);
     return Optional.ofNullable(files.get(links.getOrDefault(name, name)));
-  }
-
-  /** Returns a file's content. {@code progress} receives the number of bytes read so far. */
-  InputStream read(Member member, LongConsumer progress) {
-    return new InputStream() {
-      private long done;
-
-      @Override
-      public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-      }
-
-      @Override
-      public int read(byte[] bytes, int offset, int length) throws IOException {
-        if (done == member.size()) {
-          return -1;
-        }
-        int count =
-            channel.read(
-                ByteBuffer.wrap(bytes, offset, (int) Math.min(length, member.size() - done)),
-                member.offset() + done);
-        if (count < 0) {
-          throw invalid("ends too early");
-        }
-        done += count;
-        progress.accept(done);
-        return count;
-      }
-    };
   }
 
   @Override

@@ -83,8 +83,8 @@ final class BlobStore {
   }
 
   /** Whether the store has the blob, as far as it knows without reading the file. */
-  boolean lists(ImageBlob blob) {
-    return sizes.containsKey(blob.getDigest());
+  boolean lists(String digest) {
+    return sizes.containsKey(digest);
   }
 
   /** Returns a blob if it is intact. Deletes a damaged blob, so that it is copied again. */

@@ -140,7 +140,7 @@ final class ImageReplica {
   }
 
   private boolean has(PushedImage image) {
-    return PushedImage.blobs(image.content()).allMatch(store::lists);
+    return digests(image.content()).allMatch(store::lists);
   }
 
   /** Returns the digests of the images that this manager has completely. */
@@ -155,9 +155,10 @@ final class ImageReplica {
   /**
    * Deletes the blobs that nothing needs. The manager's state must be up to date.
    *
+   * @param removed the images that were removed since the last call, which also end their leases
    * @return whether a lease or a pin remains
    */
-  synchronized boolean deleteUnused() throws IOException {
+  synchronized boolean deleteUnused(List<PushedImage> removed) throws IOException {
     List<PushedImage> images = PushControl.all(state.get()).toList();
     Set<String> kept =
         images.stream()
@@ -168,7 +169,7 @@ final class ImageReplica {
         lease ->
             lease.blobs().isEmpty()
                 || clock.nanoTime() - lease.startNanos() > LEASE.toNanos()
-                || images.stream()
+                || Stream.concat(images.stream(), removed.stream())
                     .anyMatch(
                         image ->
                             image.digest().equals(lease.image())

@@ -4,6 +4,7 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.image.PushControl;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
@@ -22,20 +23,22 @@ import dev.swarm.core.wire.PushProtocol;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.v1.BlobChunk;
 import dev.swarm.v1.GetBlobRequest;
-import dev.swarm.v1.ImageBlob;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +79,7 @@ public final class ImageStorage implements CommitListener {
       PushSessions pushes) {}
 
   private final Host host;
+  private final BlockingQueue<PushedImage> removed = new LinkedBlockingQueue<>();
   private final Object opening = new Object();
   private @Nullable Parts parts; // guarded by opening
   private volatile boolean current;
@@ -170,7 +174,7 @@ public final class ImageStorage implements CommitListener {
 
   Optional<BlobChunk> readOwn(GetBlobRequest request) throws IOException {
     BlobStore store = open().store();
-    boolean listed = store.lists(ImageBlob.newBuilder().setDigest(request.getDigest()).build());
+    boolean listed = store.lists(request.getDigest());
     Optional<BlobChunk> chunk = store.read(request);
     if (listed && chunk.isEmpty()) {
       reconcile(); // replaces the damaged blob
@@ -196,7 +200,10 @@ public final class ImageStorage implements CommitListener {
   @Override
   public void committed(Snapshot snapshot, List<Delta> deltas) {
     for (Delta delta : deltas) {
-      if (!delta.of(StoredKinds.PUSHED_IMAGES).isEmpty()) {
+      for (Delta.Changed<PushedImage> image : delta.of(StoredKinds.PUSHED_IMAGES)) {
+        if (image.after().isEmpty()) {
+          removed.add(image.latest());
+        }
         reconcile();
       }
     }
@@ -247,7 +254,9 @@ public final class ImageStorage implements CommitListener {
       all.pushes().endIdle();
       // A manager that is behind would delete the blobs of an acknowledged push.
       host.upToDate().get().toCompletableFuture().join();
-      pushing = all.replica().deleteUnused();
+      List<PushedImage> gone = new ArrayList<>();
+      removed.drainTo(gone);
+      pushing = all.replica().deleteUnused(gone);
       problems = all.replica().copyMissing();
       if (!pushing && !hasImages()) {
         all.peers().disconnect();

@@ -113,7 +113,8 @@ public final class PushedImages {
     }
 
     @Override
-    public void upload(WriteLayerRequest layer, InputStream content) throws IOException {
+    public void upload(WriteLayerRequest layer, InputStream content, boolean gzipped)
+        throws IOException {
       ImagePush.inChunks(layer, content, chunk -> call(stub -> stub.writeLayer(chunk)));
     }
 

@@ -31,14 +31,17 @@ record ImageBuilder(Host host, Path credential) {
   }
 
   CommandResult swarm(String words) {
-    CommandResult result = host.run(
-        Stream.concat(
-                Stream.of(
-                    "env",
-                    "DOCKER_HOST=" + host.engine().url(),
-                    "SWARM_CREDENTIAL=" + credential,
-                    DaemonProcess.program().toString()),
-                Stream.of(words.split(" ")))
-            .toArray(String[]::new)); host.lab().journal().ran(result); return result;
+    CommandResult result =
+        host.run(
+            Stream.concat(
+                    Stream.of(
+                        "env",
+                        "DOCKER_HOST=" + host.engine().url(),
+                        "SWARM_CREDENTIAL=" + credential,
+                        DaemonProcess.program().toString()),
+                    Stream.of(words.split(" ")))
+                .toArray(String[]::new));
+    host.lab().journal().ran(result);
+    return result;
   }
 }

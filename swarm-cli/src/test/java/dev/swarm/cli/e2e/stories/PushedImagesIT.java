@@ -14,6 +14,7 @@ import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -70,12 +71,36 @@ final class PushedImagesIT {
       assertEquals(tasks, old.engine().tasks());
 
       lab.journal().step("both classic engines export an image");
+      Path other = ImageBuilder.deployer(leader, "other");
       for (Host host : List.of(leader, old)) {
         ImageBuilder builder = new ImageBuilder(host, client.credential());
         builder.build("tool", "busybox", "echo " + host.name() + " > /version");
         assertTrue(pushedLayers(builder.swarm("image push --stack shop tool")) > 0);
+        // A large image's new layers come from a local push, and its other layers from a save.
+        builder.build(
+            "tool", "tool", "dd if=/dev/zero of=/" + host.name() + " bs=1000000 count=101");
+        String names =
+            host.docker("images", "--digests", "--format={{.Repository}} {{.Digest}}").ok();
+        assertEquals(1, pushedLayers(builder.swarm("image push --stack shop tool")));
+        assertTrue(
+            pushedLayers(new ImageBuilder(host, other).swarm("image push --stack other tool"))
+                >= 2);
+        assertEquals(
+            names, host.docker("images", "--digests", "--format={{.Repository}} {{.Digest}}").ok());
+        assertEquals(
+            List.of("save", "push", "push", "save"),
+            host.docker(
+                    "events",
+                    "--since=10m",
+                    "--until=0s",
+                    "--filter=event=save",
+                    "--filter=event=push",
+                    "--format={{.Action}}")
+                .ok()
+                .lines()
+                .toList());
       }
-      assertEquals(2, client.swarm("image rm --stack shop tool").ok().lines().count());
+      assertEquals(4, client.swarm("image rm --stack shop tool").ok().lines().count());
       client.swarm("image rm --stack shop web:1").assertRejected("kept for service shop_web");
 
       lab.journal().step("a shared image works with Docker's client, but not on its nodes");
@@ -110,8 +135,7 @@ final class PushedImagesIT {
       lab.journal().step("a new node gets the image after the client and the leader are gone");
       laptop.powerOff();
       leader.powerOff();
-      late.engine().start();
-      late.daemon().start();
+
       SwarmDriver.of(old).awaitStatus(leader, "Down");
       SwarmDriver.of(old).join(late);
       awaitVersion("two", late);

@@ -106,25 +106,32 @@ public final class PushedImageResolver {
    * A digest shows that a registry has the name. An update that keeps the name keeps its meaning.
    */
   private static Optional<PushedImage> byPlainName(SpecChange change, String image) {
-    Optional<PushedImage> found =
-        find(
-            change.state(),
-            StackLabel.of(change.spec().getAnnotations()),
-            PushedReference.of(image));
-    if (found.isEmpty()) {
-      return found;
-    }
+
     ServiceSpec old = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
-    if (!ImageReference.isTagOnly(image) || image.equals(old.getTask().getContainer().getImage())) {
-      change.warn(
-          "service %s uses the registry's image %s, not the pushed image of that name: to use the pushed image, name it %s"
-              .formatted(
-                  change.spec().getAnnotations().getName(),
-                  ImageReference.parse(image).shortened(),
-                  found.get().name()));
+    if (!ImageReference.isTagOnly(image)
+        || ImageReference.normalized(image)
+            .equals(ImageReference.normalized(old.getTask().getContainer().getImage()))) {
       return Optional.empty();
     }
-    change.warn(notice(change.spec(), found.get()));
+    Optional<PushedImage> found =
+        find(change.state(), StackLabel.of(change.spec().getAnnotations()), image);
+    found.ifPresent(pushed -> change.warn(notice(change.spec(), pushed)));
     return found;
+  }
+
+  /**
+   * Warns if an admitted spec has a registry's image, although an image of that name was pushed.
+   */
+  static Optional<String> warning(Snapshot state, ServiceSpec spec) {
+    String image = spec.getTask().getContainer().getImage();
+    return find(state, StackLabel.of(spec.getAnnotations()), PushedReference.of(image))
+        .filter(_ -> !PushedReference.isPushed(image))
+        .map(
+            pushed ->
+                "service %s uses the registry's image %s: to use the pushed image of that name, write %s"
+                    .formatted(
+                        spec.getAnnotations().getName(),
+                        ImageReference.parse(image).shortened(),
+                        pushed.name()));
   }
 }

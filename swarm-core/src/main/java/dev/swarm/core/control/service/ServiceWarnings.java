@@ -34,6 +34,7 @@ public final class ServiceWarnings {
     LocalVolumeWarning.of(spec, nodes, () -> rescheduleDefault(state)).ifPresent(warnings::add);
     MountWarnings.ofStartFirst(spec).ifPresent(warnings::add);
     HostAddressWarning.of(ToWire.service(service), nodes).ifPresent(warnings::add);
+    PushedImageResolver.warning(state, spec).ifPresent(warnings::add);
     warnings.addAll(SchedulingWarnings.of(spec, nodes, state.servicesByName()::contains));
     warnings.addAll(PlacementRuleValidator.contradictedFollowers(spec.getAnnotations(), state));
     if (hostnameHidesVirtualIp(service)) {

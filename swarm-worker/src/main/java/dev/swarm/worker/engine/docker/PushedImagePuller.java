@@ -6,6 +6,7 @@ import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.image.LoopbackHttpServer;
 import dev.swarm.worker.engine.EngineException;
 import java.io.IOException;
 import java.util.List;
@@ -68,12 +69,13 @@ final class PushedImagePuller {
     long start = clock.nanoTime();
     boolean succeeded = false;
     try (ManagerBlobs blobs = new ManagerBlobs(session, digest, clock);
-        LoopbackRegistry registry =
-            new LoopbackRegistry(blobs::read, UUID.randomUUID().toString(), executor)) {
-      registry.start();
-      String local = registry.address() + "/" + ImageReference.parse(image).name() + "@" + digest;
+        LoopbackHttpServer server = new LoopbackHttpServer()) {
+      LoopbackRegistry registry = new LoopbackRegistry(blobs::read, UUID.randomUUID().toString());
+      server.start(registry, executor);
+      String local = server.address() + "/" + ImageReference.parse(image).name() + "@" + digest;
       Optional<PullFailure> failure =
-          inventory.track(local, () -> downloads.pull(local, registry.credentials().encoded()));
+          inventory.track(
+              local, () -> downloads.pull(local, registry.credentials(server.address()).encoded()));
       if (failure.isPresent()) {
         throw failed(
             image,
@@ -113,7 +115,7 @@ final class PushedImagePuller {
                             found.path("RepoDigests").valueStream()))
                 .map(JsonNode::asText)
                 .toList();
-    if (names.stream().anyMatch(LOCAL_NAME.asMatchPredicate())) {
+    if (!names.isEmpty() && names.stream().allMatch(LOCAL_NAME.asMatchPredicate())) {
       throw failed(
           image, "a service must name a pushed image as " + PushedReference.PREFIX + "NAME:TAG");
     }

@@ -143,6 +143,27 @@ class ImagePullerTest {
     return String.valueOf(failure.getMessage());
   }
 
+  @Test
+  void aPushedImageIsReachedOnlyByItsPushedName() {
+    String name = "127.0.0.1:40000/pushed.swarm/app@" + DIGEST;
+    String details = "{\"RepoDigests\":[\"" + name + "\"]}";
+    images = "[" + details + "]";
+    registry = _ -> DENIED;
+    docker.answer =
+        request ->
+            Optional.of(
+                request.is("GET", "/images/")
+                        && !request.is("GET", "/images/json")
+                        && !request.is("GET", "/images/other")
+                    ? Reply.ok(details)
+                    : answer(request));
+    for (String image : List.of(name, DIGEST, "abababab", "other@" + DIGEST)) {
+      assertTrue(rejection(image).contains("must name a pushed image"), image);
+    }
+    prepare(task("pushed.swarm/app:1@" + DIGEST)).join();
+    assertEquals(List.of(name), created());
+  }
+
   private List<String> created() {
     return docker.requests.stream()
         .filter(request -> request.is("POST", "/containers/create"))

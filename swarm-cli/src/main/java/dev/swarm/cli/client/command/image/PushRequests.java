@@ -38,8 +38,9 @@ record PushRequests(ApiClient api) implements ImagePush.Connection {
   }
 
   @Override
-  public void upload(WriteLayerRequest layer, InputStream content) throws IOException {
-    boolean deflate = api.endpoint().isRemote();
+  public void upload(WriteLayerRequest layer, InputStream content, boolean gzipped)
+      throws IOException {
+    boolean deflate = !gzipped && api.endpoint().isRemote();
     RequestTarget target =
         step(layer.getStack(), layer.getPushId(), "layer")
             .with("digest", layer.getDigest())

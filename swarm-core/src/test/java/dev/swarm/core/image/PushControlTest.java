@@ -1,0 +1,153 @@
+package dev.swarm.core.image;
+
+import static dev.swarm.core.stage.ServiceSpecFixtures.image;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.PushedImage;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.store.Change;
+import dev.swarm.v1.GetBlobRequest;
+import dev.swarm.v1.ImageBlob;
+import dev.swarm.v1.ImageContent;
+import dev.swarm.v1.PushedImageInfo;
+import docker.swarmkit.v1.Platform;
+import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PushControlTest {
+  private final ClusterFixture cluster = new ClusterFixture();
+  private final NodeId node = cluster.node("a");
+
+  @BeforeEach
+  void initialize() {
+    cluster.historyLimit(5);
+  }
+
+  private static String digest(int version) {
+    return "sha256:%064d".formatted(version);
+  }
+
+  private ServiceSpec push(int version) {
+    ImageContent content =
+        ImageContent.newBuilder()
+            .setManifest(ImageBlob.newBuilder().setDigest(digest(version)))
+            .build();
+    var accepted =
+        (Verdict.Accepted<PushedImageInfo>)
+            PushControl.store("", "web", content)
+                .decide(cluster.snapshot(), new Decision.Context(cluster.now(), 0, () -> ""));
+    accepted.changes().forEach(cluster::apply);
+    return image(replicated("web", 1), accepted.reply().apply(cluster.snapshot()).getReference());
+  }
+
+  private List<String> keptAfter(Duration time) {
+    cluster.run();
+    cluster.pass(time);
+    cluster.run();
+    return PushControl.all(cluster.snapshot()).map(PushedImage::digest).sorted().toList();
+  }
+
+  @Test
+  void rollbackImagesAreKeptAndOthersAreCollected() {
+    ServiceId web = cluster.service(push(1));
+    cluster.update(web, push(2));
+    cluster.update(web, push(3));
+    assertEquals(3, keptAfter(Duration.ofMinutes(9)).size());
+    assertEquals(List.of(digest(2), digest(3)), keptAfter(Duration.ofDays(30)));
+
+    cluster.apply(new Change.RemoveService(web));
+    assertEquals(2, keptAfter(PushedImageCollector.INTERVAL).size());
+    assertEquals(List.of(digest(3)), keptAfter(PushedImageCollector.INTERVAL));
+    assertEquals(List.of(), keptAfter(PushedImageCollector.CURRENT_UNUSED_MAX));
+    assertEquals(Plan.NOTHING, cluster.reconcileKey(new PushedImageCollector.AllImages()));
+  }
+
+  @Test
+  void onlyACapableNodeGetsTheTaskAndMayReadOnlyThatImage() {
+    cluster.running(push(1));
+    push(2);
+    GetBlobRequest.Builder read =
+        GetBlobRequest.newBuilder().setImage(digest(1)).setDigest(digest(1));
+    assertTrue(
+        cluster
+            .tasks()
+            .getFirst()
+            .status()
+            .toString()
+            .contains("pushed images are not supported on 1 node"));
+    assertFalse(PushControl.mayRead(cluster.snapshot(), node, read.build()));
+
+    Node old = cluster.node(node);
+    cluster.apply(
+        new Change.PutNode(
+            old.withDescription(
+                old.description().toBuilder()
+                    .setFeatureLevel(FeatureLevel.PUSHED_IMAGES)
+                    .build())));
+    cluster.run();
+    assertTrue(PushControl.mayRead(cluster.snapshot(), node, read.build()));
+    assertFalse(PushControl.mayRead(cluster.snapshot(), node, read.setDigest(digest(2)).build()));
+    assertFalse(PushControl.mayRead(cluster.snapshot(), node, read.setImage(digest(2)).build()));
+  }
+
+  @Test
+  void anImageForNoNodesPlatformIsRejected() {
+    Platform.Builder platform = Platform.newBuilder().setOs("linux");
+    assertEquals(
+        Optional.empty(),
+        PushControl.refusalOfPlatform(
+            cluster.snapshot(), "web", platform.setArchitecture("amd64").build()));
+    assertTrue(
+        PushControl.refusalOfPlatform(
+                cluster.snapshot(), "web", platform.setArchitecture("arm64").build())
+            .orElseThrow()
+            .message()
+            .contains("it is for linux/arm64, but the nodes run linux/amd64"));
+  }
+
+  @Test
+  void aPushNeedsItsFeatureLevel() {
+    cluster.cluster(FeatureLevel.PUSHED_IMAGES - 1, 5);
+    assertTrue(
+        PushControl.refusal(cluster.snapshot(), "", "web")
+            .orElseThrow()
+            .message()
+            .contains("upgrade all managers"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 1", "50, 5", "1000, 10"})
+  void aReserveStaysFreeForTheRaftLog(long diskGib, long reserveGib) {
+    ImageSpace space = new ImageSpace(0, (reserveGib << 30) + 100, diskGib << 30);
+    assertEquals(Optional.empty(), space.refusal(cluster.snapshot(), 100));
+    assertTrue(space.refusal(cluster.snapshot(), 101).isPresent());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "docker.io/library/web, web:latest",
+    "pushed.swarm/web:1, web:1",
+    "Host:5000/a/web:1, host_5000/a/web:1"
+  })
+  void anyImageNameHasOnePushedName(String name, String pushed) {
+    assertEquals(PushedReference.PREFIX + pushed, PushedReference.of(name));
+    assertEquals(Optional.empty(), PushControl.refusal(cluster.snapshot(), "shop", name));
+  }
+}
