@@ -336,7 +336,7 @@ class ArchitectureTest {
           "dev.swarm.host.SystemClock",
           "dev.swarm.host.NodeThreads",
           "dev.swarm.host.ThreadEventLoop",
-          "dev.swarm.host.image.NewLayers", // a name that other users cannot guess
+          "dev.swarm.host.image.SelectiveExport", // the IDs of uploads
           "dev.swarm.manager.raft.ApplyLoop", // the Raft log's apply thread
           "dev.swarm.manager.raft.RaftExecutors", // the Raft library's threads
           "dev.swarm.worker.engine.docker.DockerEngine", // blocking calls of the engine's client

@@ -62,7 +62,7 @@ public final class NeededImages {
   }
 
   /** A later entry replaces an earlier one, so the most telling reasons come last. */
-  private static Map<String, String> specs(Snapshot state) {
+  static Map<String, String> specs(Snapshot state) {
     Map<String, String> specs = new HashMap<>();
     for (List<StackRevision> revisions : state.stackRevisions().values()) {
       for (StackRevision revision : revisions) {

@@ -1,7 +1,9 @@
 package dev.swarm.core.image;
 
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.PushedImage;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
@@ -12,15 +14,17 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The controller that removes the pushed images that nothing has needed for a while. It runs on a
- * timer, and only while there are such images, so that changes to services cost nothing.
+ * The controller that removes the pushed images that nothing has needed for a while. Its timer runs
+ * only while there are pushed images.
  */
 public final class PushedImageCollector implements Controller<PushedImageCollector.AllImages> {
   /** Also how long an unused image stays after a newer push of its name. */
@@ -52,9 +56,20 @@ public final class PushedImageCollector implements Controller<PushedImageCollect
 
   @Override
   public void wake(Snapshot now, Delta delta, Consumer<? super AllImages> wake) {
-    if (!delta.of(StoredKinds.PUSHED_IMAGES).isEmpty()) {
+    if (!now.table(StoredKinds.PUSHED_IMAGES).isEmpty()
+        && (!delta.of(StoredKinds.PUSHED_IMAGES).isEmpty()
+            || delta.services().stream()
+                .anyMatch(service -> !images(service.before()).equals(images(service.after()))))) {
       wake.accept(new AllImages());
     }
+  }
+
+  private static List<String> images(Optional<Service> service) {
+    return service.stream()
+        .flatMap(one -> Stream.concat(Stream.of(one.spec()), one.previous().stream()))
+        .map(spec -> spec.getTask().getContainer().getImage())
+        .filter(PushedReference::isPushed)
+        .toList();
   }
 
   @Override
@@ -62,26 +77,40 @@ public final class PushedImageCollector implements Controller<PushedImageCollect
     if (snapshot.table(StoredKinds.PUSHED_IMAGES).isEmpty()) {
       return Plan.NOTHING;
     }
-    Map<String, String> needed = NeededImages.ofCluster(snapshot);
+    Map<String, String> needed = NeededImages.specs(snapshot);
+    // Tasks are many, so they are checked only before a removal.
+    Map<String, String> running =
+        PushControl.all(snapshot).anyMatch(image -> !expiry(image).isAfter(now))
+            ? NeededImages.ofCluster(snapshot)
+            : Map.of();
     Plan.Builder plan = Plan.builder().wakeAt(now.plus(INTERVAL));
-    PushControl.all(snapshot)
-        .sorted(Comparator.comparing(PushedImage::id))
-        .flatMap(
-            image -> change(image, needed.containsKey(image.digest()), now.toEpochMilli()).stream())
+    List<Change> changes = new ArrayList<>();
+    for (PushedImage image :
+        PushControl.all(snapshot).sorted(Comparator.comparing(PushedImage::id)).toList()) {
+      boolean isNeeded = needed.containsKey(image.digest());
+      boolean expired = !expiry(image).isAfter(now);
+      if (isNeeded != (image.unusedSinceMillis() == 0)
+          || (expired && running.containsKey(image.digest()))) {
+        changes.add(
+            new Change.Put<>(
+                StoredKinds.PUSHED_IMAGES,
+                image.withUse(image.current(), isNeeded ? 0 : now.toEpochMilli())));
+      } else if (expired) {
+        changes.add(new Change.Remove(StoredKinds.PUSHED_IMAGES, image.id()));
+      } else {
+        plan.wakeAt(expiry(image));
+      }
+    }
+    changes.stream()
         .limit(CHANGES_MAX)
         .forEach(change -> plan.add(new Command.Make(change, Cause.Plain.DUE)));
     return plan.build();
   }
 
-  private static Optional<Change> change(PushedImage image, boolean needed, long nowMillis) {
-    if (needed != (image.unusedSinceMillis() == 0)) {
-      return Optional.of(
-          new Change.Put<>(
-              StoredKinds.PUSHED_IMAGES, image.withUse(image.current(), needed ? 0 : nowMillis)));
-    }
-    Duration limit = image.current() ? CURRENT_UNUSED_MAX : INTERVAL;
-    return needed || nowMillis - image.unusedSinceMillis() < limit.toMillis()
-        ? Optional.empty()
-        : Optional.of(new Change.Remove(StoredKinds.PUSHED_IMAGES, image.id()));
+  private static Instant expiry(PushedImage image) {
+    return image.unusedSinceMillis() == 0
+        ? Instant.MAX
+        : Instant.ofEpochMilli(image.unusedSinceMillis())
+            .plus(image.current() ? CURRENT_UNUSED_MAX : INTERVAL);
   }
 }

@@ -1,6 +1,5 @@
 package dev.swarm.host.image;
 
-import dev.swarm.host.NodeThreads;
 import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,8 +14,8 @@ import java.util.Map;
 final class DockerImageSource extends ImageSource {
   private static final int TEXT_BYTES_MAX = 4 << 20;
 
-  /** A smaller image is saved faster than its new layers are compressed. */
-  private static final long LARGE_BYTES = 100_000_000;
+  /** A smaller image is saved faster than it is exported in several steps. */
+  private static final long LARGE_BYTES = 30_000_000;
 
   private final String image;
   private final Map<String, String> environment;
@@ -31,42 +30,39 @@ final class DockerImageSource extends ImageSource {
     Map<?, ?> details = json.object(run("image", "inspect", "--format", "{{json .}}", "--", image));
     String id = "sha256:" + String.valueOf(details.get("Id")).replace("sha256:", ""); // for Podman
     ExportedImage.Export whole = () -> SavedImage.read(save(id), name, json);
-    return new Found(id, () -> hasFasterExport(details) ? newLayers(id, json, whole) : whole.run());
+    return new Found(
+        id,
+        () ->
+            hasFasterExport(details)
+                ? new SelectiveExport(details, json, tag -> push(id, tag), whole)
+                : whole.run());
   }
 
   /** The image needs a tag of its own, or removing the temporary tag would delete the image. */
-  private static boolean hasFasterExport(Map<?, ?> details) {
+  private boolean hasFasterExport(Map<?, ?> details) {
     String size = String.valueOf(details.get("Size"));
-    return details.get("GraphDriver") instanceof Map<?, ?> driver
-        && driver.get("Data") instanceof Map<?, ?> classicStore
-        && !classicStore.isEmpty()
-        && !SavedImage.list(details, "RepoTags").isEmpty()
+    return !SavedImage.list(details, "RepoTags").isEmpty()
         && size.matches("\\d{1,18}")
-        && Long.parseLong(size) >= LARGE_BYTES;
+        && Long.parseLong(size) >= LARGE_BYTES
+        && isEngineLocal();
   }
 
-  private ExportedImage newLayers(String id, JsonParser json, ExportedImage.Export whole)
-      throws IOException {
-    NewLayers layers = new NewLayers(id, json, whole);
-    try (LoopbackHttpServer registry = new LoopbackHttpServer()) {
-      if (run("context", "inspect", "--format", "{{.Endpoints.docker.Host}}").startsWith("unix:")) {
-        registry.start(layers, NodeThreads::start);
-        String tag = registry.address() + "/" + layers.repository();
-        run("image", "tag", id, tag);
-        try {
-          run("image", "push", "--quiet", tag);
-        } finally {
-          run("image", "rm", "--no-prune", tag);
-        }
-      }
+  private boolean isEngineLocal() {
+    try {
+      return run("context", "inspect", "--format", "{{.Endpoints.docker.Host}}")
+          .startsWith("unix:");
     } catch (IOException e) {
-      // The engine has another loopback interface, as in a virtual machine.
+      return false;
     }
-    if (!layers.config().isEmpty()) {
-      return layers;
+  }
+
+  private void push(String id, String tag) throws IOException {
+    run("image", "tag", id, tag);
+    try {
+      run("image", "push", "--quiet", tag);
+    } finally {
+      run("image", "rm", "--no-prune", tag);
     }
-    layers.close();
-    return whole.run();
   }
 
   private String run(String... arguments) throws IOException {

@@ -11,7 +11,8 @@ interface ExportedImage extends Closeable {
     ExportedImage run() throws IOException;
   }
 
-  ByteString config();
+  /** Called once, before {@link #layer}. */
+  ByteString config() throws IOException;
 
   /** Returns a layer by its position in the config. It may be compressed with gzip. */
   FilePart layer(int position) throws IOException;

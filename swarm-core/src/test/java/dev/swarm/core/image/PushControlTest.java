@@ -12,15 +12,12 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Plan;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
-import dev.swarm.v1.PushedImageInfo;
 import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -49,17 +46,14 @@ class PushControlTest {
         ImageContent.newBuilder()
             .setManifest(ImageBlob.newBuilder().setDigest(digest(version)))
             .build();
-    var accepted =
-        (Verdict.Accepted<PushedImageInfo>)
-            PushControl.store("", "web", content)
-                .decide(cluster.snapshot(), new Decision.Context(cluster.now(), 0, () -> ""));
-    accepted.changes().forEach(cluster::apply);
-    return image(replicated("web", 1), accepted.reply().apply(cluster.snapshot()).getReference());
+
+    return image(
+        replicated("web", 1), cluster.accept(PushControl.store("", "web", content)).getReference());
   }
 
   private List<String> keptAfter(Duration time) {
     cluster.run();
-    cluster.pass(time);
+    cluster.advanceTime(time);
     cluster.run();
     return PushControl.all(cluster.snapshot()).map(PushedImage::digest).sorted().toList();
   }
@@ -73,7 +67,7 @@ class PushControlTest {
     assertEquals(List.of(digest(2), digest(3)), keptAfter(Duration.ofDays(30)));
 
     cluster.apply(new Change.RemoveService(web));
-    assertEquals(2, keptAfter(PushedImageCollector.INTERVAL).size());
+    assertEquals(2, keptAfter(Duration.ofMinutes(9)).size());
     assertEquals(List.of(digest(3)), keptAfter(PushedImageCollector.INTERVAL));
     assertEquals(List.of(), keptAfter(PushedImageCollector.CURRENT_UNUSED_MAX));
     assertEquals(Plan.NOTHING, cluster.reconcileKey(new PushedImageCollector.AllImages()));

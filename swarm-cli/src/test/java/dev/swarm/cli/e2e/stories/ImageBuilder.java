@@ -31,8 +31,13 @@ record ImageBuilder(Host host, Path credential) {
   }
 
   CommandResult swarm(String words) {
+    return swarmOn(host, words);
+  }
+
+  /** Runs the client in the network of {@code machine}, as a development container does. */
+  CommandResult swarmOn(Host machine, String words) {
     CommandResult result =
-        host.run(
+        machine.run(
             Stream.concat(
                     Stream.of(
                         "env",

@@ -14,7 +14,6 @@ import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -70,37 +69,11 @@ final class PushedImagesIT {
       client.swarm(deploy).ok();
       assertEquals(tasks, old.engine().tasks());
 
-      lab.journal().step("both classic engines export an image");
-      Path other = ImageBuilder.deployer(leader, "other");
-      for (Host host : List.of(leader, old)) {
-        ImageBuilder builder = new ImageBuilder(host, client.credential());
-        builder.build("tool", "busybox", "echo " + host.name() + " > /version");
-        assertTrue(pushedLayers(builder.swarm("image push --stack shop tool")) > 0);
-        // A large image's new layers come from a local push, and its other layers from a save.
-        builder.build(
-            "tool", "tool", "dd if=/dev/zero of=/" + host.name() + " bs=1000000 count=101");
-        String names =
-            host.docker("images", "--digests", "--format={{.Repository}} {{.Digest}}").ok();
-        assertEquals(1, pushedLayers(builder.swarm("image push --stack shop tool")));
-        assertTrue(
-            pushedLayers(new ImageBuilder(host, other).swarm("image push --stack other tool"))
-                >= 2);
-        assertEquals(
-            names, host.docker("images", "--digests", "--format={{.Repository}} {{.Digest}}").ok());
-        assertEquals(
-            List.of("save", "push", "push", "save"),
-            host.docker(
-                    "events",
-                    "--since=10m",
-                    "--until=0s",
-                    "--filter=event=save",
-                    "--filter=event=push",
-                    "--format={{.Action}}")
-                .ok()
-                .lines()
-                .toList());
+      lab.journal().step("each engine exports a large image, with or without a shared loopback");
+      for (Host host : List.of(leader, old, containerd)) {
+        exportLargeImage(new ImageBuilder(host, client.credential()), laptop);
       }
-      assertEquals(4, client.swarm("image rm --stack shop tool").ok().lines().count());
+      assertEquals(6, client.swarm("image rm --stack shop tool").ok().lines().count());
       client.swarm("image rm --stack shop web:1").assertRejected("kept for service shop_web");
 
       lab.journal().step("a shared image works with Docker's client, but not on its nodes");
@@ -153,6 +126,26 @@ final class PushedImagesIT {
               old.swarm("image", "prune").succeeded()
                   && !old.swarm("image", "ls").ok().contains("pushed.swarm"));
     }
+  }
+
+  private static void exportLargeImage(ImageBuilder builder, Host elsewhere) {
+    Host host = builder.host();
+    builder.build("tool", "busybox", "dd if=/dev/urandom of=/large bs=1000000 count=31");
+    String[] names = {"images", "--digests", "--format={{.Repository}} {{.Digest}}"};
+    String before = host.docker(names).ok();
+    assertTrue(pushedLayers(builder.swarm("image push --stack shop tool")) > 0);
+    assertEquals(before, host.docker(names).ok());
+    assertEquals(0, saves(host));
+    builder.build("tool", "tool", "echo " + host.name() + " > /version");
+    assertEquals(1, pushedLayers(builder.swarmOn(elsewhere, "image push --stack shop tool")));
+    assertEquals(1, saves(host));
+  }
+
+  private static long saves(Host host) {
+    return host.docker("events", "--since=10m", "--until=-1s", "--filter=event=save")
+        .ok()
+        .lines()
+        .count();
   }
 
   private static long pushedLayers(CommandResult push) {

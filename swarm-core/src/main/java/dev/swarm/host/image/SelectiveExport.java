@@ -1,0 +1,245 @@
+package dev.swarm.host.image;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.host.NodeThreads;
+import dev.swarm.host.image.LoopbackHttpServer.Exchange;
+import dev.swarm.host.registry.JsonParser;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exports single blobs, whereas {@code docker save} takes seconds to write them all. It receives a
+ * {@code docker push} as a loopback registry that claims to have every blob but the wanted one. The
+ * classic store also sends the layers that it has never pushed or pulled.
+ */
+final class SelectiveExport implements ExportedImage {
+  /** Constant, because the containerd store labels each blob with all of its repositories. */
+  private static final String REPOSITORY = "swarm-push";
+
+  private static final Pattern REQUEST =
+      Pattern.compile(
+          "(\\w+) /v2/"
+              + REPOSITORY
+              + "/(blobs|manifests)/(?:uploads/)?([\\w:-]*)(?:\\?digest=sha256%3A(\\w+))?");
+
+  /** Makes the engine push the image under a temporary name. */
+  interface Pusher {
+    void push(String name) throws IOException;
+  }
+
+  private static final String TAG = "latest";
+
+  /**
+   * The digest of the config in the classic store, or else of the manifest or index. Any local
+   * process can connect, so only what follows from this digest is trusted.
+   */
+  private final String id;
+
+  private final Map<?, ?> details;
+  private final JsonParser json;
+  private final Pusher engine;
+  private final Export whole;
+  private final LoopbackHttpServer server;
+
+  private final Map<String, FileChannel> uploads = new ConcurrentHashMap<>();
+  private final Map<String, FilePart> received = new ConcurrentHashMap<>();
+  private final Set<String> manifests = ConcurrentHashMap.newKeySet();
+  private volatile String wanted = "";
+  private @Nullable ExportedImage saved;
+
+  /**
+   * @param details the output of {@code docker image inspect}
+   * @param whole takes over if a push fails, as it does from an engine in a virtual machine
+   */
+  SelectiveExport(Map<?, ?> details, JsonParser json, Pusher engine, Export whole)
+      throws IOException {
+    this.id = String.valueOf(details.get("Id"));
+    this.details = details;
+    this.json = json;
+    this.engine = engine;
+    this.whole = whole;
+    server = new LoopbackHttpServer();
+    server.start(this::handle, NodeThreads::start);
+  }
+
+  @Override
+  public ByteString config() throws IOException {
+    try {
+      push(id);
+      String config = fetch(manifest -> manifest.get("config"));
+      if (!id.equals(config) && !manifests.contains(id)) {
+        throw new IOException("the config does not follow from the image's ID");
+      }
+      return verified(id.equals(config) ? id : digestIn(manifest().get("config")));
+    } catch (IOException e) {
+      return fallBack().config();
+    }
+  }
+
+  @Override
+  public FilePart layer(int position) throws IOException {
+    if (saved != null) {
+      return saved.layer(position);
+    }
+    try {
+      return blob(
+          fetch(
+              manifest ->
+                  SavedImage.list(manifest, "layers").stream()
+                      .skip(position)
+                      .findFirst()
+                      .orElse(null)));
+    } catch (IOException e) {
+      return fallBack().layer(position);
+    }
+  }
+
+  private ExportedImage fallBack() throws IOException {
+    saved = whole.run();
+    return saved;
+  }
+
+  private interface Selector {
+    @Nullable Object descriptorIn(Map<?, ?> manifest);
+  }
+
+  /** Gets a blob from the engine, and returns its digest, which compressing it again can change. */
+  private String fetch(Selector blob) throws IOException {
+    String digest = digestIn(blob.descriptorIn(manifest()));
+    if (!received.containsKey(digest)) {
+      push(digest);
+    }
+    return digestIn(blob.descriptorIn(manifest()));
+  }
+
+  private void push(String digest) throws IOException {
+    wanted = digest;
+    engine.push(server.address() + "/" + REPOSITORY + ":" + TAG);
+  }
+
+  /** An index also lists other platforms and attestations. */
+  private Map<?, ?> manifest() throws IOException {
+    Map<?, ?> root =
+        json.object((manifests.contains(id) ? verified(id) : blob(TAG).readSmall()).toStringUtf8());
+    for (Object entry : SavedImage.list(root, "manifests")) {
+      if (entry instanceof Map<?, ?> child
+          && child.get("platform") instanceof Map<?, ?> platform
+          && Objects.equals(platform.get("os"), details.get("Os"))
+          && Objects.equals(platform.get("architecture"), details.get("Architecture"))) {
+        return json.object(verified(digestIn(child)).toStringUtf8());
+      }
+    }
+    return root;
+  }
+
+  private static String digestIn(@Nullable Object descriptor) throws IOException {
+    if (descriptor instanceof Map<?, ?> fields && fields.get("digest") instanceof String digest) {
+      return digest;
+    }
+    throw new IOException("the manifest lacks a digest");
+  }
+
+  private FilePart blob(String name) throws IOException {
+    return Optional.ofNullable(received.get(name))
+        .orElseThrow(() -> new IOException("the engine did not send " + name));
+  }
+
+  private ByteString verified(String digest) throws IOException {
+    ByteString content = blob(digest).readSmall();
+    if (!digestOf(content).equals(digest)) {
+      throw new IOException(digest + " is damaged");
+    }
+    return content;
+  }
+
+  private static String digestOf(ByteString content) throws IOException {
+    try {
+      return "sha256:"
+          + HexFormat.of()
+              .formatHex(MessageDigest.getInstance("SHA-256").digest(content.toByteArray()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IOException(e);
+    }
+  }
+
+  private void handle(Exchange exchange) throws IOException {
+    Matcher request = REQUEST.matcher(exchange.head());
+    if (!request.lookingAt()) {
+      exchange.reply(exchange.head().startsWith("GET /v2/ ") ? "200 OK" : "404 Not Found", 0);
+      return;
+    }
+    String name = request.group(3);
+    switch (request.group(1) + " " + request.group(2)) {
+      case "HEAD blobs" ->
+          exchange.reply(
+              name.equals(wanted) && !received.containsKey(name) ? "404 Not Found" : "200 OK",
+              1,
+              "Content-Type: application/octet-stream",
+              "Docker-Content-Digest: " + name);
+      case "POST blobs" -> accept(exchange, newUpload());
+      case "PATCH blobs" -> accept(exchange, name);
+      case "PUT blobs" -> {
+        received.put("sha256:" + request.group(4), append(exchange, name));
+        exchange.reply("201 Created", 0, "Docker-Content-Digest: sha256:" + request.group(4));
+      }
+      case "PUT manifests" -> {
+        FilePart manifest = append(exchange, newUpload());
+        String digest = digestOf(manifest.readSmall());
+        received.put(name, manifest);
+        received.put(digest, manifest);
+        manifests.add(digest);
+        exchange.reply("201 Created", 0, "Docker-Content-Digest: " + digest);
+      }
+      default -> exchange.reply("404 Not Found", 0);
+    }
+  }
+
+  private String newUpload() throws IOException {
+    String upload = UUID.randomUUID().toString();
+    uploads.put(upload, FilePart.temporary(Files.createTempFile("swarm-blob", "")));
+    return upload;
+  }
+
+  private void accept(Exchange exchange, String upload) throws IOException {
+    long last = Math.max(0, append(exchange, upload).size() - 1);
+    exchange.reply(
+        "202 Accepted",
+        0,
+        "Location: /v2/" + REPOSITORY + "/blobs/uploads/" + upload,
+        "Docker-Upload-UUID: " + upload,
+        "Range: 0-" + last);
+  }
+
+  private FilePart append(Exchange exchange, String upload) throws IOException {
+    FileChannel file =
+        Optional.ofNullable(uploads.get(upload))
+            .orElseThrow(() -> new IOException("unknown upload"));
+    exchange.copyBody(Channels.newOutputStream(file));
+    return new FilePart(file, 0, file.size());
+  }
+
+  @Override
+  public void close() throws IOException {
+    server.close();
+    for (FileChannel file : uploads.values()) {
+      file.close();
+    }
+    if (saved != null) {
+      saved.close();
+    }
+  }
+}
