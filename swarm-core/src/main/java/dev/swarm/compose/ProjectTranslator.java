@@ -6,13 +6,13 @@ import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.v1.Dependency;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.Annotations;
-import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ResourceRequirements;
 import docker.swarmkit.v1.ServiceSpec;
@@ -111,26 +111,19 @@ final class ProjectTranslator {
   }
 
   private static void keepWithData(ServiceSpec.Builder service, Set<String> perNode) {
-    boolean waits = false;
     for (Mount.Builder mount :
         service.getTaskBuilder().getContainerBuilder().getMountsBuilderList()) {
       String source = mount.getSource();
-      Driver driver = mount.getVolumeOptions().getDriverConfig();
-      boolean local =
-          driver.getName().matches("|local")
-              && (driver.getOptionsCount() == 0
-                  || driver.getOptionsOrDefault("o", "").contains("bind"));
-      if (mount.getType() == Mount.Type.VOLUME && !source.isEmpty() && local) {
-        waits = true;
-        if (!perNode.contains(source)
-            && !source.contains("{{")
-            && !mount.getVolumeOptions().containsLabels(VolumeKind.LABEL)) {
-          mount.getVolumeOptionsBuilder().putLabels(VolumeKind.LABEL, VolumeKind.SINGLE.text());
-        }
+      if (Storage.isLocal(mount.build())
+          && !perNode.contains(source)
+          && !source.contains("{{")
+          && !mount.getVolumeOptions().containsLabels(VolumeKind.LABEL)) {
+        mount.getVolumeOptionsBuilder().putLabels(VolumeKind.LABEL, VolumeKind.SINGLE.text());
       }
-      waits |=
-          mount.getType() == Mount.Type.BIND && !mount.getReadonly() && !source.endsWith(".sock");
     }
+    boolean waits =
+        Storage.mountsLocal(service.getTask())
+            || Storage.writtenHostPath(service.getTask()).isPresent();
     Annotations.Builder annotations = service.getAnnotationsBuilder();
     if (waits && !isGlobal(service.build()) && !annotations.containsLabels(RescheduleDelay.LABEL)) {
       annotations.putLabels(RescheduleDelay.LABEL, "never");
