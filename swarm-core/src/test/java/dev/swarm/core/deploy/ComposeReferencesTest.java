@@ -40,7 +40,10 @@ class ComposeReferencesTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {StackCluster.class},
-                (_, method, arguments) -> Optional.of("id-" + arguments[arguments.length - 1]));
+                (_, method, arguments) ->
+                    method.getName().equals("pushedImage")
+                        ? Optional.empty()
+                        : Optional.of("id-" + arguments[arguments.length - 1]));
 
     ContainerSpec container =
         new ServiceSpecResolver(cluster).resolve(web, Optional.empty()).getTask().getContainer();
