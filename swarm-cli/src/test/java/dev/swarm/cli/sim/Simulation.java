@@ -38,7 +38,7 @@ final class Simulation {
   private static final int EVENTS_MAX = 3_000_000;
 
   /** The rules that the product keeps. {@code -Dsim.rules} selects others. */
-  static final Set<OutcomeRule> ENFORCED = Set.of(OutcomeRule.NO_HARM, OutcomeRule.ONCE);
+  static final Set<OutcomeRule> ENFORCED = Set.of(OutcomeRule.values());
 
   private final Setup setup;
   private final Set<InjectedBug> bugs;

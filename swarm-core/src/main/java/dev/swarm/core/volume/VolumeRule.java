@@ -346,22 +346,36 @@ public final class VolumeRule {
     return node.map(found -> new Home(name, found, true));
   }
 
-  /** Returns the newest task of each replica that writes a single volume, or is about to. */
+  /**
+   * Returns the tasks that write a single volume or are about to, except those that are being
+   * replaced because of their node.
+   */
   public Stream<Task> writingTasks(String name) {
     return Volumes.users(snapshot, name).stream()
         .filter(user -> user.writes() && Volumes.isSingle(snapshot, name))
-        .flatMap(
-            user ->
-                user.slots(snapshot)
-                    .flatMap(
-                        slot ->
-                            snapshot.tasksIn(user.service().id(), slot).reversed().stream()
-                                .filter(task -> task.occupiesNode() || task.isUnscheduled())
-                                .limit(1)))
+        .flatMap(user -> user.slots(snapshot).flatMap(slot -> activeTasks(user.service(), slot)))
         .filter(
             task ->
                 VolumeNames.mounted(task.template(), task.slot(), null).contains(name)
                     && !Volumes.isShared(snapshot, name, task.node()));
+  }
+
+  private Stream<Task> activeTasks(Service service, Slot slot) {
+    List<Task> tasks =
+        snapshot.tasksIn(service.id(), slot).reversed().stream()
+            .filter(task -> task.occupiesNode() || task.isUnscheduled())
+            .toList();
+    return Stream.concat(
+        tasks.stream().limit(1),
+        tasks.stream()
+            .skip(1)
+            .filter(
+                old ->
+                    snapshot
+                        .nodes()
+                        .find(old.node())
+                        .filter(node -> !node.isDown() && !node.isDrained())
+                        .isPresent()));
   }
 
   /** Whether the node has a copy of one of the task's volumes that the task must not trust. */

@@ -24,6 +24,7 @@ import dev.swarm.v1.VolumeMark;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,7 +73,7 @@ class VolumeInventoryTest extends VolumeScenario {
     order
         .chars()
         .mapToObj(name -> new NodeId(Character.toString(name)))
-        .forEach(node -> report(node, marks.get(node)));
+        .forEach(node -> report(node, Objects.requireNonNull(marks.get(node))));
 
     assertRunOn(c, "db");
     assertEquals(List.of(), MissingData.of(cluster.snapshot()));

@@ -84,7 +84,7 @@ class NodeMarksTest {
 
   private String refusal(VolumeClaim.Builder claim) {
     return assertThrows(EngineException.class, () -> marks.beforeCreation(List.of(claim.build())))
-        .getMessage();
+        .toString();
   }
 
   @Test

@@ -141,7 +141,10 @@ record DataCheck(RunHistory history) {
         .filter(one -> one.volumes().getOrDefault(write.volume(), Set.of()).contains(write))
         .forEach(one -> holders.add(one.host()));
     Duration patience = patience(write.by().service(), reader.started());
-    if (timedOutAsAsked(write, reader)) {
+    if (timedOutAsAsked(write, reader)
+        || holders.stream()
+            .flatMap(host -> Outage.of(history, host).stream())
+            .anyMatch(outage -> outlasts(outage, patience, write, reader))) {
       return true;
     }
     return history
@@ -222,6 +225,13 @@ record DataCheck(RunHistory history) {
         && history
             .events(write.by().created(), at)
             .anyMatch(one -> one.concerns(write.by().service()));
+  }
+
+  private static boolean outlasts(Outage outage, Duration patience, Write write, Container reader) {
+    Duration over = outage.from().plus(patience);
+    return over.compareTo(reader.started()) <= 0
+        && outage.overlaps(over, reader.started())
+        && outage.overlaps(write.by().created(), reader.started());
   }
 
   /** Whether the node was unusable for longer than the operator chose to wait for the data. */
