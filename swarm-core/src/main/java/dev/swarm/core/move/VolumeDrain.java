@@ -19,6 +19,7 @@ import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.DrainStatus;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -91,6 +92,17 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     // A group that fits nowhere goes last, because it may have to follow another one.
     while (!left.isEmpty()) {
       VolumeGroup group = new VolumeGroup(snapshot, List.of(left.getFirst()), node);
+      Optional<VolumeOperation> failed =
+          earlier.stream()
+              .filter(
+                  move ->
+                      move.isUnsuccessful()
+                          && !Collections.disjoint(move.volumes(), group.volumes()))
+              .findFirst();
+      if (failed.isPresent()) {
+        // A new move would replace that record, and the two groups would be tried in turn for ever.
+        return add(List.of(left.getFirst()), NodeId.NONE, Phase.FAILED, failed.get().message());
+      }
       left.removeAll(group.volumes());
       if (now.isBefore(deadline) && group.tasks().anyMatch(DrainPolicy::isRunningJob)) {
         awaitsJob = true; // the move would stop it
@@ -102,9 +114,9 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
       if (destination.isPresent()) {
         return VolumeControl.busy(snapshot, group.volumes(), destination.get()).isPresent()
             ? Plan.NOTHING
-            : add(group, destination.get(), Phase.COPYING, "");
+            : add(group.volumes(), destination.get(), Phase.COPYING, "");
       }
-      failure = add(group, NodeId.NONE, Phase.FAILED, explain(group, candidates));
+      failure = add(group.volumes(), NodeId.NONE, Phase.FAILED, explain(group, candidates));
     }
     // After an election, for example, no node takes tasks until it has registered again.
     boolean expectsNode =
@@ -128,12 +140,12 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
         .orElse("the swarm has no other node");
   }
 
-  private Plan add(VolumeGroup group, NodeId destination, Phase phase, String message) {
+  private Plan add(List<String> volumes, NodeId destination, Phase phase, String message) {
     Command.Drawing drawing =
         (state, context) ->
             VolumeOperations.add(
                 state,
-                VolumeOperation.of(context.ids().next(), group.volumes(), node, destination, phase)
+                VolumeOperation.of(context.ids().next(), volumes, node, destination, phase)
                     .in(phase, message));
     return Plan.builder().add(new Command.Draw(drawing, new Cause.Drained(node))).build();
   }

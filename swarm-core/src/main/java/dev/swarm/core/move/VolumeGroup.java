@@ -64,12 +64,22 @@ final class VolumeGroup {
     this.snapshot = snapshot;
     this.source = source;
     List<NodeVolume> written = written(snapshot, source);
+    List<Replica> withData =
+        snapshot.placementRules().isEmpty()
+            ? List.of()
+            : written.stream()
+                .flatMap(
+                    copy ->
+                        Stream.concat(writers(copy.name()).map(Replica::of), users(copy.name())))
+                .toList();
     volumes.addAll(first);
     for (int known = -1; known < volumes.size(); ) {
       known = volumes.size();
       volumes.stream().flatMap(this::writers).map(Replica::of).forEach(replicas::add);
       volumes.stream().flatMap(this::users).forEach(replicas::add);
-      List.copyOf(replicas).stream().flatMap(this::tiedByRules).forEach(replicas::add);
+      List.copyOf(replicas).stream()
+          .flatMap(replica -> tiedByRules(replica, withData))
+          .forEach(replicas::add);
       written.stream().map(NodeVolume::name).filter(this::isNeeded).forEach(volumes::add);
     }
   }
@@ -126,13 +136,12 @@ final class VolumeGroup {
    * Returns the replicas with data on the source that must run with this one, or that it must run
    * with.
    */
-  private Stream<Replica> tiedByRules(Replica replica) {
+  private Stream<Replica> tiedByRules(Replica replica, List<Replica> withData) {
     Service service = snapshot.serviceNamed(replica.service()).orElse(null);
-    if (service == null || snapshot.placementRules().isEmpty()) {
+    if (service == null) {
       return Stream.empty();
     }
-    return written(snapshot, source).stream()
-        .flatMap(copy -> Stream.concat(writers(copy.name()).map(Replica::of), users(copy.name())))
+    return withData.stream()
         .filter(
             other ->
                 snapshot

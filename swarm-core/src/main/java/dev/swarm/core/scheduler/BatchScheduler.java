@@ -94,6 +94,9 @@ final class BatchScheduler {
       if (placed && networks.isOpen()) {
         break; // the first task on a network decides which nodes can reach it
       }
+      if (placed && volumes.choosesForSiblings(task)) {
+        break;
+      }
       switch (volumes.choose(task)) {
         case VolumeAffinity.Choice.Return(Room room) ->
             networks
@@ -181,7 +184,7 @@ final class BatchScheduler {
         continue;
       }
       assign(tasks.removeFirst(), candidateNode, places.get());
-      if (!tasks.isEmpty() && volumes.writesWithSiblings(tasks.getFirst())) {
+      if (!tasks.isEmpty() && volumes.choosesForSiblings(tasks.getFirst())) {
         plan.more(); // the others join this task
         return;
       }

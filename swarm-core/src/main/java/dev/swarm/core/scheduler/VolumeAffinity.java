@@ -1,11 +1,9 @@
 package dev.swarm.core.scheduler;
 
-import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
@@ -14,7 +12,6 @@ import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
 import dev.swarm.core.placement.Room;
-import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
@@ -35,8 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Keeps a task with the data in its node-local volumes, for tasks with the same spec. Only the
@@ -70,12 +67,13 @@ final class VolumeAffinity {
     FORBIDDEN
   }
 
+  private static final String TOGETHER = ": bring them together with 'swarm volume move NAME NODE'";
   private static final Choice ANYWHERE = new Choice.Anywhere();
 
   private final Snapshot snapshot;
   private final Service service;
   private final Needs needs;
-  private final Instant now;
+  private final VolumeTimeouts timeouts;
   private final VolumeRule rule;
   private final Map<NodeId, Room> rooms = new HashMap<>();
   private final Map<TaskId, List<Home>> homes = new HashMap<>();
@@ -86,19 +84,25 @@ final class VolumeAffinity {
     this.snapshot = snapshot;
     this.service = service;
     this.needs = needs;
-    this.now = now;
     rule = new VolumeRule(snapshot);
+    timeouts = new VolumeTimeouts(snapshot, service, rule, now);
   }
 
   static boolean concerns(Task task) {
     return task.template().spec().getContainer().getMountsCount() > 0;
   }
 
-  /** Whether the service's replicas write one single volume, so that the first chooses for all. */
-  boolean writesWithSiblings(Task task) {
+  /**
+   * Whether the service's replicas write one single volume whose node is open, so that the first
+   * chooses for all.
+   */
+  boolean choosesForSiblings(Task task) {
     return VolumeNames.written(task.template()).stream()
         .map(mount -> name(task, mount))
-        .filter(name -> Volumes.isSingle(snapshot, name))
+        .filter(
+            name ->
+                Volumes.isSingle(snapshot, name)
+                    && !(hasHome(task, name) && choose(task) instanceof Choice.Return))
         .flatMap(name -> Volumes.users(snapshot, name).stream())
         .anyMatch(user -> user.service().id().equals(service.id()) && user.replicas() > 1);
   }
@@ -161,6 +165,10 @@ final class VolumeAffinity {
     return !homes(task).isEmpty() && homes(task).stream().allMatch(rule::isShared);
   }
 
+  private boolean hasHome(Task task, String name) {
+    return homes(task).stream().anyMatch(home -> home.volume().equals(name));
+  }
+
   private List<Home> missed(Task task, NodeId node) {
     return homes(task).stream().filter(home -> !rule.reaches(node, home)).toList();
   }
@@ -179,9 +187,22 @@ final class VolumeAffinity {
       return ANYWHERE;
     }
     Choice byData = byData(task);
-    return byData instanceof Choice.Return || byData instanceof Choice.Wait
+    if (byData instanceof Choice.Return) {
+      // Another writer may have chosen a different node for a volume that has no data yet.
+      return byWriters(task, name -> !hasHome(task, name))
+          .filter(other -> !other.equals(byData))
+          .map(
+              other ->
+                  other instanceof Choice.Return(Room room)
+                      ? new Choice.Wait(
+                          describe(room.node(), "another volume of the task") + TOGETHER,
+                          Instant.MAX)
+                      : other)
+          .orElse(byData);
+    }
+    return byData instanceof Choice.Wait
         ? byData
-        : byWriters(task)
+        : byWriters(task, _ -> true)
             .or(() -> homes(task).isEmpty() ? byHostPath(task) : Optional.empty())
             .orElse(byData);
   }
@@ -190,12 +211,13 @@ final class VolumeAffinity {
    * A task that no data binds joins the tasks that write its single volumes. A reader lets them
    * choose first.
    */
-  private Optional<Choice> byWriters(Task task) {
+  private Optional<Choice> byWriters(Task task, Predicate<String> volumes) {
     boolean reads = VolumeNames.written(task.template()).isEmpty();
     for (Mount mount : VolumeNames.local(task.template())) {
       String name = name(task, mount);
-      if (!Volumes.isSingle(snapshot, name)
-          || (Volumes.withData(snapshot, name).size() > 1 && homes(task).isEmpty())) {
+      if (!volumes.test(name)
+          || !Volumes.isSingle(snapshot, name)
+          || (Volumes.withData(snapshot, name).size() > 1 && !hasHome(task, name))) {
         continue;
       }
       for (Task writer :
@@ -265,7 +287,7 @@ final class VolumeAffinity {
                                 node,
                                 needs,
                                 problem ->
-                                    waitFor(
+                                    timeouts.waitFor(
                                         task,
                                         node,
                                         describe(node, "host path " + path) + " but " + problem,
@@ -317,9 +339,7 @@ final class VolumeAffinity {
             .map(choice -> choice instanceof Choice.Wait wait ? wait.until() : Instant.MAX)
             .min(Comparator.naturalOrder())
             .orElseThrow();
-    return new Choice.Wait(
-        VolumeNodes.WAITING + where + ": bring them together with 'swarm volume move NAME NODE'",
-        until);
+    return new Choice.Wait(VolumeNodes.WAITING + where + TOGETHER, until);
   }
 
   private Choice decide(Task task, Node node) {
@@ -423,73 +443,7 @@ final class VolumeAffinity {
                     ? "run 'swarm volume move %s NODE'".formatted(volumesOn(task, node).getFirst())
                     : "make the node available",
                 node.name());
-    // After a drain, tasks that return first may fill the node, or a service it needs may not be
-    // back yet.
-    boolean unlimited =
-        wasDrainedFrom(task, node) || (!node.isDown() && !VolumeUsers.admits(service, node));
-    return waitFor(task, node, reason, unlimited ? RescheduleDelay.NEVER : delay(task, node));
-  }
-
-  /**
-   * The users of a single volume leave it together: when its node is Down, after the longest wait
-   * of its writers.
-   */
-  private RescheduleDelay delay(Task task, Node node) {
-    List<Service> others =
-        homes(task).stream()
-            .filter(
-                home ->
-                    home.node().equals(node.id())
-                        && !rule.isShared(home)
-                        && Volumes.isSingle(snapshot, home.volume()))
-            .flatMap(home -> Volumes.users(snapshot, home.volume()).stream())
-            .filter(
-                user ->
-                    user.writes()
-                        && user.admits(node)
-                        && (user.replicas() > 1 || !user.service().id().equals(service.id())))
-            .map(VolumeUsers.User::service)
-            .toList();
-    boolean reads = VolumeNames.written(task.template()).isEmpty();
-    // The data of a node that is only full can be moved, so a default timeout does not give it up.
-    boolean full =
-        node.isReady()
-            && node.isActive()
-            && !node.lacksItsEngine()
-            && snapshot.featureLevel() >= FeatureLevel.VOLUMES
-            && !isShared(task)
-            && RescheduleDelay.configured(service.spec().getAnnotations()).isEmpty();
-    if (node.isDown() ? reads && !others.isEmpty() : reads || full || !others.isEmpty()) {
-      return RescheduleDelay.NEVER;
-    }
-    return Stream.concat(Stream.of(service), others.stream())
-        .map(writer -> VolumeRule.delay(snapshot, writer, Storage.LOCAL))
-        .max(Comparator.comparing(delay -> delay.endsAt(now)))
-        .orElseThrow();
-  }
-
-  private Choice waitFor(Task task, Node node, String reason, RescheduleDelay delay) {
-    Instant start = node.isDown() ? node.status().since() : waitingSince(task, reason);
-    Instant until = delay.endsAt(start);
-    return now.isBefore(until)
-        ? new Choice.Wait(reason, until)
-        : new Choice.TimedOut(Optional.of(reason).filter(_ -> !node.isDown()));
-  }
-
-  /**
-   * The wait counts from when the task's status got this reason. A task that has long waited for
-   * something else would otherwise lose its data to a brief problem, such as a leader election.
-   */
-  private Instant waitingSince(Task task, String reason) {
-    Instant since = task.status().err().equals(reason) ? task.since() : now;
-    Instant due = RestartDelay.dueAt(task);
-    return due.isAfter(since) ? due : since;
-  }
-
-  private static boolean wasDrainedFrom(Task task, Node node) {
-    Cause cause = task.attempt().cause();
-    return cause.equals(new Cause.Drained(node.id()))
-        || cause.equals(new Cause.DrainDeadline(node.id()));
+    return timeouts.waitForData(task, node, homes(task), reason);
   }
 
   private String describe(Task task, Node node) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Records which node has the data of each replica, while a Raft entry is applied. A record is
@@ -46,7 +47,7 @@ final class VolumeRecorder {
     boolean runs = before.isRunnable() && VolumeNodes.hasRun(after) && !VolumeNodes.hasRun(before);
     boolean marks = store.featureLevel() >= FeatureLevel.VOLUME_MARKS;
     boolean starts =
-        (VolumeNodes.hasStarted(after) || (marks && mayHaveRun(after) && !mayHaveRun(before)))
+        (VolumeNodes.hasStarted(after) || (marks && mayHaveRun(before, after)))
             && !VolumeNodes.hasStarted(before);
     if (!(runs || starts) || VolumeNames.written(after.template()).isEmpty()) {
       return;
@@ -64,10 +65,17 @@ final class VolumeRecorder {
     }
   }
 
-  /** A node reports only the latest status, so a short run may show only as a shutdown. */
-  private static boolean mayHaveRun(Task task) {
-    return task.state() == TaskState.SHUTDOWN
-        && (task.isRunnable() || task.status().run().exitCode() != 0);
+  /** A short run may be reported only as a shutdown, and an unreachable node's run not at all. */
+  private boolean mayHaveRun(Task before, Task after) {
+    if (!before.occupiesNode() || before.isHeld()) {
+      return false;
+    }
+    if (after.state() == TaskState.SHUTDOWN) {
+      return after.isRunnable() || after.status().run().exitCode() != 0;
+    }
+    return before.isRunnable()
+        && after.desired() == TaskState.REMOVE
+        && Optional.ofNullable(store.node(after.node())).filter(Node::isReady).isEmpty();
   }
 
   private void record(TaskTemplate template, Slot slot, NodeId id, NodeId leftOn, boolean runs) {

@@ -74,7 +74,7 @@ public final class VolumeRule {
   private boolean readsAnotherCopy(Task task) {
     Service service = snapshot.services().get(task.serviceId());
     return service != null
-        && !(service.mode().isJob() && task.attempt().hasRun())
+        && !(service.mode().isJob() && !task.isHeld())
         && task.slot() instanceof Slot.Replica
         && VolumeNames.local(task.template()).stream()
             .filter(mount -> mount.getReadonly() && writer(snapshot, task, mount).isEmpty())

@@ -14,7 +14,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.control.volume.VolumeWaits;
 import dev.swarm.core.drain.DrainControl;
+import dev.swarm.core.drain.DrainReport;
 import dev.swarm.core.health.MissingData;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
@@ -25,6 +27,7 @@ import dev.swarm.core.rebalance.Rebalancer;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.VolumeKind;
+import dev.swarm.core.store.Change;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.RebalanceRequest;
@@ -231,5 +234,31 @@ class SingleVolumeTest extends VolumeScenario {
     cluster.availability(b, Availability.PAUSE);
     cluster.availability(a, Availability.DRAIN);
     assertRunOn(c, "pg");
+  }
+
+  @Test
+  void drainTriesOverlappingGroupsOnlyOnce() {
+    cluster.submit(
+        constraint(volume(replicated("shard", 2), "shard{{.Task.Slot}}"), "node.hostname==a"));
+    cluster.submit(label(DB, PlacementRules.WITH_LABEL, "shard"));
+
+    drainWithVolumes();
+
+    assertEquals(
+        3,
+        DrainReport.of(cluster.snapshot(), cluster.node(a), cluster.now()).getVolumeErrorsCount());
+    assertRunOn(a, "db", "shard");
+  }
+
+  @Test
+  void clockJumpDoesNotEndTheWaitForADownNode() {
+    cluster.state(a, Node.State.DOWN);
+    cluster.apply(
+        VolumeWaits.extend(cluster.snapshot(), Duration.ofHours(1)).toArray(Change[]::new));
+
+    pass(Duration.ofHours(1));
+    assertRunOn(a, "db");
+    pass(RescheduleDelay.LOCAL_VOLUME);
+    assertNotEquals(a, task("db").node());
   }
 }

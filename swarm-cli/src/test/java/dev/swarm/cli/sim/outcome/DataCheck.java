@@ -47,14 +47,33 @@ record DataCheck(RunHistory history) {
         .findFirst();
   }
 
-  /** The promise needs feature level 8 and, across a restore, a node that reports its volumes. */
+  private boolean couldReport(Container writer, Operation restore) {
+    Duration finished =
+        history
+            .events(restore.ended(), RunHistory.NEVER)
+            .filter(event -> event.line().has("finish"))
+            .map(Operation::began)
+            .findFirst()
+            .orElse(restore.ended());
+    return history.hadDaemon(writer)
+        && Outage.of(history, writer.host()).stream()
+            .noneMatch(
+                outage ->
+                    outage.overlaps(finished, finished)
+                        && outage.from().compareTo(restore.ended().plus(REPORTED_WITHIN)) < 0);
+  }
+
+  /**
+   * The promise needs feature level 8 and, across a restore, a node that reports its volumes before
+   * the operator finishes it.
+   */
   private boolean isTracked(Write write, Container reader) {
     return !history.mayBeBelowLevel(8, write.by().created())
         && !history.mayBeBelowLevel(8, reader.started())
-        && (history.hadDaemon(write.by())
-            || history
-                .events(write.by().created(), reader.started())
-                .noneMatch(event -> event.is("swarm restore")));
+        && history
+            .events(write.by().created(), reader.started())
+            .filter(event -> event.is("swarm restore") && !event.line().has("finish"))
+            .allMatch(restore -> couldReport(write.by(), restore));
   }
 
   /**
@@ -68,7 +87,13 @@ record DataCheck(RunHistory history) {
             .filter(other -> !isGivenUp(other, reader))
             .allMatch(
                 other ->
-                    other.by() != reader && !createdAt(other.by()).isBefore(createdAt(reader)));
+                    other.by() != reader
+                        && (!createdAt(other.by()).isBefore(createdAt(reader))
+                            || (other.at().compareTo(reader.created()) > 0
+                                && reader.ended(
+                                    Container.End.STOPPED,
+                                    reader.started(),
+                                    reader.started().plus(REPORTED_WITHIN)))));
   }
 
   /** A start without the earlier data that fails or is cancelled must not displace that data. */
@@ -145,6 +170,26 @@ record DataCheck(RunHistory history) {
         || holders.stream()
             .flatMap(host -> Outage.of(history, host).stream())
             .anyMatch(outage -> outlasts(outage, patience, write, reader))) {
+      return true;
+    }
+    // A pause, and a constraint that keeps the reader away, also hold for later writes.
+    if (history
+            .events(Duration.ZERO, write.by().created())
+            .anyMatch(
+                event ->
+                    event
+                        .warnings()
+                        .anyMatch(
+                            warning ->
+                                warning.contains("service " + reader.service() + " exclude")
+                                    && warning.contains(write.volume())
+                                    && !reader.service().equals(write.by().service())))
+        || history
+            .events(Duration.ZERO, write.by().created().plus(patience))
+            .filter(event -> event.mentions(write.by().host()) && event.line().has("availability"))
+            .reduce((_, last) -> last)
+            .filter(last -> outlasts(last, write.by().host(), patience, reader))
+            .isPresent()) {
       return true;
     }
     return history

@@ -6,6 +6,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.Volumes;
@@ -41,7 +42,14 @@ public final class VolumeWaits {
                   .withErr(task.status().err())));
     }
     draft.down().keys().stream()
-        .filter(id -> Volumes.on(draft, id).stream().anyMatch(NodeVolume::isLatest))
+        .filter(
+            id ->
+                Volumes.on(draft, id).stream().anyMatch(NodeVolume::isLatest)
+                    || draft
+                        .tasksOnInOrder(id)
+                        .anyMatch(
+                            task ->
+                                task.occupiesNode() && Storage.mountsLocal(task.template().spec())))
         .sorted()
         .limit(NODES_MAX)
         .flatMap(id -> draft.nodes().find(id).stream())
