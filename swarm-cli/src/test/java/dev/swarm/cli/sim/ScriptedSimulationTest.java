@@ -243,4 +243,21 @@ class ScriptedSimulationTest {
         idle
         """);
   }
+
+  @Test
+  void tasksThatWerePendingInTheBackupDoNotShareAHostPortAfterTheRestore() {
+    passes(
+        """
+        cluster --managers=1 --workers=1
+        swarm service create --name=old --publish=mode=host,target=80,published=8002 old:0 serve
+        swarm service create --name=new --mode=global --publish=mode=host,target=80,published=8002 new:0 serve &
+        sleep 2s
+        swarm backup swarm.backup
+        swarm service rm old
+        sleep 8s
+        swarm restore swarm.backup
+        sleep 8s
+        swarm restore --finish
+        """);
+  }
 }

@@ -616,6 +616,9 @@ public final class Dispatcher implements CommitListener {
       if (task == null || !update.hasStatus()) {
         continue; // the agent may not know yet that the task is gone
       }
+      if (task.node().isNone() && snapshot.holdsStill()) {
+        continue; // the task was assigned after the backup
+      }
       if (!task.node().equals(node)) {
         return rejected(
             Rejection.Kind.PERMISSION_DENIED, "task " + id + " is not assigned to this node");

@@ -53,8 +53,10 @@ final class StatusReportProcessor {
     List<Change> changes = new ArrayList<>();
     for (StatusReportQueue.Report report : taken) {
       Task task = controlLoopIteration.draft().snapshot().tasks().get(report.task());
+      // After a restore, a node can run a task that has no addresses or reservations here yet.
       if (task != null
           && task.node().equals(report.node())
+          && (task.isDispatched() || report.status().state().isTerminal())
           && !task.status().after(report.status()).equals(task.status())) {
         changes.add(Change.AdvanceTask.report(report.task(), report.status()));
       }

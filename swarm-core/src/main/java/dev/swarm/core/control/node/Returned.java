@@ -70,12 +70,28 @@ public record Returned(NodeId node, List<Told> tasks) {
         .toList();
   }
 
-  /** Returns the node's running tasks that the restored state lacks. */
+  /** Returns the node's running tasks that the restored state lacks, or has yet to assign. */
   List<Told> unknown(Snapshot snapshot) {
     return tasks.stream()
         .filter(Told::runs)
-        .filter(task -> snapshot.tasks().get(task.id()) == null)
+        .filter(
+            task ->
+                snapshot.tasks().get(task.id()) == null || unassigned(snapshot, task).isPresent())
         .toList();
+  }
+
+  /** Returns the backup's record of a task that was assigned to this node only after the backup. */
+  private Optional<Task> unassigned(Snapshot snapshot, Told task) {
+    return snapshot
+        .tasks()
+        .find(task.id())
+        .filter(kept -> kept.isRunnable() && kept.state().isBefore(TaskState.ASSIGNED))
+        .filter(kept -> kept.serviceId().equals(task.service()) && kept.slot().equals(slot(task)))
+        .filter(kept -> kept.node().isNone() || kept.node().equals(node));
+  }
+
+  private Slot slot(Told task) {
+    return task.slot() == 0 ? new Slot.OnNode(node) : new Slot.Replica(task.slot());
   }
 
   /**
@@ -96,7 +112,7 @@ public record Returned(NodeId node, List<Told> tasks) {
     if (service.template().specVersion() != task.specVersion()) {
       return Optional.of("the backup has a different version of the task's service");
     }
-    if (service.template().jobIteration().isPresent()) {
+    if (service.template().jobIteration().isPresent() && unassigned(snapshot, task).isEmpty()) {
       return Optional.of(
           "the task belongs to a job, and job tasks that are not in the backup cannot be kept");
     }
@@ -135,17 +151,26 @@ public record Returned(NodeId node, List<Told> tasks) {
    * down the backup's tasks for the same replica.
    */
   List<Change> takeOver(Snapshot snapshot, Told task) {
-    Slot slot = task.slot() == 0 ? new Slot.OnNode(node) : new Slot.Replica(task.slot());
+    Slot slot = slot(task);
     List<Change> changes = new ArrayList<>();
     for (Task older : snapshot.tasksIn(task.service(), slot)) {
-      if (older.isRunnable()) {
+      if (older.isRunnable() && !older.id().equals(task.id())) {
         changes.add(
             Change.AdvanceTask.desire(older.id(), TaskState.SHUTDOWN, Cause.Plain.SUPERSEDED));
       }
     }
-    changes.add(
-        new Change.CreateTask(
-            task.id(), task.service(), slot, node, TaskState.RUNNING, Attempt.FIRST, false));
+    Optional<Task> kept = unassigned(snapshot, task);
+    if (kept.isPresent()) {
+      changes.add(
+          Change.AdvanceTask.desire(task.id(), kept.get().template().goal(), Cause.Plain.NONE));
+      changes.add(
+          Change.AdvanceTask.report(
+              task.id(), TaskStatus.of(TaskState.PENDING, snapshot.at(), "")));
+    } else {
+      changes.add(
+          new Change.CreateTask(
+              task.id(), task.service(), slot, node, TaskState.RUNNING, Attempt.FIRST, false));
+    }
     changes.add(new Change.AssignTask(task.id(), node, task.networks(), List.of()));
     return changes;
   }

@@ -86,6 +86,25 @@ class BackupRestoreTest {
   }
 
   @Test
+  void taskThatWasPendingInTheBackupStaysOnTheNodeThatRunsIt() {
+    clusterFixture.state(one, Node.State.UNKNOWN);
+    clusterFixture.state(two, Node.State.UNKNOWN);
+    ServiceId api = clusterFixture.running(ServiceSpecFixtures.replicated("api", 2));
+    Snapshot pending = clusterFixture.snapshot();
+    assertTrue(clusterFixture.liveTasks(api).stream().allMatch(Task::isUnscheduled));
+    clusterFixture.state(two, Node.State.READY);
+    clusterFixture.run();
+    List<Returned> nodes = List.of(returned(one), returned(two));
+
+    clusterFixture.restore(pending, MANAGER);
+    nodes.forEach(node -> clusterFixture.state(node.node(), Node.State.READY));
+    assertTrue(clusterFixture.accept(Restoration.finish(nodes)));
+    clusterFixture.run();
+
+    assertEquals(nodes, List.of(returned(one), returned(two)));
+  }
+
+  @Test
   void clockBehindTheBackupStillRaisesTheGeneration() {
     clusterFixture.restore(backup, MANAGER);
     Snapshot first = clusterFixture.snapshot();
