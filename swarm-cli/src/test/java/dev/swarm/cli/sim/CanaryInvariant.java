@@ -76,6 +76,9 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
         && mayPromote(was, is)) {
       return; // another version with the same image
     }
+    if (!is.spec().equals(was.spec()) && isPromotionDue(before, was, after)) {
+      return; // one Raft entry can hold the timer's promotion and the next update
+    }
     TaskViews.of(after, is.id())
         .forEach(task -> check(was, is, before.tasks().find(task.id()), task));
   }
@@ -96,6 +99,25 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
         && (cause instanceof Cause.SpecChanged || cause instanceof Cause.RolledBack)) {
       simulation.reportViolation("task %s %s".formatted(task.id(), OLD_TASK_STOPPED));
     }
+  }
+
+  private static boolean isPromotionDue(Snapshot before, Service was, Snapshot after) {
+    return !status(was).getPausedOnRequest()
+        && CanaryPolicy.of(was.spec())
+            .promoteAfter()
+            .map(after.at()::minus)
+            .filter(
+                since ->
+                    was.canaries().stream()
+                        .allMatch(
+                            slot ->
+                                before.tasksIn(was.id(), new Slot.Replica(slot)).stream()
+                                    .anyMatch(
+                                        task ->
+                                            task.isRunnable()
+                                                && task.attempt().hasRun()
+                                                && !task.runningSince().isAfter(since))))
+            .isPresent();
   }
 
   /** An update without canaries and a stack's rollback need no promotion. */

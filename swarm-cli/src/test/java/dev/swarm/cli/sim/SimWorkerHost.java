@@ -174,13 +174,13 @@ final class SimWorkerHost {
                   @Override
                   public void registered(String sessionId) {
                     simulation.note(SimWorkerHost.this + " has a session");
-                    hasSession = true;
+                    sessionChanged(true);
                   }
 
                   @Override
                   public void sessionLost(String cause, Duration retryIn) {
                     simulation.note(SimWorkerHost.this + " has no session: " + cause);
-                    hasSession = false;
+                    sessionChanged(false);
                   }
 
                   @Override
@@ -351,5 +351,10 @@ final class SimWorkerHost {
   @Override
   public String toString() {
     return "host-" + index;
+  }
+
+  private void sessionChanged(boolean open) {
+    hasSession = open;
+    simulation.history().sessionChanged(toString(), open, simulation.elapsed());
   }
 }

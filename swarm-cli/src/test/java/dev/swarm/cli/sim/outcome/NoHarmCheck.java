@@ -4,6 +4,7 @@ import dev.swarm.cli.sim.outcome.Container.End;
 import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.v1.Dependency;
 import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.RotateDataResponse;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
@@ -124,6 +125,14 @@ record NoHarmCheck(RunHistory history) {
 
   /** Returns the specs that the command rolls out. Some commands continue an earlier update. */
   private List<ServiceSpec> asked(String service, Operation command) {
+    if (command.is("swarm secret rotate", "swarm config rotate")) {
+      return command
+          .messages(RotateDataResponse.class)
+          .flatMap(reply -> reply.getServicesList().stream())
+          .map(one -> one.getService().getSpec())
+          .filter(spec -> name(spec).equals(service))
+          .toList();
+    }
     return (command.is("swarm service promote", "swarm service resume")
             ? history.specs(service, command.began()).reduce((_, last) -> last).stream()
             : command.specs().stream().filter(spec -> name(spec).equals(service)))

@@ -1,6 +1,7 @@
 package dev.swarm.cli.sim.outcome;
 
 import dev.swarm.cli.sim.outcome.Container.End;
+import docker.swarmkit.v1.Mount;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +49,9 @@ record OnceCheck(RunHistory history) {
         Outage.of(history, first.host()).stream()
             .filter(one -> one.overlaps(first.created(), decided))
             .toList();
-    if (!outages.stream().allMatch(Outage::isBrief) || wasRequested(first, decided, outages)) {
+    if (!outages.stream().allMatch(Outage::isBrief)
+        || wasRequested(first, decided, outages)
+        || followsWriter(first, second)) {
       return Optional.empty();
     }
     // The original task can start after its stand-in, when its node returns from a long outage.
@@ -63,12 +66,52 @@ record OnceCheck(RunHistory history) {
     }
     return outages.isEmpty()
             || isCancelledReplacement(first)
+            || missedDrain(first, outages.getLast())
             || history.mayBeBelowLevel(8, outages.getLast().from())
             || history.containers().anyMatch(other -> supersedes(other, first, outages))
         ? Optional.empty()
         : Optional.of(
             "a brief outage stops a task: %s, after %.1f s"
                 .formatted(first, outages.getLast().length().toMillis() / 1e3));
+  }
+
+  /** Whether a reader was stopped because its volume's writer has just started on another node. */
+  private boolean followsWriter(Container first, Container second) {
+    return first.end() == End.STOPPED
+        && !first.host().equals(second.host())
+        && history
+            .containers()
+            .filter(writer -> writer.host().equals(second.host()))
+            .filter(
+                writer ->
+                    writer.started().compareTo(first.ended().minus(IN_TRANSIT)) >= 0
+                        && writer.created().compareTo(second.created().plus(IN_TRANSIT)) <= 0)
+            .flatMap(writer -> volumes(writer, false))
+            .anyMatch(written -> volumes(first, true).anyMatch(written::equals));
+  }
+
+  private static Stream<String> volumes(Container container, boolean readOnly) {
+    return container.task().getSpec().getContainer().getMountsList().stream()
+        .filter(mount -> mount.getReadonly() == readOnly)
+        .map(Mount::getSource)
+        .filter(container.volumes()::containsKey);
+  }
+
+  /** Whether the task was to replace one on a draining node, but its own node failed first. */
+  private boolean missedDrain(Container stopped, Outage outage) {
+    return stopped.healthy().compareTo(outage.from()) > 0
+        && history
+            .containers()
+            .filter(
+                old ->
+                    old != stopped
+                        && history.isSameReplica(stopped, old)
+                        && old.runsAt(outage.from()))
+            .anyMatch(
+                old ->
+                    history
+                        .events(outage.from(), outage.from())
+                        .anyMatch(one -> one.is("swarm node drain") && one.mentions(old.host())));
   }
 
   /** Whether the task was created during another node's outage, and never took over. */
@@ -98,7 +141,9 @@ record OnceCheck(RunHistory history) {
             && (other.runsAt(stopped.ended())
                 || other.ended().compareTo(stopped.healthy().plus(IN_TRANSIT)) > 0)
         : other.healthy().compareTo(stopped.ended()) <= 0
-            && other.healthy().compareTo(outages.getLast().reconnected()) <= 0;
+            && (other.healthy().compareTo(outages.getLast().reconnected()) <= 0
+                || (Outage.isHindered(history)
+                    && history.hadNoSession(stopped.host(), other.healthy())));
   }
 
   /** Whether a command or one of the service's settings asked for the replacement. */

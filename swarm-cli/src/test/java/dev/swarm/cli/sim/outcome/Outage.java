@@ -21,14 +21,7 @@ record Outage(Duration from, Duration until) {
 
   /** Returns the outages of a host. A manager's fault can cut off every host. */
   static List<Outage> of(RunHistory history, String host) {
-    boolean hindered =
-        history
-            .operations()
-            .anyMatch(
-                one ->
-                    one.is("cluster")
-                        && Stream.of("no-forwarding", "unknown-outcomes", "slow-disks")
-                            .anyMatch(one.line()::has));
+    boolean hindered = isHindered(history);
     List<Outage> outages = new ArrayList<>();
     history
         .operations()
@@ -50,6 +43,17 @@ record Outage(Duration from, Duration until) {
               outages.add(next);
             });
     return outages;
+  }
+
+  /** Whether a fault that lasts for the whole run can keep nodes from registering. */
+  static boolean isHindered(RunHistory history) {
+    return history
+        .operations()
+        .anyMatch(
+            one ->
+                one.is("cluster")
+                    && Stream.of("no-forwarding", "unknown-outcomes", "slow-disks")
+                        .anyMatch(one.line()::has));
   }
 
   Duration reconnected() {

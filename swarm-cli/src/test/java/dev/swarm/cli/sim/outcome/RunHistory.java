@@ -21,7 +21,23 @@ public final class RunHistory {
   private final Set<Container> withoutDaemon = new HashSet<>();
   private final List<FailedStart> failedStarts = new ArrayList<>();
 
+  private final List<SessionChange> sessions = new ArrayList<>();
+
   private record FailedStart(Task task, Duration at) {}
+
+  private record SessionChange(String host, boolean open, Duration at) {}
+
+  /** Records that a host's daemon logged the start or the loss of its session. */
+  public void sessionChanged(String host, boolean open, Duration at) {
+    sessions.add(new SessionChange(host, open, at));
+  }
+
+  boolean hadNoSession(String host, Duration at) {
+    return sessions.reversed().stream()
+        .filter(one -> one.host().equals(host) && one.at().compareTo(at) <= 0)
+        .limit(1)
+        .noneMatch(SessionChange::open);
+  }
 
   /** Records that an engine could not pull or start a task. */
   public void failedToStart(Task task, Duration at) {

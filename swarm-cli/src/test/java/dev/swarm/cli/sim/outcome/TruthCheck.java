@@ -85,7 +85,7 @@ record TruthCheck(RunHistory history) {
     }
     return serving.stream()
         .filter(one -> !isDisturbed(one, report) && spec.hasReplicated())
-        .filter(one -> one.runsAt(at.plusSeconds(2)) && !one.image().equals(image))
+        .filter(one -> one.runsAt(at.plus(stopDelay())) && !one.image().equals(image))
         .findFirst()
         .map(one -> one + " still runs");
   }
@@ -110,6 +110,12 @@ record TruthCheck(RunHistory history) {
                         .filter(one -> one.getAnnotations().getName().equals(name)))
         .mapToLong(TruthCheck::replicas)
         .reduce(replicas(spec), Math::min);
+  }
+
+  /** A task gets 2 s to leave load balancing, and a slow disk stalls its agent meanwhile. */
+  private Duration stopDelay() {
+    return Duration.ofSeconds(
+        history.operations().anyMatch(one -> one.line().has("slow-disks")) ? 5 : 2);
   }
 
   /** A report counts once it is committed, and the client then polls. */
