@@ -8,6 +8,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.SlotAttempts;
@@ -91,9 +92,9 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
                     !other.node().isNone()
                         && !other.node().equals(task.node())
                         && isLive(before, other));
-    // A scheduled global job gives up on the node, so that its run can end.
+    // A scheduled job gives up on the node if it is global, or if its run is from a backup.
     boolean givesUp =
-        task.slot() instanceof Slot.OnNode
+        (task.slot() instanceof Slot.OnNode || isOfRestoredRun(before, task))
             && task.template().service().containsLabels(Schedule.LABEL);
     if (!fenced && !replaced && !givesUp) {
       broken(task, waited, NO_REPLACEMENT);
@@ -103,6 +104,15 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
         && onlyAStandInStarts(after, task)) {
       broken(task, waited, "before its stand-in runs");
     }
+  }
+
+  private static boolean isOfRestoredRun(Snapshot snapshot, Task task) {
+    return snapshot
+        .services()
+        .find(task.serviceId())
+        .flatMap(JobRuns::active)
+        .filter(run -> JobRuns.isRestored(snapshot, run))
+        .isPresent();
   }
 
   private void checkWait(Snapshot before, Snapshot after, Task task, Instant since) {

@@ -4,13 +4,16 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Checks that each slot has at most one task with desired state Running, or two if the service uses
@@ -19,6 +22,11 @@ import java.util.Optional;
 final class TasksPerSlotInvariant implements InvariantChecker.Invariant {
   private final Simulation simulation;
   private Map<ServiceSlot, Integer> known = new HashMap<>();
+
+  /**
+   * The tasks that an update started first. A later change of the order does not hold them back.
+   */
+  private final Set<TaskId> startedFirst = new HashSet<>();
 
   private record ServiceSlot(ServiceId service, Slot slot) {}
 
@@ -29,7 +37,13 @@ final class TasksPerSlotInvariant implements InvariantChecker.Invariant {
   @Override
   public void check(Snapshot before, Snapshot after) {
     Map<ServiceSlot, Integer> counts = new HashMap<>();
+    startedFirst.removeIf(id -> after.tasks().find(id).filter(Task::isRunnable).isEmpty());
     for (Task task : after.tasks().values()) {
+      if (before.tasks().get(task.id()) == null
+          && task.desired() == TaskState.RUNNING
+          && startsFirst(after.services().find(task.serviceId()))) {
+        startedFirst.add(task.id());
+      }
       if (task.desired() == TaskState.RUNNING
           && !task.state().isTerminal()
           && !isStandingIn(after, task)) {
@@ -48,9 +62,11 @@ final class TasksPerSlotInvariant implements InvariantChecker.Invariant {
     known = counts;
   }
 
-  private static int allowed(Snapshot before, Snapshot after, ServiceSlot serviceSlot) {
+  private int allowed(Snapshot before, Snapshot after, ServiceSlot serviceSlot) {
     return startsFirst(before.services().find(serviceSlot.service()))
             || startsFirst(after.services().find(serviceSlot.service()))
+            || startedFirst.contains(
+                after.tasksIn(serviceSlot.service(), serviceSlot.slot()).getLast().id())
         ? 2
         : 1;
   }
