@@ -17,6 +17,7 @@ import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.Placement;
@@ -283,6 +284,7 @@ final class ConvergenceChecker {
   private boolean volumesAllow(Snapshot now, Service service, Task task, Node node) {
     // The task's status must name the node that it waits for, and that node must have the volume.
     return !isIncomplete(now, task, node)
+        && !waitsForHostPath(now, service, task, node)
         && now.nodes().stream()
             .filter(
                 holder ->
@@ -303,6 +305,19 @@ final class ConvergenceChecker {
                         && (holder.isDrained()
                             || (!waitsWithoutLimit(now, service, task, holder)
                                 && !hasCopy(now, task, node))));
+  }
+
+  /** With an unlimited delay, a replica stays with the host path that it wrote on another node. */
+  private static boolean waitsForHostPath(Snapshot now, Service service, Task task, Node node) {
+    return Mounts.rescheduleDelay(service.spec(), task).equals(Mounts.NEVER)
+        && Mounts.written(task.template().spec())
+            .anyMatch(mount -> mount.getType() == Mount.Type.BIND)
+        && now.nodes().stream()
+            .filter(holder -> !holder.id().equals(node.id()) && !holder.isDrained())
+            .filter(
+                holder -> PlacementInvariant.meets(holder, service.spec().getTask().getPlacement()))
+            .anyMatch(
+                holder -> task.status().err().contains(holder.name() + ", which has host path"));
   }
 
   /** Whether the node's engine, or {@code swarm volume ls}, has one of the task's volumes there. */

@@ -352,6 +352,7 @@ final class SimEngine implements Engine {
     }
     simulation.invariants().overlaps().starting(task, host, stopping());
     container.phase = Phase.STARTING;
+    container.stopping = false;
     int operation = ++container.operation;
     boolean fails = simulation.tasksFail() && simRandom.oneIn(25);
     return later(

@@ -162,7 +162,10 @@ record NoHarmCheck(RunHistory history) {
     return crashed.healthy().plus(required.minusMillis(100)).compareTo(crashed.ended()) <= 0;
   }
 
-  /** A drain whose client has left stops the node's tasks at its deadline. */
+  /**
+   * A drain whose client has left stops the node's tasks at its deadline. After a failed move, only
+   * the tasks with volumes stay.
+   */
   private boolean isDrained(Container container) {
     return history
         .events(container.created(), container.ended())
@@ -170,7 +173,11 @@ record NoHarmCheck(RunHistory history) {
             one ->
                 one.is("swarm node drain")
                     && one.mentions(container.host())
-                    && (one.result() == Result.UNKNOWN || one.result() == Result.ACCEPTED));
+                    && (one.result() == Result.UNKNOWN
+                        || one.result() == Result.ACCEPTED
+                        || (one.line().has("move-volumes")
+                            && one.line().has("allow-pending")
+                            && container.volumes().isEmpty())));
   }
 
   /** Counts the replicas that run the same version of the same service. */

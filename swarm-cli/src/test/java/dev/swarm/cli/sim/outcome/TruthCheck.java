@@ -277,7 +277,27 @@ record TruthCheck(RunHistory history) {
         .containers()
         .filter(one -> one.runsAt(done.began()) && !one.isJob() && one.end() != End.COMPLETED)
         .filter(one -> one.runsAt(until) == listed.contains(one.task().getId()))
+        .filter(one -> one.runsAt(until) || !stopsAnyway(one, done))
         .findFirst()
         .map(one -> one + (one.runsAt(until) ? " keeps running" : " stops"));
+  }
+
+  /**
+   * A prediction omits the effects of a node's failure, and of an earlier update that continues.
+   */
+  private boolean stopsAnyway(Container stopped, Operation done) {
+    boolean updated =
+        done.is("swarm node drain")
+            && !done.mentions(stopped.host())
+            && history
+                .containers()
+                .anyMatch(
+                    next ->
+                        history.isSameReplica(stopped, next)
+                            && next.created().compareTo(done.began()) > 0
+                            && !next.image().equals(stopped.image()));
+    return updated
+        || (Outage.isHindered(history)
+            && history.hadNoSession(stopped.host(), stopped.ended().minusSeconds(3)));
   }
 }
