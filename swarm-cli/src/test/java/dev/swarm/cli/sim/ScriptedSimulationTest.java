@@ -260,4 +260,17 @@ class ScriptedSimulationTest {
         swarm restore --finish
         """);
   }
+
+  @Test
+  void newRescheduleDelayAppliesToOldReplicasWhileCanariesWait() {
+    passes(
+        """
+        cluster --workers=3
+        swarm service create --name=web --replicas=3 --update-canary=1 web:0 serve
+        swarm service update --image=web:1 web
+        swarm service update --reschedule-after=10s web
+        fault partition --for=8s host-0
+        sleep 10s
+        """);
+  }
 }
