@@ -139,6 +139,10 @@ final class SimMoveRunner implements CommitListener {
         destination.setVolume(
             name, staged.get(name), sent == null ? null : VolumeMarks.received(sent));
       }
+      staged
+          .values()
+          .forEach(
+              writes -> simulation.history().copied(writes, state.nodeName(move.destination())));
       after(200, () -> submit(steps.commit(), _ -> end()));
     }
 

@@ -348,7 +348,9 @@ final class VolumeAffinity {
       return new Choice.Wait(hold.get(), Instant.MAX);
     }
     Optional<VolumeOperation> move = rule.unfinishedMove(task, node.id());
-    if (rule.awaitsMove(task, node) && (move.isPresent() || !node.isDrained())) {
+    if (rule.awaitsMove(task, node)
+        && (!node.isDrained()
+            || (move.isPresent() && node.drain().filter(Drain::moveVolumes).isPresent()))) {
       return beforeMove(task, node, move.filter(VolumeOperation::isUnsuccessful));
     }
     if (keepsVolumes(node) && !service.isSystem()) {

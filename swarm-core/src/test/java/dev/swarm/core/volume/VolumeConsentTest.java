@@ -146,4 +146,16 @@ class VolumeConsentTest extends VolumeScenario {
           assertInstanceOf(Verdict.Rejected.class, verdict).rejection().message());
     }
   }
+
+  @Test
+  void taskOfAFailedMoveDoesNotReturnToANodeUnderMaintenance() {
+    cluster.submit(with(ON_C, MoveVolumes::request));
+    failMoveInItsLastPass();
+
+    accept(
+        DrainControl.start(
+            DrainNodeRequest.newBuilder().setNodeId("a").setStopPinned(true).build()));
+
+    assertWaits("db", "to become active");
+  }
 }

@@ -43,7 +43,7 @@ record DataCheck(RunHistory history) {
                 isTracked(write, reader)
                     && !isGivenUp(write, reader)
                     && !cameFirstAndWasReplaced(reader, write)
-                    && !neverTookOver(write))
+                    && !neverTookOver(write, reader))
         .findFirst();
   }
 
@@ -65,7 +65,8 @@ record DataCheck(RunHistory history) {
 
   /**
    * The promise needs feature level 8 and, across a restore, a node that reports its volumes before
-   * the operator finishes it.
+   * the operator finishes it. A mark does not say which of a per-node volume's copies a replica
+   * used.
    */
   private boolean isTracked(Write write, Container reader) {
     return !history.mayBeBelowLevel(8, write.by().created())
@@ -73,7 +74,13 @@ record DataCheck(RunHistory history) {
         && history
             .events(write.by().created(), reader.started())
             .filter(event -> event.is("swarm restore") && !event.line().has("finish"))
-            .allMatch(restore -> couldReport(write.by(), restore));
+            .allMatch(
+                restore ->
+                    couldReport(write.by(), restore)
+                        && history.hadDaemon(reader)
+                        && (write.by().host().equals(reader.host())
+                            || reader.volumes().get(write.volume()).isEmpty()
+                            || !isPerNode(write.volume(), reader.started())));
   }
 
   /**
@@ -97,7 +104,7 @@ record DataCheck(RunHistory history) {
   }
 
   /** A start without the earlier data that fails or is cancelled must not displace that data. */
-  private boolean neverTookOver(Write write) {
+  private boolean neverTookOver(Write write, Container reader) {
     Container by = write.by();
     return history
             .writes()
@@ -114,6 +121,7 @@ record DataCheck(RunHistory history) {
                     one.host().equals(by.host())
                         && one.volumes().containsKey(write.volume())
                         && one.created().compareTo(by.created()) >= 0
+                        && one.started().compareTo(reader.started()) < 0
                         && one.service().equals(by.service()))
             .allMatch(this::wasNeverSeenRunning);
   }
@@ -165,6 +173,7 @@ record DataCheck(RunHistory history) {
         .containers()
         .filter(one -> one.volumes().getOrDefault(write.volume(), Set.of()).contains(write))
         .forEach(one -> holders.add(one.host()));
+    holders.addAll(history.destinationsOf(write));
     Duration patience = patience(write.by().service(), reader.started());
     if (timedOutAsAsked(write, reader)
         || holders.stream()
@@ -181,7 +190,11 @@ record DataCheck(RunHistory history) {
                         .warnings()
                         .anyMatch(
                             warning ->
-                                warning.contains("service " + reader.service() + " exclude")
+                                Stream.of(reader, write.by())
+                                        .anyMatch(
+                                            one ->
+                                                warning.contains(
+                                                    "service " + one.service() + " exclude"))
                                     && warning.contains(write.volume())
                                     && !reader.service().equals(write.by().service())))
         || history

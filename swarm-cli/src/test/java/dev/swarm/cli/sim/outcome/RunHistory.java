@@ -4,8 +4,10 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -18,6 +20,7 @@ public final class RunHistory {
   private final List<Container> containers = new ArrayList<>();
   private final List<Container.Write> writes = new ArrayList<>();
 
+  private final Map<Container.Write, Set<String>> destinations = new HashMap<>();
   private final Set<Container> withoutDaemon = new HashSet<>();
   private final List<FailedStart> failedStarts = new ArrayList<>();
 
@@ -150,5 +153,14 @@ public final class RunHistory {
 
   boolean hadDaemon(Container container) {
     return !withoutDaemon.contains(container);
+  }
+
+  /** Notes that a move brought writes to a host's disk. */
+  public void copied(Set<Container.Write> moved, String host) {
+    moved.forEach(write -> destinations.computeIfAbsent(write, _ -> new HashSet<>()).add(host));
+  }
+
+  Set<String> destinationsOf(Container.Write write) {
+    return destinations.getOrDefault(write, Set.of());
   }
 }
