@@ -70,6 +70,7 @@ record DataCheck(RunHistory history) {
    */
   private boolean isTracked(Write write, Container reader) {
     return !history.mayBeBelowLevel(8, write.by().created())
+        && !history.mayBeBelowLevel(8, reader.created().minus(REPORTED_WITHIN))
         && !history.mayBeBelowLevel(8, reader.started())
         && history
             .events(write.by().created(), reader.started())
