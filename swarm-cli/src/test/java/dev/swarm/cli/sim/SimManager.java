@@ -342,4 +342,8 @@ final class SimManager {
       return dispatcher;
     }
   }
+
+  Instant now() {
+    return clock.now();
+  }
 }

@@ -11,6 +11,7 @@ import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Mount;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -147,6 +148,9 @@ final class SingleFaultScenario {
     simulation.runFor(CpuStarvationInjector.LENGTH_MAX);
     host.crash();
     simulation.runFor(Duration.ofMillis(host.engine().isNative() ? 3200 : 4600));
+    if (!simulation.invariants().newest().down().contains(host.nodeId())) {
+      awaitSlowCommit(host);
+    }
     Node node = simulation.invariants().newest().nodes().find(host.nodeId()).orElseThrow();
     if (!node.isDown()) {
       throw new AssertionError("node %s %s".formatted(node.id(), LATE_DOWN));
@@ -162,6 +166,21 @@ final class SingleFaultScenario {
       }
     }
     host.start();
+  }
+
+  /** The leader must have decided by now, but a simulated follower can take 0.6 s to answer. */
+  private void awaitSlowCommit(SimWorkerHost host) {
+    Instant limit =
+        simulation.managers().stream()
+            .filter(manager -> simulation.raft().leads(manager.index()))
+            .findFirst()
+            .orElseThrow()
+            .now();
+    simulation.runFor(Duration.ofMillis(700));
+    Node node = simulation.invariants().newest().nodes().find(host.nodeId()).orElseThrow();
+    if (node.status().since().isAfter(limit)) {
+      throw new AssertionError("node %s %s".formatted(node.id(), LATE_DOWN));
+    }
   }
 
   private boolean isOverdue(Snapshot now, Task task, Duration down) {

@@ -66,6 +66,7 @@ record OnceCheck(RunHistory history) {
     }
     return outages.isEmpty()
             || isCancelledReplacement(first)
+            || wasHandedOver(first)
             || missedDrain(first, outages.getLast())
             || history.mayBeBelowLevel(8, outages.getLast().from())
             || history.containers().anyMatch(other -> supersedes(other, first, outages))
@@ -112,6 +113,19 @@ record OnceCheck(RunHistory history) {
                     history
                         .events(outage.from(), outage.from())
                         .anyMatch(one -> one.is("swarm node drain") && one.mentions(old.host())));
+  }
+
+  /**
+   * Whether the node gave the task up at a shutdown, and restarted it only for lack of managers.
+   */
+  private boolean wasHandedOver(Container stopped) {
+    return history.hadNoSession(stopped.host(), stopped.started())
+        && history
+            .containers()
+            .takeWhile(one -> one != stopped)
+            .filter(earlier -> earlier.task().getId().equals(stopped.task().getId()))
+            .flatMap(earlier -> history.events(earlier.ended(), earlier.ended()))
+            .anyMatch(one -> one.is("fault shut-down") && one.mentions(stopped.host()));
   }
 
   /** Whether the task was created during another node's outage, and never took over. */
