@@ -76,8 +76,9 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
         && mayPromote(was, is)) {
       return; // another version with the same image
     }
-    if (!is.spec().equals(was.spec()) && isPromotionDue(before, was, after)) {
-      return; // one Raft entry can hold the timer's promotion and the next update
+    if (!is.spec().equals(was.spec())
+        && (isPromotionDue(before, was, after) || isBeingPromoted(was))) {
+      return; // one Raft entry can hold a promotion and the next update
     }
     TaskViews.of(after, is.id())
         .forEach(task -> check(was, is, before.tasks().find(task.id()), task));
@@ -99,6 +100,16 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
         && (cause instanceof Cause.SpecChanged || cause instanceof Cause.RolledBack)) {
       simulation.reportViolation("task %s %s".formatted(task.id(), OLD_TASK_STOPPED));
     }
+  }
+
+  private boolean isBeingPromoted(Service service) {
+    return simulation
+        .commandsSince(simulation.elapsed())
+        .anyMatch(
+            one ->
+                one.is("swarm service promote", "swarm stack promote")
+                    && one.concerns(service.name())
+                    && !one.hasEnded());
   }
 
   private static boolean isPromotionDue(Snapshot before, Service was, Snapshot after) {

@@ -83,6 +83,13 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
                         && other.node().equals(task.node())
                         && NodeCapacityInvariant.reservesResources(other)
                         && other.desired().number() <= TaskState.RUNNING.number())
+            // The same entry may later assign a task of another version, under that version's
+            // limit.
+            .filter(
+                other ->
+                    before.tasks().find(other.id()).filter(Task::isDispatched).isPresent()
+                        || other.template().spec().getPlacement().getMaxReplicas()
+                            == task.template().spec().getPlacement().getMaxReplicas())
             .count();
     if (here > limit) {
       simulation.reportViolation(

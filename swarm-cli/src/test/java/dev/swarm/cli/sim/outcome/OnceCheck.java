@@ -130,7 +130,15 @@ record OnceCheck(RunHistory history) {
 
   /** Whether the task was created during another node's outage, and never took over. */
   private boolean isCancelledReplacement(Container stopped) {
-    return stopped.ended().compareTo(stopped.healthy().plus(IN_TRANSIT)) < 0
+    // A node reports that a task is healthy only after its own outage.
+    Duration reported =
+        Outage.of(history, stopped.host()).stream()
+            .filter(one -> one.overlaps(stopped.healthy(), stopped.healthy()))
+            .map(Outage::until)
+            .filter(until -> until.compareTo(stopped.healthy()) > 0)
+            .findFirst()
+            .orElse(stopped.healthy());
+    return stopped.ended().compareTo(reported.plus(IN_TRANSIT)) < 0
         && history
             .containers()
             .filter(

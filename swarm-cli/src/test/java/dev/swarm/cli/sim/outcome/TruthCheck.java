@@ -233,7 +233,8 @@ record TruthCheck(RunHistory history) {
             done ->
                 history
                     .aloneUntil(done)
-                    .flatMap(until -> difference(predicted, done, until))
+                    // The next fault can begin at the same instant.
+                    .flatMap(until -> difference(predicted, done, until.minusNanos(1)))
                     .stream())
         .map(what -> "a prediction is wrong: after %s, %s".formatted(asked, what));
   }
