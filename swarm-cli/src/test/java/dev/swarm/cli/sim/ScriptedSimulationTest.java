@@ -273,4 +273,16 @@ class ScriptedSimulationTest {
         sleep 10s
         """);
   }
+
+  @Test
+  void healthReportsAMissingReplicaAfterTheClockWasSetBack() {
+    passes(
+        """
+        cluster --managers=1
+        fault set-clock --ahead=-2000s manager-0
+        swarm service create --name=web --constraint=node.labels.zone==none web:0 serve &
+        sleep 120s
+        swarm health
+        """);
+  }
 }

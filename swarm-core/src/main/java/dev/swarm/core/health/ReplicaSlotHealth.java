@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class ReplicaSlotHealth {
   /** How long a slot may lack a running task: enough for a pull and a first health check. */
-  private static final Duration START_GRACE = Duration.ofMinutes(1);
+  static final Duration START_GRACE = Duration.ofMinutes(1);
 
   private static final int CRASH_LOOP_FAILURES = 3;
   private static final Duration CRASH_LOOP_WINDOW = Duration.ofMinutes(10);
@@ -132,7 +132,9 @@ final class ReplicaSlotHealth {
     Instant since = wanted.meta().createdAt();
     for (Task earlier : tasks.subList(0, tasks.indexOf(wanted)).reversed()) {
       if (earlier.attempt().hasRun()) {
-        break;
+        // The history may have lost the first replacement of a task that is still stopping.
+        Instant asked = earlier.meta().updatedAt();
+        return StoppingTasks.isStopping(earlier) && asked.isBefore(since) ? asked : since;
       }
       since = earlier.meta().createdAt();
     }
