@@ -60,20 +60,6 @@ final class DateHealthRules {
               .formatted(
                   DurationAndSizeFormatter.time(Duration.between(facts.at(), facts.lastEntryAt())),
                   FeatureLevel.TIME_REWIND));
-    } else if (facts.lastEntryAt().isAfter(facts.at().plus(ReplicaSlotHealth.START_GRACE))) {
-      // By this clock, a missing replica would not become overdue in time.
-      facts.services().stream()
-          .filter(service -> service.running() + service.overdue() < service.desired())
-          .forEach(
-              service ->
-                  problems.add(
-                      "service %s has %d of %d tasks running, for an unknown time, because the Raft log is dated %s ahead of this manager's clock: check 'swarm service ps %1$s' and the managers' clocks"
-                          .formatted(
-                              service.name(),
-                              service.running(),
-                              service.desired(),
-                              DurationAndSizeFormatter.time(
-                                  Duration.between(facts.at(), facts.lastEntryAt())))));
     }
     facts
         .rootCaUntil()

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class ReplicaSlotHealth {
   /** How long a slot may lack a running task: enough for a pull and a first health check. */
-  static final Duration START_GRACE = Duration.ofMinutes(1);
+  private static final Duration START_GRACE = Duration.ofMinutes(1);
 
   private static final int CRASH_LOOP_FAILURES = 3;
   private static final Duration CRASH_LOOP_WINDOW = Duration.ofMinutes(10);
@@ -91,9 +91,9 @@ final class ReplicaSlotHealth {
     if (isRunning()) {
       return false;
     }
-    return current.isPresent()
-        ? !vacantSince(current.get()).plus(START_GRACE).isAfter(now)
-        : hasGivenUp();
+    // A clock that was set back cannot measure the grace period, and would hide the replica.
+    Instant limit = state.at().isAfter(now.plus(START_GRACE)) ? state.at() : now.minus(START_GRACE);
+    return current.isPresent() ? !vacantSince(current.get()).isAfter(limit) : hasGivenUp();
   }
 
   /** Names this replica's tasks that should have stopped long ago, each with its node. */
