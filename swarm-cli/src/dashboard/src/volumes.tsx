@@ -51,6 +51,7 @@ const STATE_LOOKS: Record<string, Look> = {
   shared: "running",
   "left-behind": "waiting",
   incomplete: "failed",
+  missing: "failed",
 };
 
 const keyOf = (copy: Copy): string => `${copy.Name} ${copy.NodeID}`;

@@ -73,7 +73,7 @@ record DataCheck(RunHistory history) {
         && !history.mayBeBelowLevel(8, reader.created().minus(REPORTED_WITHIN))
         && !history.mayBeBelowLevel(8, reader.started())
         && history
-            .events(write.by().created(), reader.started())
+            .events(write.by().created().minus(REPORTED_WITHIN), reader.started())
             .filter(event -> event.is("swarm restore") && !event.line().has("finish"))
             .allMatch(
                 restore ->
