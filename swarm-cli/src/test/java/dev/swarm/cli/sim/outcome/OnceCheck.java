@@ -187,6 +187,7 @@ record OnceCheck(RunHistory history) {
             .filter(
                 one ->
                     !(first.isJob()
+                        && !interruptsForMove(one, first)
                         && !one.specs().isEmpty()
                         && one.began().compareTo(first.created()) < 0))
             .filter(
@@ -211,5 +212,12 @@ record OnceCheck(RunHistory history) {
                                 .contains(labels.getOrDefault("dev.swarm.reschedule-after", ""))
                             && (first.isJob()
                                 || first.task().getSpec().getContainer().getMountsCount() > 0)));
+  }
+
+  /** A move stops all users of a volume, also a job that started after the command began. */
+  private static boolean interruptsForMove(Operation command, Container job) {
+    return command.line().has("move-volumes")
+        && !job.volumes().isEmpty()
+        && job.ended(End.STOPPED, command.began(), command.ended());
   }
 }
