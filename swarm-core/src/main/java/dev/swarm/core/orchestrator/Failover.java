@@ -148,12 +148,7 @@ final class Failover {
       return Instant.MIN;
     }
     Instant limit = downSince.plus(RescheduleDelay.SHARED_STORAGE);
-    Instant configured = delay(snapshot, service, stopping).endsAt(downSince);
+    Instant configured = VolumeRule.delay(snapshot, service, stopping).endsAt(downSince);
     return configured.isBefore(limit) ? configured : limit;
-  }
-
-  /** Returns the task's reschedule delay. A new value applies without the canaries' promotion. */
-  static RescheduleDelay delay(Snapshot snapshot, Service version, Task task) {
-    return VolumeRule.delay(snapshot, snapshot.services().find(version.id()).orElse(version), task);
   }
 }

@@ -108,7 +108,7 @@ sealed interface TaskReplacementVerdict {
     }
     // Nothing waits for a global service's task, which is never rescheduled elsewhere.
     if (task.slot() instanceof Slot.Replica || service.isJob()) {
-      Instant delayed = Failover.delay(snapshot, service, task).endsAt(since);
+      Instant delayed = VolumeRule.delay(snapshot, service, task).endsAt(since);
       until = delayed.isAfter(until) ? delayed : until;
     }
     // Without a delay the task is due even if this manager's clock is behind its predecessor's.

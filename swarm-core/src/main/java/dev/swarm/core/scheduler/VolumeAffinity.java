@@ -8,6 +8,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
@@ -187,7 +188,12 @@ final class VolumeAffinity {
       return ANYWHERE;
     }
     Choice byData = byData(task);
-    if (byData instanceof Choice.Return) {
+    if (byData instanceof Choice.Return(Room home)) {
+      Optional<Choice> takeover = awaitTakeover(task, home.node());
+      if (takeover.isPresent()) {
+        return takeover.get();
+      }
+
       // Another writer may have chosen a different node for a volume that has no data yet.
       return byWriters(task, name -> !hasHome(task, name))
           .filter(other -> !other.equals(byData))
@@ -205,6 +211,29 @@ final class VolumeAffinity {
         : byWriters(task, _ -> true)
             .or(() -> homes(task).isEmpty() ? byHostPath(task) : Optional.empty())
             .orElse(byData);
+  }
+
+  /**
+   * A replica that was released from the data may still be starting elsewhere when the data's node
+   * becomes usable again. Whether it starts decides which copy is current.
+   */
+  private Optional<Choice> awaitTakeover(Task task, Node home) {
+    return homes(task).stream()
+        .filter(_ -> service.replicas() > 1)
+        .flatMap(data -> rule.writingTasks(data.volume()))
+        .filter(
+            writer -> writer.serviceId().equals(service.id()) && !writer.slot().equals(task.slot()))
+        .filter(writer -> writer.isRunnable() && writer.occupiesNode() && !writer.isHeld())
+        .filter(writer -> writer.state().isBefore(TaskState.RUNNING))
+        .filter(writer -> !writer.node().equals(home.id()) && isUsable(writer.node()))
+        .findFirst()
+        .map(
+            writer ->
+                new Choice.Wait(
+                    VolumeNodes.WAITING
+                        + snapshot.nodeName(writer.node())
+                        + ", where another replica is starting without the volume's data",
+                    Instant.MAX));
   }
 
   /**

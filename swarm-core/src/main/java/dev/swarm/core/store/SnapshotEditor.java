@@ -309,6 +309,12 @@ final class SnapshotEditor {
     }
   }
 
+  boolean hasTaskOn(ServiceId service, Slot slot, NodeId node) {
+    return tasks.tasksOf(service).slot(slot).tasks().stream()
+        .map(tasks::get)
+        .anyMatch(task -> task != null && task.occupiesNode() && task.node().equals(node));
+  }
+
   private void createTask(Change.CreateTask create) {
     Task task = edit.create(create);
     if (task == null

@@ -5,6 +5,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.Departure;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.store.VolumeUsers.User;
@@ -47,7 +48,7 @@ record VolumeSuccession(SnapshotEditor store) {
       copy = released(copy.gathering(), node, user -> user.isApartFrom(service, store.nodes()));
       NodeVolume old = copies().get(NodeVolume.id(name, copy.dataLeftOn()));
       if (old != null && store.volumeUsers().isSingle(name)) {
-        copy = takeAlong(old, copy, node, isLost(old, service));
+        copy = takeAlong(old, copy, node, service);
         left.add(old.id());
       }
       put(copy);
@@ -63,13 +64,24 @@ record VolumeSuccession(SnapshotEditor store) {
             && (node.isDown() || node.isDrained()));
   }
 
-  private NodeVolume takeAlong(NodeVolume old, NodeVolume copy, Node node, boolean lost) {
+  private NodeVolume takeAlong(NodeVolume old, NodeVolume copy, Node node, Service starter) {
+    boolean lost = isLost(old, starter);
+    // The old node may have become usable again since the first replica was released from it.
+    boolean vacated =
+        !old.departs(starter.name(), Departure.WITHOUT_DATA)
+            && writers(old).stream()
+                .noneMatch(
+                    writer ->
+                        store.hasTaskOn(
+                            starter.id(), new Slot.Replica(writer.replica()), old.node()));
+
     Set<String> services = new LinkedHashSet<>();
     List<User> users = store.volumeUsers().named(old.name());
     for (VolumeWriter writer : writers(old)) {
+      boolean follows = lost || (vacated && writer.service().equals(starter.name()));
       if (users.stream()
           .filter(user -> user.writes() && user.service().name().equals(writer.service()))
-          .allMatch(user -> lost && user.admits(node) && !user.service().isSystem())) {
+          .allMatch(user -> follows && user.admits(node) && !user.service().isSystem())) {
         store.apply(new Change.Put<>(StoredKinds.VOLUME_WRITERS, writer.at(copy, true)));
         services.add(writer.service());
       }

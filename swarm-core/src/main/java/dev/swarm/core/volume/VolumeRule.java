@@ -24,6 +24,7 @@ import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Mount;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -178,7 +179,7 @@ public final class VolumeRule {
   /** Returns how long the task waits for the node with its data. */
   public static RescheduleDelay delay(Snapshot snapshot, Service service, Storage storage) {
     return RescheduleDelay.of(
-        service.spec().getAnnotations(),
+        latestAnnotations(snapshot, service),
         storage,
         snapshot.cluster().flatMap(Cluster::rescheduleDelay));
   }
@@ -189,8 +190,13 @@ public final class VolumeRule {
     Storage storage = task.slot() instanceof Slot.Replica ? storage(snapshot, task) : Storage.NONE;
     return storage == Storage.NONE
             && RescheduleDelay.runsOnce(service.mode(), task.template().policy())
-        ? RescheduleDelay.ofSingleRun(service.spec().getAnnotations())
+        ? RescheduleDelay.ofSingleRun(latestAnnotations(snapshot, service))
         : delay(snapshot, service, storage);
+  }
+
+  /** A new delay applies without the canaries' promotion. */
+  private static Annotations latestAnnotations(Snapshot snapshot, Service version) {
+    return snapshot.services().find(version.id()).orElse(version).spec().getAnnotations();
   }
 
   /** Classifies an assigned task's mounts by its spec and by what its node reports. */

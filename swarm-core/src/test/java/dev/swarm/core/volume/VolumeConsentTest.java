@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.health.MissingData;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.progress.ServiceConvergence;
@@ -23,6 +24,7 @@ import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
@@ -145,6 +147,28 @@ class VolumeConsentTest extends VolumeScenario {
           VolumeKind.LABEL,
           assertInstanceOf(Verdict.Rejected.class, verdict).rejection().message());
     }
+  }
+
+  @Test
+  void replicasStayTogetherIfTheDrainedNodeReturnsWhileTheFirstOneStarts() {
+    ServiceSpec one = ofKind(DB, "single");
+    cluster.submit(replicas(one, 2));
+    cluster.submit(one);
+    assertRunOn(a, "db");
+    cluster.availability(a, NodeSpec.Availability.DRAIN);
+    cluster.settle();
+    while (task("db").node().isNone() || task("db").isHeld()) {
+      cluster.simulateAgents();
+      cluster.advanceTime(Duration.ofSeconds(5));
+      cluster.settle();
+    }
+    NodeId chosen = task("db").node();
+
+    cluster.availability(a, NodeSpec.Availability.ACTIVE);
+    cluster.update(service("db").id(), replicas(one, 3));
+    cluster.settle();
+
+    assertRunOn(chosen, "db");
   }
 
   @Test
