@@ -119,9 +119,17 @@ public final class ReplacementPolicy {
             && old.occupiesNode()
             && !service.isSystem()
             && node.spec().getAvailability() == NodeSpec.Availability.PAUSE;
+    // The scheduler has yet to see that the node with the replica's host paths is back.
+    boolean outdated =
+        node != null
+            && node.isReady()
+            && VolumeUsers.admits(service, node)
+            && Storage.writtenHostPath(replacement.template().spec()).isPresent()
+            && replacement.status().at().isBefore(node.status().since());
     return reason.equals(new TaskReason.AwaitsTask(old.id()))
         || (replacement.isHeld()
             && !paused
+            && !outdated
             && reason != TaskReason.Plain.NONE
             && reason != TaskReason.Plain.AWAITS_VOLUME);
   }

@@ -13,13 +13,17 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.health.MissingData;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ServiceProgressRequest;
@@ -169,6 +173,25 @@ class VolumeConsentTest extends VolumeScenario {
     cluster.settle();
 
     assertRunOn(chosen, "db");
+  }
+
+  @Test
+  void outageStopsNoTaskWhoseUpdateWaitsForItsHostPath() {
+    ServiceSpec files =
+        constraint(ServiceSpecFixtures.bind(replicated("files", 1), "/srv"), "node.hostname==b");
+    cluster.submit(
+        constraint(ServiceSpecFixtures.port(replicated("web", 1), 80), "node.hostname==b"));
+    cluster.submit(files);
+    TaskId old = task("files").id();
+    cluster.submit(ServiceSpecFixtures.port(files, 80));
+
+    cluster.state(b, Node.State.DOWN);
+    pass(Duration.ofSeconds(2));
+    cluster.advanceTime(Duration.ofSeconds(1));
+    cluster.state(b, Node.State.READY);
+    cluster.run();
+
+    assertEquals(TaskState.RUNNING, cluster.task(old).desired());
   }
 
   @Test
