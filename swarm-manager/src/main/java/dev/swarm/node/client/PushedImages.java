@@ -92,7 +92,7 @@ public final class PushedImages {
    * Removes and returns the versions of an image that no service, rollback or task needs.
    *
    * @param name with a digest, selects only that version
-   * @throws InvalidRequestException if all versions are needed
+   * @throws dev.swarm.worker.api.InvalidRequestException if all versions are needed
    */
   public List<PushedImageInfo> remove(String name) {
     Arguments.notNull("name", name);

@@ -221,6 +221,8 @@ public abstract class SimpleEngine implements Engine {
       closed = true;
     }
     offerChanged.run();
+    offerChanged = () -> {}; // releases the node
+
     stopTasks();
   }
 
