@@ -1,6 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.deploy.DeployController;
+import dev.swarm.core.image.PushedImageCollector;
 import dev.swarm.core.loop.Rules;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.orchestrator.CanaryController.CanaryKey;
@@ -108,6 +109,10 @@ final class ExceptionInjector {
         }
         if (keys.equals(Optional.of(CanaryKey.class))) {
           delta.services().forEach(changed -> wake.accept(new CanaryKey(changed.latest().id())));
+        }
+        // Nor do they use a pushed image.
+        if (keys.equals(Optional.of(PushedImageCollector.AllImages.class))) {
+          delta.services().forEach(_ -> wake.accept(new PushedImageCollector.AllImages()));
         }
         // Nor do they belong to a stack.
         if (keys.equals(Optional.of(DeployController.StackKey.class))) {

@@ -164,7 +164,7 @@ class VolumeClientsTest {
     assertRequest(ListVolumesRequest.class, "node: \"a\" sizes: true");
     assertEquals(
         List.of(
-            "NAME|NODE|DRIVER|STATE|SERVICES|SIZE|NOTE",
+            "NAME|NODE|DRIVER|STATE|SERVICES|SIZE|KIND|NOTE",
             "pg|a|local|Current|db|0B|started without the data on c; moving to b (45% of 1000B)",
             "pg|c|Left behind|db|N/A"),
         out.toString(UTF_8).lines().map(line -> line.strip().replaceAll("  +", "|")).toList());

@@ -416,6 +416,11 @@ class ServiceFlagsTest {
         c("--system=false", "/Labels", "{'a':'1'}", "{'a':'1','dev.swarm.system':'true'}"),
         c("--label-add a=2 --label-rm b", "/Labels", "{'a':'2'}", "{'a':'1','b':'1'}"),
         c(
+            "--move-volumes --mount-add source=data,target=/data",
+            "/Labels",
+            "{'dev.swarm.move-volumes':'true'}",
+            "{}"),
+        c(
             "--limit-cpu 1 --limit-memory 1k",
             "/TaskTemplate/Resources",
             "{'Limits':{'Pids':5,'NanoCPUs':1000000000,'MemoryBytes':1024}}",
