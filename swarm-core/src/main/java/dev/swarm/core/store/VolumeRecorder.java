@@ -126,7 +126,10 @@ final class VolumeRecorder {
       }
       return;
     }
-    boolean returns = copies().contains(copy.id()) && writer.formerNodes().contains(copy.node());
+    // A node can report the copy that this task has created before it reports the task.
+    boolean returns =
+        copies().find(copy.id()).filter(old -> old.state() != State.FOUND).isPresent()
+            && writer.formerNodes().contains(copy.node());
     put(started(copy, writer.node(), returns), writer.service());
     put(next);
     leave(writer.copyId());

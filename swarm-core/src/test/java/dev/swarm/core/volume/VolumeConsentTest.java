@@ -8,13 +8,16 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.health.MissingData;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Decision;
@@ -24,9 +27,13 @@ import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.VolumeInventory;
+import dev.swarm.v1.VolumeMark;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.ServiceSpec;
@@ -192,6 +199,22 @@ class VolumeConsentTest extends VolumeScenario {
     cluster.run();
 
     assertEquals(TaskState.RUNNING, cluster.task(old).desired());
+  }
+
+  @Test
+  void newCopyOnAFormerNodeIsNotCalledOlder() {
+    move(a, b);
+    cluster.apply(new Change.Remove(StoredKinds.VOLUMES, NodeVolume.id("data", a)));
+    VolumeMark created = VolumeMark.newBuilder().setDataId(7).setGeneration(1000).build();
+    accept(
+        InventoryControl.record(a, VolumeInventory.newBuilder().putMarks("data", created).build()));
+
+    cluster.submit(ON_A);
+
+    assertRunOn(a, "db");
+    NodeVolume copy = Volumes.find(cluster.snapshot(), "data", a).orElseThrow();
+    assertEquals(b, copy.dataLeftOn());
+    assertFalse(copy.outdated());
   }
 
   @Test
