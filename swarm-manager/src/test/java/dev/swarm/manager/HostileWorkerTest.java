@@ -22,6 +22,7 @@ import dev.swarm.host.SystemClock;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.tls.ManagerChannels;
 import docker.swarmkit.v1.AssignmentsRequest;
+import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.CreateServiceRequest;
@@ -75,7 +76,7 @@ class HostileWorkerTest {
   private final Context.CancellableContext streams = Context.current().withCancellation();
   private final ClusterBootstrap founding =
       ClusterBootstrap.create(
-          ClusterBootstrap.defaultSpec(),
+          patientSpec(),
           NodeSpec.Availability.DRAIN,
           new RandomIds(RANDOM),
           RANDOM,
@@ -107,6 +108,13 @@ class HostileWorkerTest {
     manager.ready().toCompletableFuture().join();
     control = ControlGrpc.newBlockingStub(manager.localChannel());
     compromised = join();
+  }
+
+  /** These workers send no regular heartbeats, and their sessions must outlast a slow test. */
+  private static ClusterSpec patientSpec() {
+    ClusterSpec.Builder spec = ClusterBootstrap.defaultSpec().toBuilder();
+    spec.getDispatcherBuilder().getHeartbeatPeriodBuilder().setSeconds(60);
+    return spec.build();
   }
 
   private Worker join() throws CredentialException {
