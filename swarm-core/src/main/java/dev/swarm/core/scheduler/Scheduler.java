@@ -22,6 +22,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.Table;
@@ -82,6 +83,12 @@ public final class Scheduler {
         break;
       }
       (task.node().isNone() ? anywhere : preset).add(task);
+      if (task.isHeld()) {
+        clearOutdatedError(snapshot, task, now, plan);
+      }
+    }
+    if (!plan.isEmpty()) {
+      return plan.more().build();
     }
     placePreset(snapshot, service.get(), preset, now, plan);
     if (!plan.isEmpty() && !anywhere.isEmpty()) {
@@ -94,6 +101,25 @@ public final class Scheduler {
       plan.more();
     }
     return plan.build();
+  }
+
+  /** An update stops the old task only for a current error, even if its text is the same. */
+  private static void clearOutdatedError(
+      Snapshot snapshot, Task held, Instant now, Plan.Builder plan) {
+    snapshot.tasksIn(held.serviceId(), held.slot()).stream()
+        .filter(Task::isRunnable)
+        .flatMap(old -> snapshot.nodes().find(old.node()).stream())
+        .filter(node -> ReplacementPolicy.hasOutdatedError(held, node))
+        .map(node -> node.status().since())
+        .findFirst()
+        .ifPresent(
+            since -> {
+              if (now.isBefore(since)) {
+                plan.wakeAt(since);
+              } else {
+                explain(held, "", now, plan);
+              }
+            });
   }
 
   /**

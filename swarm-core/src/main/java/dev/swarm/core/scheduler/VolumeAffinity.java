@@ -214,15 +214,14 @@ final class VolumeAffinity {
   }
 
   /**
-   * A replica that was released from the data may still be starting elsewhere when the data's node
+   * A writer that was released from the data may still be starting elsewhere when the data's node
    * becomes usable again. Whether it starts decides which copy is current.
    */
   private Optional<Choice> awaitTakeover(Task task, Node home) {
     return homes(task).stream()
-        .filter(_ -> service.replicas() > 1)
-        .flatMap(data -> rule.writingTasks(data.volume()))
-        .filter(
-            writer -> writer.serviceId().equals(service.id()) && !writer.slot().equals(task.slot()))
+        .flatMap(
+            data ->
+                rule.writingTasks(data.volume()).filter(writer -> takesOver(writer, task, data)))
         .filter(writer -> writer.isRunnable() && writer.occupiesNode() && !writer.isHeld())
         .filter(writer -> writer.state().isBefore(TaskState.RUNNING))
         .filter(writer -> !writer.node().equals(home.id()) && isUsable(writer.node()))
@@ -232,8 +231,19 @@ final class VolumeAffinity {
                 new Choice.Wait(
                     VolumeNodes.WAITING
                         + snapshot.nodeName(writer.node())
-                        + ", where another replica is starting without the volume's data",
+                        + ", where another task is starting without the volume's data",
                     Instant.MAX));
+  }
+
+  private boolean takesOver(Task writer, Task task, Home data) {
+    return writer.serviceId().equals(service.id())
+        ? service.replicas() > 1 && !writer.slot().equals(task.slot())
+        : writer.attempt().volumeLeftOn().equals(data.node())
+            && snapshot
+                .services()
+                .find(writer.serviceId())
+                .filter(other -> !rule.isGivenUp(other, data))
+                .isPresent();
   }
 
   /**

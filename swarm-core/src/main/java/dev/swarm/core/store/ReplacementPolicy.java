@@ -119,19 +119,21 @@ public final class ReplacementPolicy {
             && old.occupiesNode()
             && !service.isSystem()
             && node.spec().getAvailability() == NodeSpec.Availability.PAUSE;
-    // The scheduler has yet to see that the node with the replica's host paths is back.
-    boolean outdated =
-        node != null
-            && node.isReady()
-            && VolumeUsers.admits(service, node)
-            && Storage.writtenHostPath(replacement.template().spec()).isPresent()
-            && replacement.status().at().isBefore(node.status().since());
+
     return reason.equals(new TaskReason.AwaitsTask(old.id()))
         || (replacement.isHeld()
             && !paused
-            && !outdated
+            && !(node != null && hasOutdatedError(replacement, node))
             && reason != TaskReason.Plain.NONE
             && reason != TaskReason.Plain.AWAITS_VOLUME);
+  }
+
+  /** Whether a held task got its scheduling error before the old task's node came back. */
+  public static boolean hasOutdatedError(Task replacement, Node node) {
+    return replacement.isHeld()
+        && !replacement.status().err().isEmpty()
+        && node.isReady()
+        && replacement.status().at().isBefore(node.status().since());
   }
 
   /**

@@ -66,19 +66,23 @@ record VolumeSuccession(SnapshotEditor store) {
 
   private NodeVolume takeAlong(NodeVolume old, NodeVolume copy, Node node, Service starter) {
     boolean lost = isLost(old, starter);
-    // The old node may have become usable again since the first replica was released from it.
-    boolean vacated =
-        !old.departs(starter.name(), Departure.WITHOUT_DATA)
-            && writers(old).stream()
-                .noneMatch(
-                    writer ->
-                        store.hasTaskOn(
-                            starter.id(), new Slot.Replica(writer.replica()), old.node()));
+    // The old node may have become usable again since the first writer was released from it.
+    boolean released = !old.departs(starter.name(), Departure.WITHOUT_DATA);
+    List<String> staying =
+        writers(old).stream()
+            .filter(writer -> hasTask(writer, old))
+            .map(VolumeWriter::service)
+            .toList();
 
     Set<String> services = new LinkedHashSet<>();
     List<User> users = store.volumeUsers().named(old.name());
     for (VolumeWriter writer : writers(old)) {
-      boolean follows = lost || (vacated && writer.service().equals(starter.name()));
+      boolean follows =
+          lost
+              || (released
+                  && (writer.service().equals(starter.name())
+                      ? !staying.contains(starter.name())
+                      : staying.isEmpty()));
       if (users.stream()
           .filter(user -> user.writes() && user.service().name().equals(writer.service()))
           .allMatch(user -> follows && user.admits(node) && !user.service().isSystem())) {
@@ -88,6 +92,12 @@ record VolumeSuccession(SnapshotEditor store) {
     }
     services.addAll(copy.services());
     return copy.withServices(List.copyOf(services));
+  }
+
+  private boolean hasTask(VolumeWriter writer, NodeVolume copy) {
+    Service service = store.serviceNamed(writer.service());
+    return service != null
+        && store.hasTaskOn(service.id(), new Slot.Replica(writer.replica()), copy.node());
   }
 
   /**

@@ -69,22 +69,33 @@ public final class VolumeRule {
             && VolumeNames.written(task.template()).stream()
                 .flatMap(mount -> writer(snapshot, task, mount).stream())
                 .anyMatch(writer -> writer.redirected() && !writer.node().equals(node.id())))
-        || new VolumeRule(snapshot).readsAnotherCopy(task);
+        || new VolumeRule(snapshot).missedByReader(task).anyMatch(NodeVolume::gathers);
   }
 
-  private boolean readsAnotherCopy(Task task) {
+  /**
+   * Returns the data of the single volumes that a task reads, but on another node that suits it.
+   */
+  Stream<NodeVolume> missedByReader(Task task) {
     Service service = snapshot.services().get(task.serviceId());
-    return service != null
-        && !(service.mode().isJob() && !task.isHeld())
-        && task.slot() instanceof Slot.Replica
-        && VolumeNames.local(task.template()).stream()
-            .filter(mount -> mount.getReadonly() && writer(snapshot, task, mount).isEmpty())
-            .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), null))
-            .flatMap(name -> onlyCopy(name).stream())
-            .filter(copy -> copy.gathers() && !copy.node().equals(task.node()))
-            .flatMap(copy -> snapshot.nodes().find(copy.node()).stream())
-            .anyMatch(
-                home -> home.isActive() && home.isReady() && VolumeUsers.admits(service, home));
+    if (service == null
+        || (service.mode().isJob() && !task.isHeld())
+        || !(task.slot() instanceof Slot.Replica)) {
+      return Stream.empty();
+    }
+    return VolumeNames.local(task.template()).stream()
+        .filter(mount -> mount.getReadonly() && writer(snapshot, task, mount).isEmpty())
+        .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), null))
+        .flatMap(name -> onlyCopy(name).stream())
+        .filter(copy -> !copy.node().equals(task.node()))
+        .filter(
+            copy ->
+                snapshot
+                    .nodes()
+                    .find(copy.node())
+                    .filter(
+                        home ->
+                            home.isActive() && home.isReady() && VolumeUsers.admits(service, home))
+                    .isPresent());
   }
 
   /** Whether the task stays on its node until a drain or an update has moved data that it needs. */

@@ -20,6 +20,8 @@ import dev.swarm.core.drain.DrainReport;
 import dev.swarm.core.health.MissingData;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.move.VolumeControl;
@@ -213,10 +215,20 @@ class SingleVolumeTest extends VolumeScenario {
     cluster.failOver();
     pass(Duration.ofHours(1));
     assertEquals(before, cluster.tasks());
+    assertEquals(
+        List.of(service("web")),
+        StrayReader.of(cluster.snapshot()).stream().map(StrayReader::service).toList());
 
     cluster.report(task("apart").id(), TaskState.FAILED);
     pass(Duration.ofMinutes(1));
     assertRunOn(c, "apart");
+
+    cluster
+        .liveTasks(service("web").id())
+        .forEach(task -> cluster.report(task.id(), TaskState.FAILED));
+    pass(Duration.ofMinutes(1));
+    assertRunOn(b, "web");
+    assertEquals(List.of(), StrayReader.of(cluster.snapshot()));
   }
 
   @Test
@@ -260,5 +272,49 @@ class SingleVolumeTest extends VolumeScenario {
     assertRunOn(a, "db");
     pass(RescheduleDelay.LOCAL_VOLUME);
     assertNotEquals(a, task("db").node());
+  }
+
+  @Test
+  void writersStayTogetherIfTheirNodeReturnsWhileOneStartsElsewhere() {
+    cluster.submit(CRON);
+    Task cron = task("cron");
+    cluster.submit(replicas(CRON, 0));
+    Task old = task("db");
+    cluster.availability(a, Availability.DRAIN);
+    cluster.settle();
+    cluster.report(task("db").id(), TaskState.READY);
+    cluster.settle();
+    cluster.report(old.id(), TaskState.SHUTDOWN);
+    cluster.settle();
+    NodeId other = task("db").node();
+    assertNotEquals(a, other);
+
+    cluster.availability(a, Availability.ACTIVE);
+    cluster.update(cron.serviceId(), CRON);
+    cluster.settle();
+
+    assertRunOn(other, "db", "cron");
+  }
+
+  @Test
+  void schedulingErrorFromAnOutageStopsNoTask() {
+    ServiceSpec spec = constraint(replicated("app", 1), "node.hostname==b");
+    ServiceId app = cluster.running(label(spec, RescheduleDelay.LABEL, "1h"));
+    Task old = task("app");
+    cluster.availability(b, Availability.PAUSE);
+    cluster.update(app, image(service("app").spec(), "two"));
+    cluster.settle();
+    cluster.state(b, Node.State.DOWN);
+    cluster.availability(b, Availability.ACTIVE);
+    cluster.settle();
+    cluster.advanceTime(Duration.ofSeconds(5));
+
+    cluster.state(b, Node.State.READY);
+    cluster.settle();
+
+    assertEquals(b, task("app").node());
+    assertNotEquals(old.id(), task("app").id());
+    assertEquals(
+        TaskState.RUNNING, cluster.task(old.id()).desired(), "the new image is not pulled yet");
   }
 }
