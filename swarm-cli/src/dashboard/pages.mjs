@@ -15,14 +15,14 @@ ${body}
 </html>
 `;
 
-const card = (heading, text) => `<main class="door">
+const card = (heading, text, lead = "Or sign in") => `<main class="door">
 <img src="/icon.svg" alt="" width="40" height="40">
 <h1>${heading}</h1>
 ${text}
 <div class="credential">
-<label for="credential">Or sign in with the file from <code>swarm user create</code></label>
+<label for="credential">${lead} with the file from <code>swarm user create</code></label>
 <input id="credential" type="file">
-<p id="credential-error" role="alert" class="wrong"></p>
+<p id="credential-error" role="alert" class="wrong" hidden></p>
 </div>
 </main>
 <script type="module" src="/sign-in.js"></script>`;
@@ -54,6 +54,7 @@ dashboard</code>, or restart that command, and open the link that it prints.</p>
     ),
   ),
   "sign-in.html": page("Swarm: sign in", card("Swarm", form)),
+  "users.html": page("Swarm: sign in", card("Swarm", "", "Sign in")),
   "wrong.html": page(
     "Swarm: sign in",
     card("Swarm", `<p role="alert" class="wrong">Incorrect password.</p>\n${form}`),

@@ -74,6 +74,7 @@ input.addEventListener("change", () => {
   if (!file) return;
   signIn(file).catch((failure: unknown) => {
     error.textContent = failure instanceof Error ? failure.message : String(failure);
+    error.hidden = false;
     input.value = "";
   });
 });

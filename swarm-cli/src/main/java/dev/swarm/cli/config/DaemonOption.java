@@ -154,7 +154,7 @@ public enum DaemonOption {
       Flag.value(
           "dashboard-addr",
           "ADDRESS:PORT",
-          "HTTPS address of the dashboard, which requires a password or a client certificate"),
+          "HTTPS address of the dashboard, where users sign in with their credential files"),
       false),
   DASHBOARD_TLS_CERT(
       Flag.value("dashboard-tlscert", "FILE", "PEM file of the dashboard's certificate"), false),

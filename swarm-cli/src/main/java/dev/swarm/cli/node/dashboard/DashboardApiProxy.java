@@ -48,7 +48,8 @@ final class DashboardApiProxy {
               "GET", "swarm/(health|stats|volumes|whoami)|stacks/NAME/(revisions|deploy)"),
           AllowedRoute.of("POST", "swarm/whatif|swarm/volumes/NAME/(move|cancel-move|resolve)"),
           AllowedRoute.of("POST", "(services|nodes)/ID/update|nodes/ID/drain|services/ID/runs"),
-          AllowedRoute.of("POST", "services/ID/(promote|pause|resume)|stacks/NAME/promote"),
+          AllowedRoute.of("POST", "services/ID/(promote|pause|resume|restart)"),
+          AllowedRoute.of("POST", "stacks/NAME/(promote|cancel|rollback)"),
           AllowedRoute.of("DELETE", "services/ID|swarm/volumes/NAME"));
 
   private final Endpoint daemon;

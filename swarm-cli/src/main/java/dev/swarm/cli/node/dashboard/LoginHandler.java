@@ -57,12 +57,12 @@ final class LoginHandler extends Handler.Wrapper {
         new DashboardSession(Map.of(), () -> {}).attachTo(request);
         yield super.handle(request, response, callback);
       }
-      case OneTimeLinkAuth _, PasswordAuth _
+      case OneTimeLinkAuth _, PasswordAuth _, AuthMethod.UsersOnly _
           when path.equals(CredentialSignIn.CHALLENGE_PATH) && isPost(request) -> {
         Content.Sink.write(response, true, credentials.challenge(), callback);
         yield true;
       }
-      case OneTimeLinkAuth _, PasswordAuth _
+      case OneTimeLinkAuth _, PasswordAuth _, AuthMethod.UsersOnly _
           when path.equals(CredentialSignIn.PATH) && isPost(request) -> {
         signInUser(request, response, callback);
         yield true;
@@ -80,7 +80,7 @@ final class LoginHandler extends Handler.Wrapper {
         signIn(passwordAuth, request, response, callback);
         yield true;
       }
-      case OneTimeLinkAuth _, PasswordAuth _ ->
+      case OneTimeLinkAuth _, PasswordAuth _, AuthMethod.UsersOnly _ ->
           handleWithSession(path, request, response, callback);
     };
   }
@@ -106,13 +106,17 @@ final class LoginHandler extends Handler.Wrapper {
     } else if (StaticFileHandler.isPublic(path) && request.getMethod().equals("GET")) {
       files.send(path.substring(1), 200, response, callback);
     } else {
-      files.send(
-          authMethod instanceof PasswordAuth ? "sign-in.html" : "link.html",
-          200,
-          response,
-          callback);
+      files.send(signInPage(), 200, response, callback);
     }
     return true;
+  }
+
+  private String signInPage() {
+    return switch (authMethod) {
+      case PasswordAuth _ -> "sign-in.html";
+      case OneTimeLinkAuth _ -> "link.html";
+      case AuthMethod.UsersOnly _, AuthMethod.Certificate _ -> "users.html";
+    };
   }
 
   private void signInUser(Request request, Response response, Callback callback)

@@ -30,6 +30,7 @@ final class StaticFileHandler {
           "link.html",
           "forward.html",
           "sign-in.html",
+          "users.html",
           "wrong.html",
           "too-many.html");
 

@@ -55,11 +55,7 @@ record DashboardFlags(String address, String cert, String key, String ca, String
           "--dashboard-addr needs the PEM files --dashboard-tlscert and --dashboard-tlskey; for"
               + " local access without TLS, use 'swarm dashboard'");
     }
-    if (ca.isEmpty() && password.isEmpty()) {
-      throw new IllegalArgumentException(
-          "--dashboard-addr would let unauthenticated clients manage the swarm: add"
-              + " --dashboard-password-file or --dashboard-tlscacert, or both");
-    }
+
     if (sockets.isEmpty()) {
       throw new IllegalArgumentException(
           "--dashboard-addr needs a unix:// socket in --host: the dashboard connects to the daemon"

@@ -17,16 +17,12 @@ import java.util.Optional;
  * The settings of the dashboard that the daemon serves.
  *
  * @param tls if it includes a CA, browsers need a client certificate from that CA
- * @param password the password file; if absent, the client certificate is sufficient
+ * @param password the password file; if absent, the client certificate is sufficient, and without a
+ *     CA only users can sign in
  * @param socket the daemon's API socket, to which the dashboard forwards requests
  */
 public record DashboardOptions(
     InetSocketAddress address, TlsCertificateFiles tls, Optional<Path> password, Path socket) {
-  public DashboardOptions {
-    if (tls.ca().isEmpty() && password.isEmpty()) {
-      throw new IllegalArgumentException("the dashboard requires a password or a client CA");
-    }
-  }
 
   public String url() {
     return "https://" + HostPort.of(address);
@@ -36,7 +32,7 @@ public record DashboardOptions(
     AuthMethod authMethod =
         password.isPresent()
             ? PasswordAuth.read(password.get(), clock)
-            : new AuthMethod.Certificate();
+            : tls.ca().isPresent() ? new AuthMethod.Certificate() : new AuthMethod.UsersOnly();
     return DashboardServer.start(
         address, Optional.of(tls), authMethod, new Endpoint.Unix(socket), ids, clock);
   }

@@ -40,11 +40,15 @@ class DashboardServerTest {
     daemon = HttpServer.create(anyPort, 0);
     daemon.createContext("/", this::answer);
     daemon.start();
+    serve(links);
+  }
+
+  private void serve(AuthMethod method) throws IOException {
     server =
         DashboardServer.start(
-            anyPort,
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             Optional.empty(),
-            links,
+            method,
             new Endpoint.Tcp(new HostPort("127.0.0.1", daemon.getAddress().getPort())),
             new RandomIds(new SecureRandom()),
             new SystemClock());
@@ -161,7 +165,6 @@ class DashboardServerTest {
     "POST, swarm/leave",
     "GET, stacks/../revisions",
     "POST, stacks/shop/revisions",
-    "POST, stacks/shop/rollback",
     "POST, stacks/shop/deploy",
     "DELETE, stacks/shop/revisions",
     "POST, secrets/apply",
@@ -193,8 +196,11 @@ class DashboardServerTest {
     "POST, /swarm/volumes/data/resolve",
     "DELETE, /swarm/volumes/data?node=a",
     "POST, /nodes/a/drain",
+    "POST, /services/a/restart",
+    "POST, /stacks/shop/cancel",
+    "POST, /stacks/shop/rollback",
   })
-  void volumeActionsAreProxiedOnlyFromTheDashboard(String method, String path) throws IOException {
+  void actionsAreProxiedOnlyFromTheDashboard(String method, String path) throws IOException {
     DashboardTestClient guest = signedIn();
     assertEquals(
         403, guest.without(SecurityFilter.CSRF_HEADER).send(method, "/api" + path, "").status());
@@ -228,5 +234,18 @@ class DashboardServerTest {
       assertFalse(text.contains("//"), path + " loads something from elsewhere");
       assertFalse(text.matches("(?s).*(<script>|<style| style=| on[a-z]+=).*"), path);
     }
+  }
+
+  @Test
+  void withoutAPasswordOnlyACredentialFileSignsIn() throws IOException {
+    server.close();
+    serve(new AuthMethod.UsersOnly());
+    DashboardTestClient client =
+        anonymous().with("Origin", origin()).with(SecurityFilter.CSRF_HEADER, "1");
+    assertEquals(
+        Optional.empty(), client.send("POST", "/sign-in", "password=").header("Set-Cookie"));
+    assertEquals(401, client.get("/api/nodes").status());
+    String page = client.get("/").body();
+    assertTrue(page.contains("credential") && !page.contains("password"), page);
   }
 }
