@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.control.revision.StackMembers;
 import dev.swarm.core.control.task.TaskViews;
@@ -241,9 +242,12 @@ final class DeployInvariant implements InvariantChecker.Invariant {
     return found.containsAll(wanted) && (!request.getPrune() || found.size() == wanted.size());
   }
 
-  /** A deploy adds labels, and keeps the stored form of an empty endpoint. */
+  /** A deploy adds labels, pins pushed images, and keeps the stored form of an empty endpoint. */
   private static ServiceSpec settings(ServiceSpec spec) {
-    return withoutIds(spec).toBuilder()
+    ServiceSpec.Builder plain = withoutIds(spec).toBuilder();
+    plain.getTaskBuilder().getContainerBuilder().setImage(Container.image(spec.getTask()));
+    plain.getTaskBuilder().getPlacementBuilder().clearPlatforms();
+    return plain
         .setAnnotations(
             Annotations.newBuilder()
                 .setName(spec.getAnnotations().getName())

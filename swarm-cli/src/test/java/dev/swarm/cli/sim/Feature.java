@@ -34,6 +34,7 @@ enum Feature {
   ON_DISCONNECT,
   SLOW_STARTS,
   BAD_VERSIONS,
+  PUSHED_IMAGES,
 
   // The cluster.
   OLD_LEVEL,
@@ -88,6 +89,7 @@ enum Feature {
       int percent =
           switch (feature) {
             case OLD_LEVEL, DRILL, CLIENTS -> 12;
+            case PUSHED_IMAGES -> 20;
             case RESTORES,
                 CA_ROTATIONS,
                 HEARTBEAT_CHANGES,
@@ -99,7 +101,7 @@ enum Feature {
             case BRIEF_OUTAGES -> faults == 0 ? 0 : 100 - faults;
             default -> feature.isFault() ? faults : requests;
           };
-      if (random.percent(percent)) {
+      if ((feature == PUSHED_IMAGES ? SimRandom.of(~seed).split() : random).percent(percent)) {
         enabled.add(feature);
       }
     }

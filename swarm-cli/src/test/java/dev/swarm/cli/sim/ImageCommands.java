@@ -10,15 +10,19 @@ import java.util.concurrent.CompletionStage;
 record ImageCommands(SimClient client) {
   CompletionStage<Result> run() {
     String name = client.line().target();
+    String stack = client.line().value("stack").orElse("");
     return switch (client.line().name()) {
       case "swarm image push" ->
           client.submit(
               PushedImagesGrpc.getFinishPushMethod(),
-              FinishPushRequest.newBuilder().setPushId(name).build());
+              FinishPushRequest.newBuilder()
+                  .setStack(stack)
+                  .setPushId(name + " " + client.line().value("input").orElse(""))
+                  .build());
       case "swarm image rm" ->
           client.submit(
               PushedImagesGrpc.getRemovePushedImageMethod(),
-              RemovePushedImageRequest.newBuilder().setName(name).build());
+              RemovePushedImageRequest.newBuilder().setStack(stack).setName(name).build());
       default -> throw client.unknownCommand();
     };
   }

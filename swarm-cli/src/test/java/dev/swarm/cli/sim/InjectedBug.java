@@ -1,6 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.OutcomeRule;
+import dev.swarm.core.image.PushedImageCollector;
 import dev.swarm.core.loop.Rules;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
@@ -15,6 +16,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import java.time.Instant;
@@ -98,6 +100,8 @@ enum InjectedBug {
   DEPLOY_LOSES_UPDATE(DeployInvariant.WRONG_RESULT),
   /** A deploy's rollback does not update services. */
   DEPLOY_LOSES_ROLLBACK(DeployInvariant.WRONG_ROLLBACK),
+  /** A pushed image is collected although a service needs it. */
+  NEEDED_IMAGE_COLLECTED(PushedImageInvariant.MISSING),
   /** A deploy succeeds without waiting for its tasks. */
   DEPLOY_SUCCEEDS_EARLY("TRUTH: a reported success is false"),
   /** An ordered deploy does not wait for the promotion of a dependency. */
@@ -135,6 +139,7 @@ enum InjectedBug {
                       ? without(plan, command -> stopsLiveTask(snapshot, command))
                       : plan);
       case STATE_GOES_BACK -> changed(sound, InjectedBug::recreateRunningTask);
+      case NEEDED_IMAGE_COLLECTED -> changed(sound, InjectedBug::collectNeededImages);
       case CROWDED_NODE ->
           changed(sound, (snapshot, key, plan) -> assignAllToFirstNode(snapshot, plan));
       case LOST_ALARM ->
@@ -266,6 +271,17 @@ enum InjectedBug {
       }
     }
     return sound;
+  }
+
+  private static Plan collectNeededImages(Snapshot snapshot, Key key, Plan sound) {
+    return snapshot.table(StoredKinds.PUSHED_IMAGES).stream()
+        .filter(
+            image ->
+                key instanceof PushedImageCollector.AllImages && image.unusedSinceMillis() == 0)
+        .map(image -> new Change.Remove(StoredKinds.PUSHED_IMAGES, image.id()))
+        .map(removal -> Plan.builder().add(new Command.Make(removal, Cause.Plain.DUE)).build())
+        .findFirst()
+        .orElse(sound);
   }
 
   private static Plan startHeldTask(Snapshot snapshot, Key key, Plan sound) {

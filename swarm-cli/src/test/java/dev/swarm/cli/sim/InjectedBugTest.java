@@ -15,6 +15,7 @@ import static dev.swarm.cli.sim.Feature.ON_DISCONNECT;
 import static dev.swarm.cli.sim.Feature.PARTITIONS;
 import static dev.swarm.cli.sim.Feature.PLACEMENT;
 import static dev.swarm.cli.sim.Feature.POWER_LOSSES;
+import static dev.swarm.cli.sim.Feature.PUSHED_IMAGES;
 import static dev.swarm.cli.sim.Feature.ROLE_CHANGES;
 import static dev.swarm.cli.sim.Feature.SCHEDULES;
 import static dev.swarm.cli.sim.Feature.SERVICES;
@@ -75,6 +76,7 @@ class InjectedBugTest {
     return switch (bug) {
       case LOST_WRITE -> Set.of(SERVICES, MANAGER_CRASHES, SLOW_DISKS);
       case UNCONFIRMED_READ -> Set.of(CLIENTS, MANAGER_PARTITIONS);
+      case NEEDED_IMAGE_COLLECTED -> Set.of(SERVICES, PUSHED_IMAGES);
       case DEAD_MANAGER -> Set.of(ROLE_CHANGES);
       case HASTY_ROTATION -> Set.of(CA_ROTATIONS, POWER_LOSSES);
       case HASTY_SUCCESSOR -> Set.of(SERVICES, ON_DISCONNECT, PARTITIONS);

@@ -69,6 +69,7 @@ final class InvariantChecker {
                 volumes,
                 new CanaryInvariant(simulation),
                 new DeployInvariant(simulation),
+                new PushedImageInvariant(simulation),
                 schedules));
   }
 

@@ -75,7 +75,7 @@ class RequestCoverageTest {
     return switch (method.replaceAll(".*\\.|/.*", "")) {
       case "Maintenance" -> Set.of(Feature.MAINTENANCE);
       case "Volumes" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.VOLUME_COMMANDS);
-      case "PushedImages" -> Set.of(Feature.STACKS, Feature.OTHER_OBJECTS);
+      case "PushedImages" -> Set.of(Feature.STACKS, Feature.PUSHED_IMAGES);
       case "Updates" -> Set.of(Feature.STACKS, Feature.CANARIES);
       case "Revisions" ->
           Set.of(

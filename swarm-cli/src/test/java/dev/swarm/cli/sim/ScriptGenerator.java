@@ -19,6 +19,7 @@ final class ScriptGenerator {
   private final StackGenerator stacks;
   private final OperatorGenerator operator;
   private final FaultGenerator faults;
+  private final ImageGenerator images;
   private final List<Feature> requestKinds = new ArrayList<>();
   private final List<Feature> faultKinds;
 
@@ -38,6 +39,7 @@ final class ScriptGenerator {
     stacks = new StackGenerator(choose);
     operator = new OperatorGenerator(choose);
     faults = new FaultGenerator(choose);
+    images = new ImageGenerator(SimRandom.of(~seed).split().split());
     features.stream()
         .sorted()
         .forEach(one -> requestKinds.addAll(Collections.nCopies(weight(one), one)));
@@ -97,6 +99,9 @@ final class ScriptGenerator {
     StringBuilder text = new StringBuilder(request(state));
     if (!text.isEmpty() && text.indexOf("\n") < 0) {
       text.append(choose.maybe(overlapPercent, "&"));
+    }
+    if (choose.has(Feature.PUSHED_IMAGES)) {
+      text.insert(0, images.before(text.toString()));
     }
     for (Feature kind : faultKinds) {
       if (choose.random().percent(faultKinds.size() < 3 ? 35 : 12)) {

@@ -12,7 +12,7 @@ import dev.swarm.v1.PushedImagesGrpc;
 import dev.swarm.v1.RemovePushedImageRequest;
 import io.grpc.stub.StreamObserver;
 
-/** Stores pushed images without blobs. A push's ID is the image's name, and each push differs. */
+/** Stores pushed images without blobs. A push's ID is the image's name, a space and its content. */
 final class SimPushedImagesService extends PushedImagesGrpc.PushedImagesImplBase {
   private final Requests requests;
 
@@ -26,11 +26,13 @@ final class SimPushedImagesService extends PushedImagesGrpc.PushedImagesImplBase
         ImageContent.newBuilder()
             .setManifest(
                 ImageBlob.newBuilder()
-                    .setDigest("sha256:%064x".formatted(requests.snapshot().index())))
+                    .setDigest("sha256:%064x".formatted(request.getPushId().hashCode())))
             .build();
     Replies.answer(
         requests
-            .submit(PushControl.store("", request.getPushId(), content))
+            .submit(
+                PushControl.store(
+                    request.getStack(), request.getPushId().split(" ", 2)[0], content))
             .thenApply(image -> FinishPushResponse.newBuilder().setImage(image).build()),
         observer);
   }

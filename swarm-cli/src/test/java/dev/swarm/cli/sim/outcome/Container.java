@@ -1,6 +1,7 @@
 package dev.swarm.cli.sim.outcome;
 
 import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskSpec;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -89,7 +90,15 @@ public final class Container {
   }
 
   String image() {
-    return task.getSpec().getContainer().getImage();
+    return image(task.getSpec());
+  }
+
+  /** Returns the image as the user names it, also after the managers have pinned it to a push. */
+  public static String image(TaskSpec spec) {
+    String image = spec.getContainer().getImage();
+    return image.contains("@")
+        ? image.substring(image.indexOf('/') + 1, image.indexOf('@'))
+        : image;
   }
 
   boolean isJob() {

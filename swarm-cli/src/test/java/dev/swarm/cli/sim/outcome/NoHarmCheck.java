@@ -327,6 +327,6 @@ record NoHarmCheck(RunHistory history) {
   }
 
   private static String image(ServiceSpec spec) {
-    return spec.getTask().getContainer().getImage();
+    return Container.image(spec.getTask());
   }
 }

@@ -46,7 +46,7 @@ record TruthCheck(RunHistory history) {
   /** Compares the containers with a spec, at the time at which the command reported. */
   private Optional<String> shortfall(ServiceSpec spec, Operation report) {
     String name = spec.getAnnotations().getName();
-    String image = spec.getTask().getContainer().getImage();
+    String image = Container.image(spec.getTask());
     Duration at = report.ended();
     // The client polls, so a later command can overtake a true report.
     if (spec.getAnnotations().containsLabels("dev.swarm.schedule")
