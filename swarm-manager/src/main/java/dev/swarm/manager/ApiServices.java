@@ -115,7 +115,8 @@ record ApiServices(
             .except(VolumesGrpc.getAttachVolumeMethod(), NODE)
             .allow(VIEWER, "ListVolumes", "GetVolumeMove")
             .allowAudited(ADMIN, "RemoveVolume", "ResolveVolume", "MoveVolume", "CancelVolumeMove")
-            .allowAudited(ADMIN, "ExportVolume", "ImportVolume"),
+            .allowAudited(DEPLOYER, "ExportVolume")
+            .allowAudited(ADMIN, "ImportVolume"),
         GrpcService.of(
                 new StatsService(control, dispatcher.requests(), clock, blocking),
                 MANAGER,
@@ -198,7 +199,8 @@ record ApiServices(
                 OF_NODES)
             .allow(VIEWER, "GetCaller")
             .allow(ADMIN, "GetUserAccess", "ListUsers")
-            .allowAudited(ADMIN, "SetUserAccess", "CreateUser", "UpdateUser", "RemoveUser"));
+            .allowAudited(
+                ADMIN, "SetUserAccess", "CreateUser", "UpdateUser", "RenewUser", "RemoveUser"));
     SocketReadsService socketReads =
         new SocketReadsService(
             services.stream().map(GrpcService::handlers).toList(), control::snapshot, blocking);

@@ -123,7 +123,7 @@ class GrpcAuthorizationTest {
           Deploys/Deploy Deploys/PlanDeploy Deploys/CancelDeploy TaskMoves/RestartService Jobs/RunJob
           Updates/PromoteService Updates/PromoteStack Updates/PauseUpdate Updates/ResumeUpdate
           PushedImages/BeginPush PushedImages/WriteLayer PushedImages/FinishPush
-          PushedImages/RemovePushedImage
+          PushedImages/RemovePushedImage Volumes/ExportVolume
           """);
 
   private static final Set<String> FOR_ADMINS =
@@ -131,13 +131,13 @@ class GrpcAuthorizationTest {
           """
           CA/GetUnlockKey Control/UpdateNode Control/RemoveNode Control/RemoveTask
           Control/UpdateCluster Volumes/RemoveVolume Volumes/ResolveVolume Volumes/MoveVolume
-          Volumes/CancelVolumeMove Volumes/ExportVolume Volumes/ImportVolume Images/PruneImages
+          Volumes/CancelVolumeMove Volumes/ImportVolume Images/PruneImages
           Maintenance/StartMaintenance Maintenance/AdvanceMaintenance Maintenance/ResumeMaintenance
           Maintenance/AbortMaintenance Recovery/ReadIndex Recovery/DescribeRestore
           Recovery/FinishRestore Recovery/ReadmitNode Invitations/CreateInvitation
           Invitations/ListInvitations Invitations/RemoveInvitation Drains/DrainNode
           TaskMoves/Rebalance Users/GetUserAccess Users/SetUserAccess Users/CreateUser
-          Users/ListUsers Users/UpdateUser Users/RemoveUser
+          Users/ListUsers Users/UpdateUser Users/RenewUser Users/RemoveUser
           """);
 
   /** The managers' own methods, and SwarmKit's that are not implemented. */

@@ -365,6 +365,13 @@ class NodeCertificateTlsTest {
     heartbeatAs(settled);
     heartbeatAs(renewed(settled));
     assertEquals(Status.Code.UNAVAILABLE, rejectedHeartbeat(old.withRoot(both)));
+
+    // A node that was off at the end still trusts the old root.
+    heartbeatAs(moved.withRoot(first.root()));
+    String error =
+        String.valueOf(
+            assertThrows(StatusRuntimeException.class, () -> heartbeatAs(old)).getCause());
+    assertTrue(error.contains("swarm node readmit " + old.nodeId()), error);
   }
 
   private NodeIdentity renewed(NodeIdentity identity) throws Exception {

@@ -46,6 +46,7 @@ class RequestCoverageTest {
               + " ResourceAllocator/DetachNetwork",
           "Decides only who may connect, and simulated connections have no authentication",
           "Users/SetUserAccess Users/CreateUser Users/UpdateUser Users/RemoveUser"
+              + " Users/RenewUser"
               + " Invitations/CreateInvitation Invitations/RemoveInvitation Recovery/ReadmitNode");
 
   @Test

@@ -46,6 +46,12 @@ public record RetriedRequest(String id) {
                     : withReceipt(decision.decide(draft, context), draft));
   }
 
+  /** For a handler that would reject its own repetition, which {@code repetition} answers. */
+  public <R> Decision<R> once(Decision<R> decision, Decision<R> repetition) {
+    return (draft, context) ->
+        once(wasApplied(draft) ? repetition : decision).decide(draft, context);
+  }
+
   /**
    * For a handler that answers a repetition itself, as long as the object that it created exists.
    */

@@ -8,9 +8,11 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.progress.ServiceConvergence;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.update.UpdateControl;
+import dev.swarm.core.user.UserSpecs;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.Deployment;
@@ -23,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Handles {@code stack cancel}: ends a deploy, and pauses its updates or rolls the stack back. */
 public final class DeployCancellation {
@@ -50,6 +53,24 @@ public final class DeployCancellation {
         return Verdict.reject(e.rejection());
       }
     };
+  }
+
+  /** Ends the deploy of a user who was removed. The updates that it has started continue. */
+  static List<Change> ofRemovedUser(Deployment deploy, Snapshot draft, Decision.Context context) {
+    StagedCluster cluster =
+        new StagedCluster(
+            deploy.getStack(),
+            draft,
+            context,
+            Permissions.of(UserSpecs.principal(deploy.getUser())));
+    Deployment ended =
+        DeployRun.cancel(deploy, cluster, context.now()).toBuilder()
+            .addWarnings("The user who started the deploy was removed.")
+            .build();
+    return Stream.concat(
+            cluster.changes().stream(),
+            StoredDeploys.replace(draft, deploy.getStack(), Optional.of(ended)).stream())
+        .toList();
   }
 
   private Deployment run() throws RejectedException {

@@ -134,6 +134,12 @@ public final class DeployControl {
     caller.user().map(UserSpecs::of).ifPresent(first::setUser);
     Deployment deploy = first.build();
     StagedCluster cluster = new StagedCluster(stack, draft, context, caller);
+    for (Change detach : ExternalData.detach(request, draft, caller)) {
+      // A change holds the object's data. The next deploy detaches the objects that do not fit.
+      if (!cluster.isFull()) {
+        var _ = cluster.submit((_, _) -> Verdict.accept(List.of(detach), _ -> true));
+      }
+    }
     // The controller applies a stack whose changes need several Raft entries.
     if (!isLarge(request) && !trial.isFull()) {
       deploy =

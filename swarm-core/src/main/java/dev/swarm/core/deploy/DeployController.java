@@ -14,12 +14,14 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
+import dev.swarm.core.user.UserControl;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.ServiceProgress;
 import java.time.Duration;
@@ -98,7 +100,8 @@ public final class DeployController implements Controller<StackKey> {
         wakeIfWatched(now, service, wake);
       }
     }
-    if (delta.nodes().stream().anyMatch(Delta::concernsTasks)) {
+    if (delta.nodes().stream().anyMatch(Delta::concernsTasks)
+        || !delta.of(StoredKinds.USERS).isEmpty()) {
       deploys.stream()
           .filter(deploy -> DeployReport.isActive(deploy.deployment()))
           .map(Deploy::id)
@@ -155,7 +158,15 @@ public final class DeployController implements Controller<StackKey> {
       return plan.build();
     }
     Deployment deploy = stored.get().deployment();
-    if (DeployReport.isActive(deploy)) {
+    if (DeployReport.isActive(deploy)
+        && deploy.hasUser()
+        && UserControl.isRemoved(
+            snapshot, deploy.getUser().getName(), Durations.toJava(deploy.getStartedAt()))) {
+      plan.add(
+          new Command.Draw(
+              (draft, context) -> DeployCancellation.ofRemovedUser(deploy, draft, context),
+              Cause.Plain.NONE));
+    } else if (DeployReport.isActive(deploy)) {
       advance(snapshot, deploy, now, plan);
     } else if (snapshot.services().stream().noneMatch(each -> stackOf(each).equals(key.stack()))) {
       expire(stored.get().meta(), new Change.Remove(StoredKinds.DEPLOYS, key.stack()), now, plan);

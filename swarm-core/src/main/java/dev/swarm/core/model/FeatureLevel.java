@@ -57,6 +57,9 @@ public final class FeatureLevel {
   /** The format version that adds users and their CA. */
   public static final int USERS = 7;
 
+  /** The format version that adds renewals, and grants other than stacks and networks. */
+  public static final int USER_GRANTS = 8;
+
   /** The format version that adds canary updates, and updates that a user paused. */
   public static final int CANARIES = 7;
 

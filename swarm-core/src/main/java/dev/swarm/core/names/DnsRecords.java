@@ -4,6 +4,7 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkService;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -13,14 +14,23 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The DNS records of one service and its tasks, or of one standalone container, on one network.
  *
+ * @param service the lower-case name of the service; empty if unknown
+ * @param stack the lower-case name of its stack; empty if it has none
+ * @param isIdle whether the service has no tasks
  * @param addresses the A records by lower-case name; a known name may have none
  * @param pointers the PTR records by address
  */
-record DnsRecords(Map<String, SortedSet<Ipv4>> addresses, Map<Ipv4, String> pointers) {
+record DnsRecords(
+    String service,
+    String stack,
+    boolean isIdle,
+    Map<String, SortedSet<Ipv4>> addresses,
+    Map<Ipv4, String> pointers) {
   private static final String TASKS = "tasks.";
 
   /**
@@ -28,7 +38,10 @@ record DnsRecords(Map<String, SortedSet<Ipv4>> addresses, Map<Ipv4, String> poin
    * task. {@code service} is empty if only the tasks are known.
    */
   static DnsRecords service(Optional<NetworkService> service, List<NetworkEndpoint> tasks) {
-    DnsRecords dnsRecords = new DnsRecords(new TreeMap<>(), new TreeMap<>());
+    String fullName = service.map(known -> known.name().toLowerCase(Locale.ROOT)).orElse("");
+    DnsRecords dnsRecords =
+        new DnsRecords(
+            fullName, stackOf(fullName, tasks), tasks.isEmpty(), new TreeMap<>(), new TreeMap<>());
     tasks.forEach(dnsRecords::container);
     Set<String> names = new HashSet<>();
     service.ifPresent(known -> names.add(known.name()));
@@ -57,10 +70,47 @@ record DnsRecords(Map<String, SortedSet<Ipv4>> addresses, Map<Ipv4, String> poin
 
   /** Returns the records of a standalone container, whose aliases resolve to its own address. */
   static DnsRecords attached(NetworkEndpoint container) {
-    DnsRecords dnsRecords = new DnsRecords(new TreeMap<>(), new TreeMap<>());
+    DnsRecords dnsRecords = new DnsRecords("", "", false, new TreeMap<>(), new TreeMap<>());
     dnsRecords.container(container);
     dnsRecords.give(container.aliases(), container);
     return dnsRecords;
+  }
+
+  /**
+   * Networks carry no labels, but a deploy gives service {@code STACK_NAME} the alias {@code NAME}.
+   */
+  static String stackOf(String service, List<NetworkEndpoint> tasks) {
+    return tasks.stream()
+        .flatMap(task -> task.aliases().stream())
+        .distinct()
+        .map(alias -> "_" + alias.toLowerCase(Locale.ROOT))
+        .filter(service::endsWith)
+        .map(suffix -> service.substring(0, service.length() - suffix.length()))
+        .min(Comparator.comparingInt(String::length))
+        .orElse("");
+  }
+
+  /** Returns the name that a short name, with or without {@code tasks.}, stands for in a stack. */
+  static String fullName(String stack, String name) {
+    return stack + "_" + (name.startsWith(TASKS) ? name.substring(TASKS.length()) : name);
+  }
+
+  /** How well a holder of a name answers a caller, best first. */
+  enum Rank {
+    OWN_STACK,
+    OTHER,
+    SHORT_NAME_IN_OTHER_STACK
+  }
+
+  Rank rank(String name, String callersStack) {
+    if (!stack.isEmpty() && stack.equals(callersStack)) {
+      return Rank.OWN_STACK;
+    }
+    return service.endsWith(fullName("", name)) ? Rank.SHORT_NAME_IN_OTHER_STACK : Rank.OTHER;
+  }
+
+  Stream<Ipv4> addressesOf(String name) {
+    return Stream.ofNullable(addresses.get(name)).flatMap(SortedSet::stream);
   }
 
   private void container(NetworkEndpoint endpoint) {

@@ -78,7 +78,7 @@ public final class Names {
     List<NetworkDnsZone> named = its.stream().filter(names -> !names.shape().ingress()).toList();
     Optional<Answer> local =
         switch (question.kind()) {
-          case ADDRESS, EMPTY -> named(named, question, turn);
+          case ADDRESS, EMPTY -> named(named, who.get(), question, turn);
           case POINTER -> question.pointed().flatMap(address -> pointer(named, address));
           case OTHER -> Optional.empty();
         };
@@ -96,27 +96,65 @@ public final class Names {
   }
 
   private static Optional<Answer> named(
-      List<NetworkDnsZone> networks, Question question, int turn) {
+      List<NetworkDnsZone> networks, NetworkEndpoint asking, Question question, int turn) {
+    String stack =
+        networks.stream().flatMap(zone -> zone.stackOf(asking).stream()).findFirst().orElse("");
     boolean known = false;
     String name = question.name();
     // Try the whole name on every network, then split it as name.network.
     for (int end = name.length(); end > 0; end = name.lastIndexOf('.', end - 1)) {
       String network = end == name.length() ? "" : name.substring(end + 1);
-      for (NetworkDnsZone names : networks) {
-        if (!network.isEmpty() && !network.equalsIgnoreCase(names.shape().name())) {
-          continue;
-        }
-        Optional<List<Ipv4>> found = names.find(name.substring(0, end));
-        known |= found.isPresent();
-        if (found.isPresent() && !found.get().isEmpty()) {
-          return Optional.of(
-              question.kind() == Question.Kind.ADDRESS
-                  ? new Answer.Addresses(turned(found.get(), turn))
-                  : new Answer.NoRecords());
-        }
+      Optional<List<Ipv4>> found =
+          find(
+              networks.stream()
+                  .filter(
+                      zone -> network.isEmpty() || network.equalsIgnoreCase(zone.shape().name()))
+                  .toList(),
+              name.substring(0, end),
+              stack);
+      known |= found.isPresent();
+      if (found.isPresent() && !found.get().isEmpty()) {
+        return Optional.of(
+            question.kind() == Question.Kind.ADDRESS
+                ? new Answer.Addresses(turned(found.get(), turn))
+                : new Answer.NoRecords());
       }
     }
     return known ? Optional.of(new Answer.NoRecords()) : Optional.empty();
+  }
+
+  /**
+   * Returns the addresses of a name's best holders, from the first network that has any; empty if
+   * the name is unknown. A worse holder never stands in for a better one that is down.
+   */
+  private static Optional<List<Ipv4>> find(
+      List<NetworkDnsZone> networks, String name, String stack) {
+    Optional<DnsRecords.Rank> best =
+        networks.stream()
+            .flatMap(zone -> zone.holders(name).stream())
+            .map(holder -> holder.rank(name, stack))
+            .min(Comparator.naturalOrder());
+    if (best.isEmpty()) {
+      return Optional.empty();
+    }
+    // Only tasks carry aliases, so a service without tasks has only its full name.
+    boolean isStopped =
+        networks.stream()
+            .flatMap(zone -> zone.holders(DnsRecords.fullName(stack, name)).stream())
+            .anyMatch(DnsRecords::isIdle);
+    DnsRecords.Rank rank = isStopped ? DnsRecords.Rank.OWN_STACK : best.get();
+    return networks.stream()
+        .map(
+            zone ->
+                zone.holders(name).stream()
+                    .filter(holder -> holder.rank(name, stack) == rank)
+                    .flatMap(holder -> holder.addressesOf(name))
+                    .sorted()
+                    .distinct()
+                    .toList())
+        .filter(addresses -> !addresses.isEmpty())
+        .findFirst()
+        .or(() -> Optional.of(List.of()));
   }
 
   private static List<Ipv4> turned(List<Ipv4> addresses, int turn) {

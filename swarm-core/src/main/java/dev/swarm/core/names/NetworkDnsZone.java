@@ -10,13 +10,14 @@ import dev.swarm.core.network.NetworkShape;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.store.Table;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class NetworkDnsZone {
   private final NetworkState state;
   // By name, then by the ID of the service or container that owns the records.
-  private final Table<String, Map<String, SortedSet<Ipv4>>> addresses;
+  private final Table<String, Map<String, DnsRecords>> addresses;
   private final Table<Ipv4, String> pointers;
   private final Map<Ipv4, NetworkEndpoint> here = new HashMap<>();
   private final Set<String> attachedHere = new HashSet<>();
@@ -32,7 +33,7 @@ final class NetworkDnsZone {
   private NetworkDnsZone(
       NetworkState state,
       NodeId self,
-      Table<String, Map<String, SortedSet<Ipv4>>> addresses,
+      Table<String, Map<String, DnsRecords>> addresses,
       Table<Ipv4, String> pointers) {
     this.state = state;
     this.addresses = addresses;
@@ -59,7 +60,7 @@ final class NetworkDnsZone {
   NetworkDnsZone after(NetworkState next, NodeId self) {
     NetworkChange change = NetworkChange.between(state, next);
     Set<ServiceId> services = services(state, next, change);
-    Table.Builder<String, Map<String, SortedSet<Ipv4>>> names = addresses.edit();
+    Table.Builder<String, Map<String, DnsRecords>> names = addresses.edit();
     Table.Builder<Ipv4, String> owners = pointers.edit();
     called(state, change, services)
         .forEach(
@@ -77,7 +78,8 @@ final class NetworkDnsZone {
             (who, dnsRecords) -> {
               dnsRecords
                   .addresses()
-                  .forEach((name, its) -> names.compute(name, of -> more(of, who, its)));
+                  .keySet()
+                  .forEach(name -> names.compute(name, of -> more(of, who, dnsRecords)));
               dnsRecords.pointers().forEach(owners::put);
             });
     return new NetworkDnsZone(next, self, names.build(), owners.build());
@@ -124,19 +126,19 @@ final class NetworkDnsZone {
     return services;
   }
 
-  private static @Nullable Map<String, SortedSet<Ipv4>> less(
-      @Nullable Map<String, SortedSet<Ipv4>> of, String who) {
-    Map<String, SortedSet<Ipv4>> rest = new TreeMap<>(of == null ? Map.of() : of);
+  private static @Nullable Map<String, DnsRecords> less(
+      @Nullable Map<String, DnsRecords> of, String who) {
+    Map<String, DnsRecords> rest = new TreeMap<>(of == null ? Map.of() : of);
     rest.remove(who);
     return rest.isEmpty() ? null : rest;
   }
 
-  private static Map<String, SortedSet<Ipv4>> more(
-      @Nullable Map<String, SortedSet<Ipv4>> of, String who, SortedSet<Ipv4> its) {
+  private static Map<String, DnsRecords> more(
+      @Nullable Map<String, DnsRecords> of, String who, DnsRecords its) {
     if (of == null) {
       return Map.of(who, its);
     }
-    Map<String, SortedSet<Ipv4>> all = new TreeMap<>(of);
+    Map<String, DnsRecords> all = new TreeMap<>(of);
     all.put(who, its);
     return all;
   }
@@ -164,11 +166,25 @@ final class NetworkDnsZone {
             && asking.names().stream().anyMatch(attachedHere::contains));
   }
 
-  /** Returns the name's addresses, or empty if the name is unknown on this network. */
-  Optional<List<Ipv4>> find(String name) {
-    return addresses
-        .find(name)
-        .map(of -> of.values().stream().flatMap(SortedSet::stream).sorted().distinct().toList());
+  /** Returns the records of the services and containers that have a name on this network. */
+  Collection<DnsRecords> holders(String name) {
+    return addresses.getOrDefault(name, Map.of()).values();
+  }
+
+  /**
+   * Returns a task's stack. Without an alias, the first underscore in its service's name ends it.
+   */
+  Optional<String> stackOf(NetworkEndpoint asking) {
+    return state
+        .services()
+        .find(asking.service())
+        .map(
+            service -> {
+              String name = service.name().toLowerCase(Locale.ROOT);
+              String stack =
+                  DnsRecords.stackOf(name, state.endpoints().find(asking.task()).stream().toList());
+              return stack.isEmpty() ? name.substring(0, Math.max(0, name.indexOf('_'))) : stack;
+            });
   }
 
   /** Returns {@code name.network} for an address, or empty if the address has no name. */

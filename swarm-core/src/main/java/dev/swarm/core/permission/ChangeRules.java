@@ -40,11 +40,12 @@ record ChangeRules(Scope scope) {
           new ServiceRules(scope).requireRemovable(stored(state.services().find(id)).spec());
       case Change.PutMove move ->
           scope.requireOwn(
-              "service", stored(state.services().find(move.service())).spec().getAnnotations());
+              Scope.SERVICE, stored(state.services().find(move.service())).spec().getAnnotations());
       // The end of a canary update removes the surplus tasks.
       case Change.AdvanceTask advance when advance.desired() == TaskState.REMOVE -> {
         ServiceId owner = stored(state.tasks().find(advance.id())).serviceId();
-        scope.requireOwn("service", stored(state.services().find(owner)).spec().getAnnotations());
+        scope.requireOwn(
+            Scope.SERVICE, stored(state.services().find(owner)).spec().getAnnotations());
       }
       case Change.Put<?> put -> requirePut(put.object());
       case Change.Remove remove -> requireRemove(remove);
@@ -53,7 +54,7 @@ record ChangeRules(Scope scope) {
       case Change.PutStackRevision put -> scope.requireStack(put.revision().getStack());
       case Change.RemoveStackRevision(String stack, long _) -> {
         // Recording a revision also removes the revisions of stacks that no longer exist.
-        if (!scope.owns(stack) && hasServices(stack)) {
+        if (!scope.ownership().ownsStack(stack) && hasServices(stack)) {
           scope.requireStack(stack);
         }
       }
@@ -76,11 +77,11 @@ record ChangeRules(Scope scope) {
             "network",
             scope.state().networks().find(network.id()).map(ChangeRules::annotations),
             spec.getAnnotations());
-        requireNone(SpecRules.of(spec), "network " + network.name());
+        scope.requireGranted("set", SpecRules.of(spec), "network " + network.name());
       }
       case RolloutHistory history ->
           scope.requireOwn(
-              "service",
+              Scope.SERVICE,
               stored(scope.state().services().find(new ServiceId(history.id())))
                   .spec()
                   .getAnnotations());
@@ -108,7 +109,7 @@ record ChangeRules(Scope scope) {
     for (Annotations version : versions) {
       scope.requireOwn(kind, Optional.of(version), put.annotations());
     }
-    requireNone(SpecRules.of(put), kind + " " + put.name());
+    scope.requireGranted("set", SpecRules.of(put), kind + " " + put.name());
   }
 
   private void requireRemove(Change.Remove remove) throws RejectedException {
@@ -145,12 +146,6 @@ record ChangeRules(Scope scope) {
     Payload<?> stored = secret ? scope.state().secrets().get(id) : scope.state().configs().get(id);
     if (stored != null) {
       scope.requireOwn(secret ? "secret" : "config", stored.annotations());
-    }
-  }
-
-  private void requireNone(Optional<String> setting, String object) throws RejectedException {
-    if (setting.isPresent()) {
-      throw scope.denial("set " + setting.get() + " in " + object);
     }
   }
 

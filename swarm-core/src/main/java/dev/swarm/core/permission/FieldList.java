@@ -6,8 +6,8 @@ import com.google.protobuf.Message;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** A list of protobuf fields. A field that a later version adds is not in it. */
 public final class FieldList {
@@ -39,21 +39,20 @@ public final class FieldList {
         : List.of((Message) value);
   }
 
-  /** Returns the path of the first field that is set in {@code message} and is not in the list. */
-  Optional<String> firstOther(Message message) {
-    for (Map.Entry<FieldDescriptor, Object> set : message.getAllFields().entrySet()) {
-      FieldDescriptor field = set.getKey();
-      if (!has(field)) {
-        return Optional.of(field.getName());
-      }
-      for (Message inner : messages(field, set.getValue())) {
-        Optional<String> other = firstOther(inner);
-        if (other.isPresent()) {
-          return Optional.of(field.getName() + "." + other.get());
-        }
-      }
-    }
-    // A newer worker might act on a field that this manager does not know.
-    return message.getUnknownFields().asMap().keySet().stream().findFirst().map(n -> "#" + n);
+  /** Returns the paths of the fields that are set in {@code message} and are not in the list. */
+  Stream<String> others(Message message) {
+    return Stream.concat(
+        message.getAllFields().entrySet().stream()
+            .flatMap(set -> others(set.getKey(), set.getValue())),
+        // A newer worker might act on a field that this manager does not know.
+        message.getUnknownFields().asMap().keySet().stream().map(number -> "#" + number));
+  }
+
+  private Stream<String> others(FieldDescriptor field, Object value) {
+    return has(field)
+        ? messages(field, value).stream()
+            .flatMap(this::others)
+            .map(path -> field.getName() + "." + path)
+        : Stream.of(field.getName());
   }
 }

@@ -15,6 +15,7 @@ import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.user.UserSpecs;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.StackRevision;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Instant;
 import java.util.List;
@@ -57,6 +58,11 @@ public record Permissions(Optional<Principal> user) {
   /** Whether the caller is a viewer or a deployer. */
   public boolean isRestricted() {
     return user.isPresent() && user.get().role() != Role.ADMIN;
+  }
+
+  /** Whether the caller is a deployer who owns a secret, config or network. */
+  public boolean isDeployerOf(Annotations object, Snapshot state) {
+    return isRestricted() && scope(state).ownership().ownsObject(object);
   }
 
   private Scope scope(Snapshot state) {

@@ -2,7 +2,7 @@ package dev.swarm.core.permission;
 
 import dev.swarm.core.docker.ImageReference;
 import docker.swarmkit.v1.ServiceSpec;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Keeps a service's stored registry credentials from a deployer, who could otherwise have the nodes
@@ -26,12 +26,17 @@ final class RegistryCredentials {
     return next.build();
   }
 
-  static Optional<String> misuse(ServiceSpec stored, ServiceSpec spec) {
+  static Stream<Setting> misuse(ServiceSpec stored, ServiceSpec spec) {
     return !of(spec).isEmpty()
             && of(spec).equals(of(stored))
             && !registry(stored).equals(registry(spec))
-        ? Optional.of("task.container.image (the stored credentials are for another registry)")
-        : Optional.empty();
+        ? Stream.of(
+            Setting.neverGranted(
+                "image",
+                "task.container.image",
+                "",
+                "the stored credentials are for another registry"))
+        : Stream.empty();
   }
 
   private static String of(ServiceSpec spec) {

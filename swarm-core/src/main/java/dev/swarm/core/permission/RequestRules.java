@@ -27,6 +27,7 @@ import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.RunJobRequest;
 import dev.swarm.v1.UpdateActionRequest;
+import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.WhatIfRequest;
 import dev.swarm.v1.WriteLayerRequest;
 import docker.swarmkit.v1.Annotations;
@@ -87,6 +88,12 @@ record RequestRules(Scope scope) {
           scope.requireStack(part.getStack());
         }
       }
+      case VolumeFrame frame -> {
+        // An export starts only with this frame, and the others acknowledge its data.
+        if (frame.hasExportRequest()) {
+          new VolumeRules(scope).requireExportable(frame.getExportRequest().getVolume().getName());
+        }
+      }
       case SubscribeLogsRequest it -> logs(it.getSelector());
       case CreateServiceRequest _,
           CreateNetworkRequest _,
@@ -109,7 +116,7 @@ record RequestRules(Scope scope) {
     if (request instanceof WhatIfRequest whatIf) {
       for (ServiceSpec spec : whatIf.getServicesList()) {
         Optional<Service> stored = scope.state().serviceNamed(spec.getAnnotations().getName());
-        scope.requireOwn("service", stored.map(Service::spec).orElse(spec).getAnnotations());
+        scope.requireOwn(Scope.SERVICE, stored.map(Service::spec).orElse(spec).getAnnotations());
       }
     }
   }
@@ -125,7 +132,7 @@ record RequestRules(Scope scope) {
   private void service(String id) throws RejectedException {
     Service service = scope.state().services().get(new ServiceId(id));
     if (service != null) {
-      scope.requireOwn("service", service.spec().getAnnotations());
+      scope.requireOwn(Scope.SERVICE, service.spec().getAnnotations());
     }
   }
 
@@ -173,12 +180,10 @@ record RequestRules(Scope scope) {
   }
 
   private void inside(ServiceSpec spec) throws RejectedException {
-    scope.requireOwn("service", spec.getAnnotations());
-    Optional<String> setting = new ServiceRules(scope).forbidden(spec);
-    if (setting.isPresent()) {
-      throw scope.denial(
-          "exec into or read the logs of service %s, which has %s"
-              .formatted(spec.getAnnotations().getName(), setting.get()));
-    }
+    scope.requireOwn(Scope.SERVICE, spec.getAnnotations());
+    scope.requireGranted(
+        "exec or read logs, because of",
+        new ServiceRules(scope).restricted(spec),
+        "service " + spec.getAnnotations().getName());
   }
 }

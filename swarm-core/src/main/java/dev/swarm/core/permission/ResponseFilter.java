@@ -119,19 +119,20 @@ public final class ResponseFilter {
   }
 
   private boolean isOwn(Message message, boolean inOwnObject) {
+    Ownership ownership = scope.ownership();
     return switch (message) {
-      case Service it -> scope.owns(it.getSpec().getAnnotations());
-      case ServiceSpec it -> scope.owns(it.getAnnotations());
-      case Task it -> scope.owns(it.getServiceAnnotations());
-      case Config it -> scope.owns(it.getSpec().getAnnotations());
-      case Network it -> scope.owns(it.getSpec().getAnnotations());
-      case DeployStatus it -> scope.owns(it.getDeployment().getStack());
+      case Service it -> ownership.ownsService(it.getSpec().getAnnotations());
+      case ServiceSpec it -> ownership.ownsService(it.getAnnotations());
+      case Task it -> ownership.ownsService(it.getServiceAnnotations());
+      case Config it -> ownership.ownsObject(it.getSpec().getAnnotations());
+      case Network it -> ownership.ownsObject(it.getSpec().getAnnotations());
+      case DeployStatus it -> ownership.ownsStack(it.getDeployment().getStack());
       case ServiceProgress it ->
           scope
               .state()
               .services()
               .find(new ServiceId(it.getServiceId()))
-              .map(service -> scope.owns(service.spec().getAnnotations()))
+              .map(service -> ownership.ownsService(service.spec().getAnnotations()))
               .orElse(inOwnObject);
       default -> inOwnObject;
     };

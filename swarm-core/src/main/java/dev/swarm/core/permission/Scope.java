@@ -1,7 +1,6 @@
 package dev.swarm.core.permission;
 
 import dev.swarm.core.access.Principal;
-import dev.swarm.core.access.Role;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.VersionNames;
@@ -9,26 +8,18 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
-import dev.swarm.core.text.Glob;
 import docker.swarmkit.v1.Annotations;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * The objects that a user operates. An existing object belongs to the stack that its label names. A
- * new object, or a volume, must also have a name that only its stack would use.
- */
+/** Denies what a user's grants do not cover. */
 record Scope(Principal user, Snapshot state) {
-  boolean owns(String stack) {
-    return user.role() == Role.DEPLOYER
-        && !stack.isEmpty()
-        && user.stacks().stream().anyMatch(pattern -> Glob.matches(pattern, stack));
-  }
+  static final String SERVICE = "service";
 
-  boolean owns(Annotations object) {
-    return owns(StackLabel.of(object));
+  Ownership ownership() {
+    return new Ownership(user, state);
   }
 
   /** Returns a denial; {@code action} completes "may not". */
@@ -40,16 +31,32 @@ record Scope(Principal user, Snapshot state) {
   }
 
   void requireStack(String stack) throws RejectedException {
-    if (!owns(stack)) {
+    if (!ownership().ownsStack(stack)) {
       throw denial("operate stack %s: %s".formatted(stack, ownStacks()));
     }
   }
 
   void requireOwn(String kind, Annotations object) throws RejectedException {
-    if (!owns(object)) {
+    boolean isService = kind.equals(SERVICE);
+    if (!(isService ? ownership().ownsService(object) : ownership().ownsObject(object))) {
       throw denial(
-          "operate %s %s, whose label %s does not name one of the user's stacks: %s"
-              .formatted(kind, object.getName(), StackLabel.KEY, ownStacks()));
+          "operate %s %s, whose %s does not assign it to one of the user's stacks: %s"
+              .formatted(
+                  kind,
+                  object.getName(),
+                  isService || !StackLabel.of(object).isEmpty()
+                      ? "label " + StackLabel.KEY
+                      : "name (STACK_NAME)",
+                  ownStacks()));
+    }
+  }
+
+  /** Denies {@code action}, such as "set", for the first setting that the user was not granted. */
+  void requireGranted(String action, Stream<Setting> settings, String object)
+      throws RejectedException {
+    Optional<Setting> denied = settings.filter(each -> !each.isGrantedTo(user)).findFirst();
+    if (denied.isPresent()) {
+      throw denial(action + " " + denied.get().explain(object, user));
     }
   }
 
@@ -64,42 +71,25 @@ record Scope(Principal user, Snapshot state) {
       throws RejectedException {
     requireOwn(kind, before.orElse(after));
     String stack = StackLabel.of(before.orElse(after));
+    if (!kind.equals(SERVICE) && StackLabel.of(after).isEmpty()) {
+      requireOwn(kind, after);
+      return;
+    }
+    if (stack.isEmpty()) {
+      throw denial(
+          "add %s %s to a stack, whose removal would delete it: declare it as external"
+              .formatted(kind, after.getName()));
+    }
     if (!stack.equals(StackLabel.of(after))) {
       throw denial("change the label %s of %s %s".formatted(StackLabel.KEY, kind, after.getName()));
     }
     Optional<String> problem =
-        before.isPresent() ? Optional.empty() : nameProblem(stack, after.getName(), false);
-    if (problem.isPresent()) {
+        after.getName().startsWith(stack + "_")
+            ? ownership().reservation(after.getName(), Optional.empty())
+            : Optional.of("the name must begin with " + stack + "_");
+    if (before.isEmpty() && problem.isPresent()) {
       throw denial("create %s %s: %s".formatted(kind, after.getName(), problem.get()));
     }
-  }
-
-  /**
-   * Returns why a name is not the stack's. The name {@code a_b_data} belongs to stack {@code a_b}
-   * if that stack exists, and otherwise to stack {@code a}.
-   *
-   * @param isPrefix whether any text may follow the name
-   */
-  Optional<String> nameProblem(String stack, String name, boolean isPrefix) {
-    if (!name.startsWith(stack + "_")) {
-      return Optional.of("the name must begin with " + stack + "_");
-    }
-    return stacks()
-        .filter(other -> other.length() > stack.length() && other.startsWith(stack))
-        .filter(
-            other -> name.startsWith(other + "_") || (isPrefix && (other + "_").startsWith(name)))
-        .filter(other -> !owns(other))
-        .findAny()
-        .map(other -> "stack " + other + " could have the same name");
-  }
-
-  private Stream<String> stacks() {
-    return Stream.concat(
-        state.stackRevisions().keys().stream(),
-        Stream.concat(
-                state.services().stream().map(service -> service.spec().getAnnotations()),
-                state.networks().stream().map(each -> each.object().getSpec().getAnnotations()))
-            .map(StackLabel::of));
   }
 
   /** Returns all versions of the secret or config that has this name. */

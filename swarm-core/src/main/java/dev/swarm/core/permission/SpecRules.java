@@ -1,5 +1,6 @@
 package dev.swarm.core.permission;
 
+import com.google.protobuf.Message;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.spec.AutoRebalance;
@@ -18,16 +19,15 @@ import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.ServiceSpec;
-import docker.swarmkit.v1.TaskSpec;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The fields and values that a deployer may set, whatever the state of the cluster. Each method
- * describes the first setting that is not allowed. It quotes no value that could be secret.
+ * returns the settings that need a grant. It quotes no value that could be secret.
  */
 final class SpecRules {
   private static final FieldList ALLOWED =
@@ -52,8 +52,7 @@ final class SpecRules {
           NetworkAttachmentConfig: target aliases;
           ContainerSpec: image labels command args hostname env dir user groups privileges init tty
             open_stdin read_only stop_signal mounts stop_grace_period pull_options secrets configs
-            hosts dns_config healthcheck pidsLimit capability_add capability_drop ulimits
-            oom_score_adj;
+            hosts dns_config healthcheck pidsLimit capability_add capability_drop ulimits oom_score_adj sysctls;
           ContainerSpec.PullOptions: registry_auth;
           ContainerSpec.DNSConfig: nameservers search options;
           ContainerSpec.Ulimit: name soft hard;
@@ -76,25 +75,25 @@ final class SpecRules {
           """);
 
   private static final Set<String> SERVICE_LABELS =
-      Set.of(
-          ContainerOption.SHM_SIZE.label(),
-          ContainerOption.SHM_SIZE.deferredLabel(),
-          ContainerOption.SECURITY_OPT.label(),
-          ContainerOption.SECURITY_OPT.deferredLabel(),
-          HostAddresses.LABEL,
-          PlacementRules.WITH_LABEL,
-          PlacementRules.CONFLICTS_LABEL,
-          OnDisconnect.LABEL,
-          AutoRebalance.LABEL,
-          CanaryPolicy.COUNT_LABEL,
-          CanaryPolicy.PROMOTE_LABEL,
-          Schedule.LABEL,
-          Schedule.TIME_ZONE_LABEL,
-          Schedule.OVERLAP_LABEL,
-          Schedule.DEADLINE_LABEL,
-          Schedule.TIME_LIMIT_LABEL,
-          Schedule.SUSPENDED_LABEL,
-          RescheduleDelay.LABEL);
+      Stream.concat(
+              Stream.of(ContainerOption.values())
+                  .flatMap(option -> Stream.of(option.label(), option.deferredLabel())),
+              Stream.of(
+                  HostAddresses.LABEL,
+                  PlacementRules.WITH_LABEL,
+                  PlacementRules.CONFLICTS_LABEL,
+                  OnDisconnect.LABEL,
+                  AutoRebalance.LABEL,
+                  CanaryPolicy.COUNT_LABEL,
+                  CanaryPolicy.PROMOTE_LABEL,
+                  Schedule.LABEL,
+                  Schedule.TIME_ZONE_LABEL,
+                  Schedule.OVERLAP_LABEL,
+                  Schedule.DEADLINE_LABEL,
+                  Schedule.TIME_LIMIT_LABEL,
+                  Schedule.SUSPENDED_LABEL,
+                  RescheduleDelay.LABEL))
+          .collect(Collectors.toUnmodifiableSet());
 
   /** A container has these anyway, so a service can only add them back after dropping all. */
   private static final Set<String> CAPABILITIES =
@@ -104,129 +103,167 @@ final class SpecRules {
 
   private SpecRules() {}
 
-  static Optional<String> of(ServiceSpec spec) {
-    TaskSpec task = spec.getTask();
-    ContainerSpec container = task.getContainer();
+  static Stream<Setting> of(ServiceSpec spec) {
+    ContainerSpec container = spec.getTask().getContainer();
     String stack = StackLabel.of(spec.getAnnotations());
     Map<String, String> labels = spec.getAnnotations().getLabelsMap();
     // The type comes first, because it explains a bind mount better than its options do.
-    return container.getMountsList().stream()
-        .flatMap(mount -> of(mount, stack).stream())
-        .findFirst()
-        .or(() -> ALLOWED.firstOther(spec))
-        .or(() -> labels("annotations", labels, stack, SERVICE_LABELS))
-        .or(() -> labels("task.container", container.getLabelsMap(), stack, Set.of()))
-        .or(
-            () ->
-                when(
-                    !ContainerOption.privilegesIn(labels).isEmpty(),
-                    "annotations.labels (" + ContainerOption.SECURITY_OPT.label() + ")"))
-        .or(
-            () ->
-                other(
-                    "task.container.capability_add",
-                    container.getCapabilityAddList().stream()
-                        .map(name -> name.toUpperCase(Locale.ROOT).replaceFirst("^CAP_", "")),
-                    CAPABILITIES))
-        .or(
-            () ->
-                other(
-                    "task.container.ulimits",
-                    container.getUlimitsList().stream().map(ContainerSpec.Ulimit::getName),
-                    ULIMITS))
-        .or(() -> when(container.getOomScoreAdj() < 0, "task.container.oom_score_adj (below 0)"))
+    return all(
+        container.getMountsList().stream().flatMap(mount -> of(mount, stack)),
+        ALLOWED.others(spec).map(Setting::ofField),
+        other("deploy.labels", "annotations.labels", reserved(labels, stack), SERVICE_LABELS),
+        other(
+            "labels", "task.container.labels", reserved(container.getLabelsMap(), stack), Set.of()),
+        Stream.of(ContainerOption.values())
+            .flatMap(option -> option.in(labels).stream().flatMap(entry -> of(option, entry))),
+        other(
+            "cap_add",
+            "task.container.capability_add",
+            container.getCapabilityAddList().stream()
+                .map(name -> name.toUpperCase(Locale.ROOT).replaceFirst("^CAP_", "")),
+            CAPABILITIES),
+        other(
+            "ulimits",
+            "task.container.ulimits",
+            container.getUlimitsList().stream().map(ContainerSpec.Ulimit::getName),
+            ULIMITS),
+        other(
+            "sysctls",
+            "task.container.sysctls",
+            container.getSysctlsMap().keySet().stream(),
+            Set.of()),
+        Stream.of(container.getOomScoreAdj())
+            .filter(score -> score < 0)
+            .map(
+                score ->
+                    Setting.of("oom_score_adj", "task.container.oom_score_adj", score.toString())),
         // The engine runs other log drivers in the node's network, with the node's credentials.
-        .or(
-            () ->
-                driver(
-                    "task.log_driver",
-                    task.getLogDriver(),
-                    Set.of("", "json-file", "local", "none"),
-                    Set.of("max-size", "max-file", "compress", "mode", "labels", "tag")));
+        driver(
+            "logging.driver",
+            "logging.options",
+            "task.log_driver",
+            spec.getTask().getLogDriver(),
+            Set.of("", "json-file", "local", "none"),
+            Set.of("max-size", "max-file", "compress", "mode", "labels", "tag")));
   }
 
-  private static Optional<String> of(Mount mount, String stack) {
+  private static Stream<Setting> of(ContainerOption option, String entry) {
+    // An entry can hold a whole seccomp profile.
+    String value = entry.contains("{") ? "" : entry;
+    return option.privilegesOf(entry).stream()
+        .sorted()
+        .map(
+            privilege ->
+                Setting.of(privilege.name().toLowerCase(Locale.ROOT), option.label(), value));
+  }
+
+  private static Stream<Setting> of(Mount mount, String stack) {
     String field = "task.container.mounts";
-    Mount.VolumeOptions options = mount.getVolumeOptions();
-    return other(field + ".type", Stream.of(mount.getType().name()), Set.of("VOLUME", "TMPFS"))
-        .or(
-            () ->
-                labels(
-                    field + ".volume_options",
-                    options.getLabelsMap(),
-                    stack,
-                    Set.of(VolumeKind.LABEL)))
-        .or(() -> volumeDriver(mount));
+    return all(
+        mount.getType() == Mount.Type.BIND
+            ? Stream.of(
+                Setting.of(
+                    "volumes",
+                    field + ".type",
+                    mount.getSource() + (mount.getReadonly() ? ":ro" : "")))
+            : other(
+                "volumes.type",
+                field + ".type",
+                Stream.of(mount.getType().name().toLowerCase(Locale.ROOT)),
+                Set.of("volume", "tmpfs")),
+        other(
+            "volumes.labels",
+            field + ".volume_options.labels",
+            reserved(mount.getVolumeOptions().getLabelsMap(), stack),
+            Set.of(VolumeKind.LABEL)),
+        volumeDriver(mount));
+  }
+
+  /** A chosen VXLAN ID or subnet could be another network's. */
+  static Stream<Setting> of(NetworkSpec spec) {
+    return all(
+        of(spec, spec.getAnnotations()),
+        driver(
+            "networks.ipam.driver",
+            "networks.ipam.options",
+            "ipam.driver",
+            spec.getIpam().getDriver(),
+            Set.of("", "default"),
+            Set.of()),
+        driver(
+            "networks.driver",
+            "networks.driver_opts",
+            "driver_config",
+            spec.getDriverConfig(),
+            Set.of("", "overlay"),
+            Set.of("encrypted", Network.MTU_OPTION)));
+  }
+
+  /** Templates are allowed, because they read only their own task's secrets and configs. */
+  static Stream<Setting> of(Payload<?> payload) {
+    return of(
+        switch (payload) {
+          case dev.swarm.core.model.Secret secret -> secret.object().getSpec();
+          case dev.swarm.core.model.Config config -> config.object().getSpec();
+        },
+        payload.annotations());
+  }
+
+  private static Stream<Setting> of(Message spec, Annotations object) {
+    return all(
+        ALLOWED.others(spec).map(Setting::ofField),
+        other(
+            "labels",
+            "annotations.labels",
+            reserved(object.getLabelsMap(), StackLabel.of(object)),
+            Set.of()));
   }
 
   /** The options of the driver {@code local} can mount any host path or device. */
-  static Optional<String> volumeDriver(Mount mount) {
+  static Stream<Setting> volumeDriver(Mount mount) {
     return driver(
+        "volumes.driver",
+        "volumes.driver_opts",
         "task.container.mounts.volume_options.driver_config",
         mount.getVolumeOptions().getDriverConfig(),
         Set.of("", "local"),
         Set.of());
   }
 
-  /** A chosen VXLAN ID or subnet could be another network's. */
-  static Optional<String> of(NetworkSpec spec) {
-    return ALLOWED
-        .firstOther(spec)
-        .or(() -> labels(spec.getAnnotations()))
-        .or(
-            () ->
-                driver("ipam.driver", spec.getIpam().getDriver(), Set.of("", "default"), Set.of()))
-        .or(
-            () ->
-                driver(
-                    "driver_config",
-                    spec.getDriverConfig(),
-                    Set.of("", "overlay"),
-                    Set.of("encrypted", Network.MTU_OPTION)));
+  private static Stream<String> reserved(Map<String, String> labels, String stack) {
+    return labels.keySet().stream()
+        .filter(
+            key ->
+                key.startsWith("dev.swarm.")
+                    || key.startsWith("com.docker.swarm.")
+                    || (key.equals(StackLabel.KEY) && !stack.equals(labels.get(key))));
   }
 
-  /** Templates are allowed, because they read only their own task's secrets and configs. */
-  static Optional<String> of(Payload<?> payload) {
-    return ALLOWED
-        .firstOther(
-            switch (payload) {
-              case dev.swarm.core.model.Secret secret -> secret.object().getSpec();
-              case dev.swarm.core.model.Config config -> config.object().getSpec();
-            })
-        .or(() -> labels(payload.annotations()));
+  private static Stream<Setting> driver(
+      String nameKey,
+      String optionsKey,
+      String field,
+      Driver driver,
+      Set<String> names,
+      Set<String> options) {
+    return all(
+        other(nameKey, field + ".name", Stream.of(driver.getName()), names),
+        other(optionsKey, field + ".options", driver.getOptionsMap().keySet().stream(), options));
   }
 
-  private static Optional<String> labels(Annotations object) {
-    return labels("annotations", object.getLabelsMap(), StackLabel.of(object), Set.of());
-  }
-
-  private static Optional<String> labels(
-      String owner, Map<String, String> labels, String stack, Set<String> allowed) {
-    return other(
-        owner + ".labels",
-        labels.keySet().stream()
-            .filter(
-                key ->
-                    key.startsWith("dev.swarm.")
-                        || key.startsWith("com.docker.swarm.")
-                        || (key.equals(StackLabel.KEY) && !stack.equals(labels.get(key)))),
-        allowed);
-  }
-
-  private static Optional<String> driver(
-      String field, Driver driver, Set<String> names, Set<String> options) {
-    return other(field + ".name", Stream.of(driver.getName()), names)
-        .or(() -> other(field + ".options", driver.getOptionsMap().keySet().stream(), options));
-  }
-
-  private static Optional<String> other(String field, Stream<String> values, Set<String> allowed) {
+  private static Stream<Setting> other(
+      String key, String field, Stream<String> values, Set<String> allowed) {
     return values
         .filter(value -> !allowed.contains(value))
-        .findFirst()
-        .map(value -> field + " (" + value + ")");
+        .map(value -> Setting.of(key, field, value));
   }
 
-  private static Optional<String> when(boolean condition, String setting) {
-    return condition ? Optional.of(setting) : Optional.empty();
+  @SafeVarargs
+  static Stream<Setting> all(Stream<Setting>... parts) {
+    Stream<Setting> all = Stream.empty();
+    for (Stream<Setting> part : parts) {
+      all = Stream.concat(all, part);
+    }
+    return all;
   }
 }

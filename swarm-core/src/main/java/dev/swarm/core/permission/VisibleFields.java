@@ -141,7 +141,7 @@ final class VisibleFields {
             move kind;
           VolumeMove: id name source_node_id source_node_name destination_node_id
             destination_node_name state ended message sent_bytes total_bytes started_at;
-          GetCallerResponse: user engine_api grpc; UserSpec: name role stacks networks;
+          GetCallerResponse: user engine_api grpc; UserSpec: name role stacks networks secrets configs volumes settings;
           """);
 
   private VisibleFields() {}

@@ -1,6 +1,8 @@
 package dev.swarm.core.permission;
 
+import dev.swarm.core.access.Grant;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.template.TaskContext;
 import dev.swarm.core.template.TemplateError;
@@ -13,7 +15,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Decides which volumes a deployer may mount. Volumes have no stored owner, so names decide. */
+/**
+ * Decides which volumes a deployer may mount and export. Volumes have no stored owner, so names
+ * decide.
+ */
 record VolumeRules(Scope scope) {
   private static final Pattern TEMPLATE =
       Pattern.compile("\\{\\{ *\\.(Task\\.(Slot|ID)|Node\\.(ID|Hostname)) *}}");
@@ -24,8 +29,7 @@ record VolumeRules(Scope scope) {
 
   /** A volume's name or, if it differs between tasks, the text before that part. */
   private record Name(String text, boolean isPrefix) {
-    static Name of(Mount mount, ServiceSpec spec) {
-      String name = rendered(mount, spec);
+    static Name of(String name) {
       int varies = name.indexOf(VARIES);
       return new Name(varies < 0 ? name : name.substring(0, varies), varies >= 0);
     }
@@ -66,46 +70,69 @@ record VolumeRules(Scope scope) {
         .filter(mount -> mount.getType() == Mount.Type.VOLUME && !mount.getSource().isEmpty());
   }
 
-  Optional<String> of(ServiceSpec spec) {
+  Stream<Setting> of(ServiceSpec spec) {
     return volumes(spec)
         .flatMap(
             mount ->
                 problem(mount, spec)
                     .map(
                         why ->
-                            "task.container.mounts.source (%s: %s)"
-                                .formatted(mount.getSource(), why))
-                    .stream())
-        .findFirst();
+                            Setting.ofObject(
+                                Grant.VOLUME,
+                                "task.container.mounts.source",
+                                source(mount, spec),
+                                why))
+                    .stream());
+  }
+
+  void requireExportable(String name) throws RejectedException {
+    Optional<String> problem = problem(name);
+    if (problem.isPresent()) {
+      throw scope.denial("export volume %s: %s".formatted(name, problem.get()));
+    }
   }
 
   private Optional<String> problem(Mount mount, ServiceSpec spec) {
     if (!NAME.matcher(TEMPLATE.matcher(source(mount, spec)).replaceAll("")).matches()) {
       return Optional.of("a template may use only the service's name, the task and the node");
     }
-    Name name = Name.of(mount, spec);
-    return scope
-        .nameProblem(StackLabel.of(spec.getAnnotations()), name.text(), name.isPrefix())
-        .or(() -> otherUse(name));
+    return problem(Name.rendered(mount, spec));
   }
 
-  private Optional<String> otherUse(Name name) {
-    boolean established = false;
-    Optional<String> foreign = Optional.empty();
+  private Optional<String> problem(String rendered) {
+    Name name = Name.of(rendered);
+    return scope
+        .ownership()
+        .nameProblem(
+            rendered.replace(VARIES, "*"), Optional.of(name.text()).filter(_ -> name.isPrefix()))
+        .or(() -> administratorsUse(name));
+  }
+
+  /** Other mounts of a deployer's volume, for example to back it up, change nothing. */
+  private Optional<String> administratorsUse(Name name) {
+    Ownership ownership = scope.ownership();
+    boolean isOwn = !ownership.reservedFor(name.text()).isEmpty();
+    Optional<String> writer = Optional.empty();
     for (Service service : scope.state().services().values()) {
       ServiceSpec spec = service.spec();
-      for (Mount mount : volumes(spec).filter(it -> name.mayEqual(Name.of(it, spec))).toList()) {
+      for (Mount mount : volumes(spec).toList()) {
+        Name other = Name.of(Name.rendered(mount, spec));
+        if (!name.mayEqual(other)) {
+          continue;
+        }
         // The engine reuses an existing volume with its options, whatever a later mount says.
-        if (SpecRules.volumeDriver(mount).isPresent()) {
+        if (SpecRules.volumeDriver(mount).findAny().isPresent()) {
           return Optional.of("service " + service.name() + " mounts it with a driver or options");
-        } else if (scope.owns(spec.getAnnotations())) {
-          established |= name.equals(Name.of(mount, spec));
-        } else {
-          foreign = Optional.of("service " + service.name() + " mounts it");
+        } else if (ownership.hasCloserStack(spec, other.text())) {
+          return Optional.of("it belongs to stack " + StackLabel.of(spec.getAnnotations()));
+        } else if (ownership.ownsService(spec.getAnnotations())) {
+          isOwn |= name.equals(other);
+        } else if (!mount.getReadonly()) {
+          writer = Optional.of("service " + service.name() + " writes it");
         }
       }
     }
-    // An administrator may also mount a deployer's volume, for example to back it up.
-    return established ? Optional.empty() : foreign;
+    // The pattern for all stacks reserves no name, so it yields to a service outside any stack.
+    return isOwn ? Optional.empty() : writer;
   }
 }

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Date;
+import java.util.HexFormat;
 import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -114,9 +115,29 @@ public final class CertificateAuthority {
       Validity validity,
       Instant now,
       SecureRandom random) {
+    return issue(request, subject, validity, 0, now, random);
+  }
+
+  /** Signs a node's certificate, whose serial number ends with the swarm's restore generation. */
+  public byte[] issue(
+      CertificateRequest request,
+      PeerIdentity subject,
+      Validity validity,
+      int generation,
+      Instant now,
+      SecureRandom random) {
     Instant from = now.minus(validity.backdate());
-    return issue(
-        request.publicKey(), subject, serial(random), from, now.plus(validity.lifetime()), random);
+    BigInteger serial =
+        serial(random)
+            .shiftRight(Integer.SIZE)
+            .shiftLeft(Integer.SIZE)
+            .add(BigInteger.valueOf(generation));
+    return issue(request.publicKey(), subject, serial, from, now.plus(validity.lifetime()), random);
+  }
+
+  /** Whether a hexadecimal serial number was issued in a restore generation. */
+  public static boolean isOfGeneration(String serial, int generation) {
+    return serial.endsWith(HexFormat.of().toHexDigits(generation));
   }
 
   /**

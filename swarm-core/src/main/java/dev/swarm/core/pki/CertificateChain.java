@@ -36,6 +36,9 @@ public record CertificateChain(List<X509Certificate> certificates) {
           "SHA384withRSA",
           "SHA512withRSA");
 
+  static final String OTHER_ROOT =
+      "the certificate is not signed by this cluster's root certificate";
+
   private static final String WHAT = "the certificate chain";
 
   /** The extended key usage required of the leaf. */
@@ -106,10 +109,7 @@ public record CertificateChain(List<X509Certificate> certificates) {
     for (int length = 1; length <= certificates.size() && anchor.isEmpty(); length++) {
       anchor = anchor(certificates.subList(0, length), root, at);
     }
-    return anchor.orElseThrow(
-        () ->
-            new CredentialException(
-                "the certificate is not signed by this cluster's root certificate"));
+    return anchor.orElseThrow(() -> new CredentialException(OTHER_ROOT));
   }
 
   /** Like {@link #requireSignedBy}, but also checks the root CA's dates. */

@@ -35,7 +35,7 @@ public final class IdentityHolder {
   public SSLContext clientContext(String serverName) {
     NodeIdentity identity = current;
     return TlsContexts.make(
-        new NodeKeyManager(identity), new PeerTrustManager(identity.root(), serverName, clock));
+        new NodeKeyManager(identity), new MemberTrustManager(identity, serverName, clock));
   }
 
   /**

@@ -13,7 +13,9 @@ public final class Generations {
   /** A later restore gets a higher generation if at least this much time has passed. */
   public static final Duration RESOLUTION = Duration.ofSeconds(1);
 
-  private static final int FEATURE_LEVEL = 8;
+  /** The feature level from which all managers know the stored generation. */
+  public static final int FEATURE_LEVEL = 8;
+
   private static final Instant ORIGIN = Instant.parse("2020-01-01T00:00:00Z");
 
   /** Allows a million versions per second, and keeps them exact in JavaScript's numbers. */

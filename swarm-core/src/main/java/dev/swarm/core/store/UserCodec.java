@@ -6,13 +6,22 @@ import dev.swarm.core.model.UserAccess;
 import dev.swarm.log.v1.UserAccessRecord;
 import dev.swarm.log.v1.UserRecord;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Converts users and the setting for user access to and from their Raft log records. */
 final class UserCodec {
   private UserCodec() {}
 
   static UserRecord encode(User user) {
-    return UserRecord.newBuilder()
+    UserRecord.Builder record = UserRecord.newBuilder();
+    user.renewal()
+        .ifPresent(
+            last ->
+                record
+                    .setRenewedEpochMillis(last.at().toEpochMilli())
+                    .setPreviousKeyDigest(last.previousKeyDigest())
+                    .setPreviousUntilEpochMillis(last.previousUntil().toEpochMilli()));
+    return record
         .setSpec(user.spec())
         .setVersion(user.meta().version())
         .setCreatedEpochMillis(user.meta().createdAtMillis())
@@ -30,7 +39,14 @@ final class UserCodec {
         record.getSpec(),
         Instant.ofEpochMilli(record.getUntilEpochMillis()),
         record.getKeyDigest(),
-        record.getRequestId());
+        record.getRequestId(),
+        record.getPreviousKeyDigest().isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                new User.Renewal(
+                    Instant.ofEpochMilli(record.getRenewedEpochMillis()),
+                    record.getPreviousKeyDigest(),
+                    Instant.ofEpochMilli(record.getPreviousUntilEpochMillis()))));
   }
 
   static UserAccessRecord encode(UserAccess access) {

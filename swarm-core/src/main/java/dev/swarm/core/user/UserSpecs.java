@@ -1,5 +1,6 @@
 package dev.swarm.core.user;
 
+import dev.swarm.core.access.Grant;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.control.Checks;
@@ -7,13 +8,19 @@ import dev.swarm.core.control.NameRules;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.v1.UserRole;
 import dev.swarm.v1.UserSpec;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Validates users' specs, and converts them to and from principals. */
 public final class UserSpecs {
   private static final int GRANTS_MAX = 32;
   private static final Pattern STACK = Pattern.compile("[\\w.*-]{1,63}");
+
+  private static final Pattern VOLUME = Pattern.compile("[\\w.{}-]{1,255}");
+  private static final Pattern SETTING = Pattern.compile("[\\w.]+(=\\p{Print}{1,255})?");
 
   private UserSpecs() {}
 
@@ -25,20 +32,25 @@ public final class UserSpecs {
           case USER_ROLE_DEPLOYER -> Role.DEPLOYER;
           case USER_ROLE_VIEWER, USER_ROLE_UNSPECIFIED, UNRECOGNIZED -> Role.VIEWER;
         };
-    return new Principal(spec.getName(), role, spec.getStacksList(), spec.getNetworksList());
+    return new Principal(
+        spec.getName(),
+        role,
+        Stream.of(Grant.values())
+            .collect(Collectors.toMap(kind -> kind, kind -> kind.get(spec, ""))));
   }
 
   public static UserSpec of(Principal user) {
-    return UserSpec.newBuilder()
-        .setName(user.name())
+    UserSpec.Builder spec = UserSpec.newBuilder();
+    for (Grant kind : Grant.values()) {
+      kind.set(spec, "", user.granted(kind));
+    }
+    return spec.setName(user.name())
         .setRole(
             switch (user.role()) {
               case VIEWER -> UserRole.USER_ROLE_VIEWER;
               case DEPLOYER -> UserRole.USER_ROLE_DEPLOYER;
               case ADMIN -> UserRole.USER_ROLE_ADMIN;
             })
-        .addAllStacks(user.stacks())
-        .addAllNetworks(user.networks())
         .build();
   }
 
@@ -54,23 +66,37 @@ public final class UserSpecs {
         .or(
             () ->
                 Checks.refuseIf(
-                    !deployer && spec.getStacksCount() + spec.getNetworksCount() > 0,
-                    "only a deployer has stacks and networks: the other roles apply to the whole"
-                        + " swarm"))
+                    !deployer && !principal(spec).grants().isEmpty(),
+                    "only a deployer has stacks and other grants: the other roles apply to the"
+                        + " whole swarm"))
         .or(
             () ->
                 Checks.refuseIf(
                     deployer && spec.getStacksCount() == 0,
                     "a deployer needs at least one stack, such as 'shop' or 'shop-*'"))
-        .or(
-            () ->
-                Checks.range(spec.getStacksCount(), 0, GRANTS_MAX, "the number of a user's stacks"))
-        .or(
-            () ->
-                Checks.range(
-                    spec.getNetworksCount(), 0, GRANTS_MAX, "the number of a user's networks"))
-        .or(() -> Checks.each(spec.getStacksList(), UserSpecs::checkStack))
-        .or(() -> Checks.each(spec.getNetworksList(), name -> NameRules.dnsLabel("network", name)));
+        .or(() -> Checks.each(List.of(Grant.values()), kind -> check(kind, kind.get(spec, ""))));
+  }
+
+  private static Optional<Rejection> check(Grant kind, List<String> names) {
+    return Checks.range(names.size(), 0, GRANTS_MAX, "the number of a user's " + kind.noun() + "s")
+        .or(() -> Checks.each(names, name -> checkGrant(kind, name)));
+  }
+
+  private static Optional<Rejection> checkGrant(Grant kind, String name) {
+    return switch (kind) {
+      case STACK -> checkStack(name);
+      case NETWORK -> NameRules.dnsLabel(kind.noun(), name);
+      case SECRET, CONFIG -> NameRules.fileName(kind.noun(), name);
+      case VOLUME ->
+          Checks.refuseIf(
+              !VOLUME.matcher(name).matches(), "'%s' is not a valid volume name".formatted(name));
+      case SETTING ->
+          Checks.refuseIf(
+              !SETTING.matcher(name).matches()
+                  || !Grant.SETTING_KEYS.contains(name.split("=", 2)[0]),
+              "cannot grant the setting '%s': use KEY or KEY=VALUE, such as ulimits=memlock, with one of the keys %s"
+                  .formatted(name, String.join(", ", Grant.SETTING_KEYS)));
+    };
   }
 
   private static Optional<Rejection> checkStack(String pattern) {

@@ -115,7 +115,7 @@ class CanaryDeployTest {
 
   @Test
   void deployerRunsAndPromotesCanariesOnlyInItsOwnStacks() throws RejectedException {
-    stack.caller = deployer(STACK);
+    stack.actAs(deployer(STACK));
     stack.deploy(stack.request(web("v1")));
     awaitUser(stack.request(web("v2")));
     awaitUser(stack.request(web("v3")));

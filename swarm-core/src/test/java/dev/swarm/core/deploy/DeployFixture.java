@@ -9,10 +9,12 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.control.revision.StackMembers;
 import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.model.User;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -22,6 +24,7 @@ import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.user.UserSpecs;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
@@ -37,6 +40,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,6 +102,20 @@ final class DeployFixture {
         .setData(ByteString.copyFromUtf8(data))
         .getAnnotationsBuilder()
         .setName(name);
+  }
+
+  /** Stores a user, who then sends the requests. */
+  void actAs(Permissions user) {
+    caller = user;
+    cluster.apply(
+        new Change.Put<>(
+            StoredKinds.USERS,
+            new User(
+                Meta.NONE,
+                UserSpecs.of(user.user().orElseThrow()),
+                Instant.parse("2999-01-01T00:00:00Z"),
+                "",
+                "")));
   }
 
   DeployRequest.Builder request(ServiceSpec... services) {

@@ -8,32 +8,37 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
-import dev.swarm.core.model.Meta;
-import dev.swarm.core.model.User;
+import dev.swarm.core.control.secret.SecretControl;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.user.UserSpecs;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.Deployment.State;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeployerDeployTest {
   private static final Permissions CI =
@@ -44,16 +49,7 @@ class DeployerDeployTest {
   private final DeployFixture stack = new DeployFixture();
 
   DeployerDeployTest() {
-    stack.caller = CI;
-    stack.cluster.apply(
-        new Change.Put<>(
-            StoredKinds.USERS,
-            new User(
-                Meta.NONE,
-                UserSpecs.of(CI.user().orElseThrow()),
-                Instant.parse("2999-01-01T00:00:00Z"),
-                "",
-                "")));
+    stack.actAs(CI);
   }
 
   private static ServiceSpec mounting(ServiceSpec spec, Mount.Type type, String source) {
@@ -157,7 +153,7 @@ class DeployerDeployTest {
     ServiceSpec api = mounting(spec("shop_api", "one"), Mount.Type.VOLUME, "shop_data");
     request.getSpecBuilder().addServices(after(api, Goal.RUNNING, "shop_web"));
     stack.start(request);
-    stack.cluster.service(mounting(spec("other", "one"), Mount.Type.VOLUME, "shop_data"));
+    stack.actAs(Permissions.of(new Principal("ci", Role.DEPLOYER, List.of("bank"), List.of())));
 
     stack.finish(State.FAILED);
 
@@ -165,14 +161,20 @@ class DeployerDeployTest {
     assertTrue(stack.stored().getFailures(0).getProgress().getMessage().contains("role deployer"));
   }
 
-  @Test
-  void aRemovedDeployersDeployTakesNoFurtherStep() {
+  @ParameterizedTest
+  @CsvSource({"DEPLOYER,false", "DEPLOYER,true", "ADMIN,false", "ADMIN,true"})
+  void removingAUserCancelsItsWaitingDeploy(Role role, boolean nameIsReused) {
+    stack.actAs(Permissions.of(new Principal("ci", role, List.of(STACK), List.of())));
     DeployRequest.Builder request = stack.request(WEB);
     request.getSpecBuilder().addServices(after(spec("shop_api", "one"), Goal.RUNNING, "shop_web"));
     stack.start(request);
+    stack.cluster.advanceTime(Duration.ofSeconds(1));
     stack.cluster.apply(new Change.Remove(StoredKinds.USERS, "ci"));
-
+    if (nameIsReused) {
+      stack.actAs(stack.caller);
+    }
     stack.finish(State.FAILED);
+    assertTrue(stack.stored().getCancelled());
 
     assertEquals(Map.of("shop_web", "one"), stack.images());
   }
@@ -196,5 +198,26 @@ class DeployerDeployTest {
     stack.deploy(first);
     stack.deploy(stack.request(spec("shop_web", "b.example/web")));
     assertFalse(stack.service("shop_web").spec().getTask().getContainer().hasPullOptions());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anExternalSecretIsNoMemberOfTheStack(boolean createdWithLabel) {
+    CreateSecretRequest.Builder create = CreateSecretRequest.newBuilder();
+    create
+        .getSpecBuilder()
+        .setData(ByteString.copyFromUtf8("x"))
+        .getAnnotationsBuilder()
+        .setName("shop_password")
+        .putAllLabels(createdWithLabel ? Map.of(StackLabel.KEY, STACK) : Map.of());
+    stack.cluster.accept(CI.guard(SecretControl.create(create.build())));
+    DeployRequest.Builder request = stack.request(secret(secret(WEB, "shop_password"), "shop_key"));
+    addSecret(request, "shop_key", "y");
+    stack.deploy(request);
+    assertEquals(
+        Map.of("shop_password", "", "shop_key", STACK),
+        stack.snapshot().secrets().stream()
+            .collect(
+                Collectors.toMap(each -> each.name(), each -> StackLabel.of(each.annotations()))));
   }
 }

@@ -186,7 +186,7 @@ class RolloutOutcomeTest {
 
   @Test
   void cancelledDeployTakesNoFurtherStepAndCanStillBeRolledBackOnce() {
-    stack.caller = Permissions.of(new Principal("ci", Role.DEPLOYER, List.of(STACK), List.of()));
+    stack.actAs(Permissions.of(new Principal("ci", Role.DEPLOYER, List.of(STACK), List.of())));
     stack.deploy(stack.request(spec("shop_api", "v1")));
     DeployRequest.Builder request = stack.guarded(spec("shop_api", "v2"));
     request.getSpecBuilder().addServices(after(spec("shop_web", "v2"), Goal.CONVERGED, "shop_api"));

@@ -94,7 +94,7 @@ class ScheduledJobDeployTest {
 
   @Test
   void deployerSchedulesAndRunsOnlyTheJobsOfItsStacks() throws RejectedException {
-    stack.caller = deployer("shop");
+    stack.actAs(deployer("shop"));
     stack.deploy(stack.request(label(JOB, Schedule.TIME_ZONE_LABEL, "Europe/Berlin")));
     RunJobRequest run =
         RunJobRequest.newBuilder().setServiceId(stack.service("shop_job").id().value()).build();

@@ -240,4 +240,39 @@ class DnsResolutionTest {
     assertEquals(Ipv4.of("10.0.1.5"), back.asking());
     assertEquals("id1", back.network());
   }
+
+  /** The network proxy sorts before shop_default, so Docker would answer from it. */
+  private void twoTeams() {
+    network(1, "proxy", false, false);
+    network(2, "shop_default", false, false);
+    for (int network : List.of(1, 2)) {
+      service(network, WEB, "shop_web", "");
+      task(network, "shop_web.1.a", 5, HERE, WEB, "web");
+    }
+    ServiceId bank = new ServiceId("bank");
+    service(1, bank, "bank_api", "");
+    task(1, "bank_api.1.b", 6, HERE, bank, "api");
+  }
+
+  @Test
+  void aNameResolvesToTheCallersStackEvenWhileThatServiceIsDown() {
+    twoTeams();
+    assertEquals(addresses("10.0.1.6"), ask(1, 5, "api"));
+    service(2, STORE, "shop_api", "");
+    assertEquals(new Answer.NoRecords(), ask(1, 5, "api"));
+    endpoint(2, "shop_api.1.c", 7, THERE, STORE, /* healthy= */ false, "api");
+    assertEquals(new Answer.NoRecords(), ask(1, 5, "api"));
+    task(2, "shop_api.1.c", 7, THERE, STORE, "api");
+    assertEquals(addresses("10.0.2.7"), ask(1, 5, "api"));
+    assertEquals(addresses("10.0.2.7"), ask(1, 5, "tasks.api"));
+    assertEquals(addresses("10.0.1.6"), ask(1, 5, "api.proxy"));
+  }
+
+  @Test
+  void anotherStacksShortNameDoesNotShadowAServicesFullName() {
+    twoTeams();
+    service(1, STORE, "web", "10.0.1.100");
+    assertEquals(addresses("10.0.1.100"), ask(1, 6, "web"));
+    assertEquals(addresses("10.0.1.5"), ask(1, 5, "web"));
+  }
 }

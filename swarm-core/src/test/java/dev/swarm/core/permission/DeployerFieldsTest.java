@@ -91,7 +91,9 @@ class DeployerFieldsTest {
         passed.add(name);
       } else if (!name.equals("annotations.name")) {
         String field =
-            denial.get().replaceFirst(".* role deployer and may not set (\\S+) .*", "$1");
+            denial
+                .get()
+                .replaceFirst(".* role deployer and may not set (?:\\S+ \\()?([\\w.]+).*", "$1");
         assertTrue(name.startsWith(field), name + ": " + denial.get());
       }
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.access.Grant;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.control.ControlApiFixture;
@@ -13,9 +14,14 @@ import dev.swarm.core.control.config.ConfigControl;
 import dev.swarm.core.control.network.NetworkControl;
 import dev.swarm.core.control.secret.SecretControl;
 import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.User;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.user.UserSpecs;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.CreateNetworkRequest;
@@ -23,6 +29,7 @@ import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.function.Executable;
 
@@ -91,6 +98,22 @@ final class DeployerFixture {
     CreateNetworkRequest.Builder request = CreateNetworkRequest.newBuilder();
     request.getSpecBuilder().setAnnotations(named(name, stack));
     return api.accept(NetworkControl.create(request.build())).getNetwork().getId();
+  }
+
+  /** Stores a deployer, whose stacks then reserve their names. */
+  Permissions user(String name, Map<Grant, List<String>> grants) {
+    Principal user = new Principal(name, Role.DEPLOYER, grants);
+    api.apply(
+        new Change.Put<>(
+            StoredKinds.USERS,
+            new User(Meta.NONE, UserSpecs.of(user), api.now.plusSeconds(3600), "", "")));
+    return Permissions.of(user);
+  }
+
+  Permissions team(String stack) {
+    return user(
+        "team" + stack.replace('*', 'x'),
+        Map.of(Grant.STACK, List.of(stack), Grant.NETWORK, List.of("proxy")));
   }
 
   void allowed(Decision<?> request) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.swarm.core.access.Grant;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.control.network.NetworkControl;
@@ -30,6 +31,7 @@ import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.StackRevision;
+import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.WhatIfRequest;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.CreateNetworkRequest;
@@ -44,7 +46,7 @@ import docker.swarmkit.v1.SubscribeLogsMessage;
 import docker.swarmkit.v1.SubscribeLogsRequest;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +65,7 @@ class DeployerRulesTest {
     return spec.getTaskBuilder().getContainerBuilder();
   }
 
-  private static Consumer<ServiceSpec.Builder> volume(String name) {
+  static Consumer<ServiceSpec.Builder> volume(String name) {
     return mounting(Mount.Type.VOLUME, name);
   }
 
@@ -71,7 +73,7 @@ class DeployerRulesTest {
     return spec -> mount(spec, type, source);
   }
 
-  private static Consumer<ServiceSpec.Builder> secret(String id, String name) {
+  static Consumer<ServiceSpec.Builder> secret(String id, String name) {
     return spec ->
         container(spec)
             .addSecretsBuilder()
@@ -83,7 +85,7 @@ class DeployerRulesTest {
             .setGid("0");
   }
 
-  private static Consumer<ServiceSpec.Builder> network(String target, String... aliases) {
+  static Consumer<ServiceSpec.Builder> network(String target, String... aliases) {
     return spec ->
         spec.getTaskBuilder()
             .addNetworksBuilder()
@@ -197,12 +199,10 @@ class DeployerRulesTest {
         "shop_eu_data",
         "shop_{{.Node.Hostname}}",
         "{{.Node.Hostname}}",
-        "shop_x{{print \"/..\"}}",
-        "shop_backups"
+        "shop_x{{print \"/..\"}}"
       })
   void aVolumeThatAnotherStackCouldUseIsDenied(String name) {
-    shop.api.create(service("shop_eu", "shop_eu_web", PLAIN));
-    shop.api.create(service("", "backup", volume("shop_backups")));
+    shop.team("shop_eu");
     shop.denied("mounts.source", create(web(volume(name))));
   }
 
@@ -210,14 +210,15 @@ class DeployerRulesTest {
   @ValueSource(
       strings = {"shop_data", "shop_db_data", "shop_data-{{.Task.Slot}}", "{{.Service.Name}}-data"})
   void aVolumeOfTheStackStaysAllowedWhenAnAdministratorMountsItToo(String name) {
-    shop.allowed(create(web(volume(name))));
     shop.api.create(service("", "backup", volume("shop_data")));
+    shop.allowed(create(web(volume(name))));
     shop.allowed(shop.update("shop_web", spec -> container(spec).setImage("nginx:2")));
   }
 
   @Test
   void aNameOfALongerStackIsDenied() {
-    shop.network("shop_eu_default", "shop_eu");
+    shop.team("shop_eu");
+    shop.denied("stack shop_EU", create(service("shop", "shop_EU_web", PLAIN)));
     shop.denied("stack shop_eu", create(service("shop", "shop_eu_web", PLAIN)));
   }
 
@@ -258,7 +259,8 @@ class DeployerRulesTest {
   void aSecretDriverIsDenied() {
     SecretSpec.Builder spec = SecretSpec.newBuilder().setAnnotations(named("shop_key", "shop"));
     spec.getDriverBuilder().setName("vault");
-    assertEquals(Optional.of("driver"), SpecRules.of(Secret.of(spec.build())));
+    assertEquals(
+        List.of("driver"), SpecRules.of(Secret.of(spec.build())).map(Setting::key).toList());
   }
 
   @Test
@@ -298,7 +300,7 @@ class DeployerRulesTest {
   void onlyOwnAndGrantedNetworksAreAllowed() {
     String bank = shop.network("bank_net", "bank");
     shop.network("proxy", "");
-    shop.api.create(service("bank", "bank_db", PLAIN));
+    shop.team("bank");
     for (String target : List.of(bank, "BANK_NET", "host")) {
       shop.denied("task.networks", create(web(network(target))));
     }
@@ -354,8 +356,7 @@ class DeployerRulesTest {
                 .setCause(StackRevision.Cause.DEPLOY)
                 .build()));
     shop.allowed(shop.update("shop_web", spec -> spec.getReplicatedBuilder().setReplicas(3)));
-    shop.denied(
-        "mounts.type (BIND)", shop.update("shop_web", spec -> container(spec).setImage("other")));
+    shop.denied("volumes=/ ", shop.update("shop_web", spec -> container(spec).setImage("other")));
     shop.allowed(shop.update("shop_web", spec -> container(spec).clearMounts()));
     shop.denied(
         "mounts.type",
@@ -428,5 +429,113 @@ class DeployerRulesTest {
     assertEquals("own", credentialsAfter(it -> it.getPullOptionsBuilder().setRegistryAuth("own")));
     shop.denied(
         "credentials", shop.update("shop_web", spec -> container(spec).setImage("b.example/web")));
+  }
+
+  @Test
+  void anAdministratorsServiceWithTheShortNameLocksNoDeployerOut() {
+    shop.network("proxy", "");
+    shop.api.create(service("", "web", network("proxy")));
+    shop.allowed(create(web(network("proxy", "web"))));
+  }
+
+  @Test
+  void anAdministratorsLongerStackKeepsTheDataThatItUses() {
+    var key = secret(shop.secret("shop_eu_key", ""), "shop_eu_key");
+    shop.api.create(service("shop_eu", "shop_eu_db", volume("shop_eu_data").andThen(key)));
+    shop.denied("stack shop_eu", create(web(volume("shop_eu_data"))));
+    shop.denied("secrets=shop_eu_key", create(web(key)));
+    shop.allowed(create(web(volume("shop_eu_cache"))));
+  }
+
+  @Test
+  void aPatternForAllStacksReservesNoName() {
+    Permissions all = shop.team("*");
+    shop.api.create(service("", "vault", volume("vault_data")));
+    shop.api.reject(all.guard(create(service("vault", "vault_x", volume("vault_data")))));
+    shop.api.reject(all.guard(create(web(secret(shop.secret("root_key", ""), "root_key")))));
+    shop.allowed(create(web(volume("shop_db_data"))));
+  }
+
+  private void assertNeedsGrant(Grant kind, String name, Consumer<ServiceSpec.Builder> use) {
+    shop.denied(
+        "'swarm user update ci --%s-add %s'".formatted(kind.noun(), name), create(web(use)));
+    Permissions granted =
+        shop.user("ci", Map.of(Grant.STACK, List.of("shop"), kind, List.of(name)));
+    shop.api.reject(
+        granted.guard(
+            create(
+                web(use.andThen(spec -> container(spec).addUlimitsBuilder().setName("rtprio"))))));
+    shop.api.accept(granted.guard(create(web(use))));
+    shop.allowed(remove("shop_web"));
+  }
+
+  @Test
+  void aDenialNamesTheGrantThatAllowsExactlyThatUse() {
+    assertNeedsGrant(Grant.SECRET, "tls", secret(shop.secret("tls", ""), "tls"));
+    String motd = shop.config("motd", "bank");
+    assertNeedsGrant(
+        Grant.CONFIG,
+        "motd",
+        spec ->
+            container(spec)
+                .addConfigsBuilder()
+                .setConfigId(motd)
+                .setConfigName("motd")
+                .getFileBuilder()
+                .setName("motd")
+                .setUid("0")
+                .setGid("0"));
+    assertNeedsGrant(Grant.VOLUME, "media", volume("media"));
+    assertNeedsGrant(
+        Grant.SETTING,
+        "ulimits=memlock",
+        spec -> container(spec).addUlimitsBuilder().setName("memlock"));
+    assertNeedsGrant(
+        Grant.SETTING,
+        "cap_add=IPC_LOCK",
+        spec -> container(spec).addCapabilityAdd("CAP_IPC_LOCK"));
+    assertNeedsGrant(
+        Grant.SETTING,
+        "sysctls=net.core.somaxconn",
+        spec -> container(spec).putSysctls("net.core.somaxconn", "1024"));
+    assertNeedsGrant(
+        Grant.SETTING,
+        "volumes=/srv:ro",
+        spec -> mount(spec, Mount.Type.BIND, "/srv").setReadonly(true));
+    assertNeedsGrant(
+        Grant.SETTING,
+        "gpus=all",
+        spec -> spec.getAnnotationsBuilder().putLabels("dev.swarm.gpus", "all"));
+    assertNeedsGrant(
+        Grant.SETTING,
+        "ports=443",
+        spec ->
+            spec.getEndpointBuilder().addPortsBuilder().setTargetPort(80).setPublishedPort(443));
+  }
+
+  private static VolumeFrame export(String volume) {
+    VolumeFrame.Builder frame = VolumeFrame.newBuilder();
+    frame.getExportRequestBuilder().getVolumeBuilder().setName(volume);
+    return frame.build();
+  }
+
+  @Test
+  void aGrantAllowsUseButOnlyAnOwnerRotatesOrExports() throws RejectedException {
+    shop.secret("tls", "");
+    shop.team("shop_eu");
+    Permissions ci =
+        shop.user(
+            "ci",
+            Map.of(
+                Grant.STACK,
+                List.of("shop"),
+                Grant.SECRET,
+                List.of("tls"),
+                Grant.VOLUME,
+                List.of("media")));
+    for (Message request : List.of(rotation("tls"), export("media"), export("shop_eu_data"))) {
+      deniedCheck("may not", () -> ci.admit(Role.DEPLOYER, request, shop.api.snapshot));
+    }
+    assertEquals(export("shop_data"), admit(export("shop_data")));
   }
 }

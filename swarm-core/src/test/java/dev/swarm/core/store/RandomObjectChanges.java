@@ -171,7 +171,13 @@ final class RandomObjectChanges {
     var spec =
         UserSpec.newBuilder().setName(id).setRoleValue(1 + dice.nextInt(3)).addStacks("shop-*");
     return new User(
-        Meta.NONE, spec.build(), Instant.ofEpochMilli(1 + dice.nextInt(1000)), "digest", "request");
+        Meta.NONE,
+        spec.build(),
+        Instant.ofEpochMilli(1 + dice.nextInt(1000)),
+        "digest",
+        "request",
+        Optional.of(new User.Renewal(Instant.ofEpochMilli(1), "previous", Instant.ofEpochMilli(2)))
+            .filter(_ -> spec.getRoleValue() > 1));
   }
 
   private static UserAccess userAccess(Random dice) {

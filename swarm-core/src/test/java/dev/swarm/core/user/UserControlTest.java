@@ -7,13 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.access.Grant;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.adopt.LostChange;
 import dev.swarm.core.adopt.LostChanges;
 import dev.swarm.core.control.ControlApiFixture;
+import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthRules;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.UserAuthority;
@@ -25,9 +28,11 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.CreateUserRequest;
 import dev.swarm.v1.RemoveUserRequest;
+import dev.swarm.v1.RenewUserRequest;
 import dev.swarm.v1.UpdateUserRequest;
 import dev.swarm.v1.UserAccessSpec;
 import dev.swarm.v1.UserRole;
+import docker.swarmkit.v1.NodeRole;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -280,5 +285,75 @@ class UserControlTest {
         .filter(problem -> problem.contains("user"))
         .map(problem -> problem.substring(0, problem.indexOf(':')))
         .toList();
+  }
+
+  private static Decision<?> renew(String key, Consumer<RenewUserRequest.Builder> edit) {
+    RenewUserRequest.Builder request = RenewUserRequest.newBuilder().setName("ci");
+    edit.accept(request);
+    return UserControl.renew(request.build(), key);
+  }
+
+  @Test
+  void aRenewalKeepsTheOldKeyForADayEvenIfItIsRepeated() throws CredentialException {
+    createCi();
+    swarm.accept(renew("lost", request -> request.setRequestId("a")));
+    swarm.accept(renew("key-2", request -> request.setRequestId("a")));
+    assertDenied("revoked", new UserCertificate("ci", "lost"));
+    swarm.now = swarm.now.plus(Duration.ofDays(1)).minusSeconds(1);
+    Principal before = authenticate(CI);
+    swarm.now = swarm.now.plusSeconds(1);
+    assertDenied("expired", CI);
+    assertEquals(before, authenticate(new UserCertificate("ci", "key-2")));
+  }
+
+  @Test
+  void aRenewalNeverExtendsTheOldKeyAndCanRevokeIt() {
+    createCi();
+    swarm.now = swarm.now.plus(Duration.ofDays(91));
+    swarm.accept(renew("key-2", _ -> {}));
+    assertDenied("expired", CI);
+    swarm.accept(renew("key-3", request -> request.setOverlap(Durations.toWire(Duration.ZERO))));
+    assertDenied("revoked", new UserCertificate("ci", "key-2"));
+    assertRejected("negative", renew("key", request -> request.getOverlapBuilder().setSeconds(-1)));
+    assertRejected("not found", renew("key", request -> request.setName("cd")));
+  }
+
+  @Test
+  void anUpdateThatRemovesNothingOrNamesNoSettingIsRejected() {
+    createCi();
+    for (Grant kind : Grant.values()) {
+      UpdateUserRequest.Builder update = UpdateUserRequest.newBuilder().setName("ci");
+      kind.set(update, "remove_", List.of("shop-eu"));
+      assertRejected(
+          "cannot remove " + kind.noun() + " shop-eu", UserControl.update(update.build()));
+    }
+    assertInvalid("ulimits=memlock", request -> request.getSpecBuilder().addSettings("memlock"));
+  }
+
+  @Test
+  void aSwarmAtLevelSevenStoresNoRenewalAndNoNewGrant() {
+    var cluster = swarm.snapshot.cluster().orElseThrow();
+    swarm.snapshot = Snapshot.EMPTY;
+    swarm.apply(
+        new Change.PutCluster(
+            cluster.withObject(cluster.object().toBuilder().setFeatureLevel(7).build())));
+    createCi();
+    assertRejected("level 8", renew("key-2", _ -> {}));
+    assertRejected(
+        "level 8",
+        UserControl.update(
+            UpdateUserRequest.newBuilder().setName("ci").addAddSecrets("tls").build()));
+  }
+
+  @Test
+  void aRestoreKeepsUsersOutUntilItIsFinished() throws CredentialException {
+    createCi();
+    NodeId manager = swarm.node("m", Node.State.READY, NodeRole.MANAGER);
+    swarm.snapshot =
+        Restoration.begin(
+            swarm.snapshot, swarm.snapshot.nodes().find(manager).orElseThrow(), swarm.now);
+    assertDenied("restore --finish", CI);
+    swarm.accept(Restoration.finish(List.of()));
+    assertEquals("ci", authenticate(CI).name());
   }
 }

@@ -295,7 +295,12 @@ public final class CertificateIssuer {
       byte[] chain =
           authority(cluster)
               .issue(
-                  csr, subject, validity.orElseGet(() -> validityOf(config)), clock.now(), random);
+                  csr,
+                  subject,
+                  validity.orElseGet(() -> validityOf(config)),
+                  cluster.object().getGeneration(),
+                  clock.now(),
+                  random);
       return CompletableFuture.completedFuture(issued(csr, subject, chain));
     }
     return CompletableFuture.supplyAsync(

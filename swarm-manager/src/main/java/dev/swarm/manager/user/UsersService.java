@@ -26,6 +26,7 @@ import dev.swarm.v1.ListUsersRequest;
 import dev.swarm.v1.ListUsersResponse;
 import dev.swarm.v1.RemoveUserRequest;
 import dev.swarm.v1.RemoveUserResponse;
+import dev.swarm.v1.RenewUserRequest;
 import dev.swarm.v1.UpdateUserRequest;
 import dev.swarm.v1.UserAccessSpec;
 import dev.swarm.v1.UserInfo;
@@ -87,6 +88,16 @@ public final class UsersService extends UsersGrpc.UsersImplBase {
         observer);
   }
 
+  @Override
+  public void renewUser(RenewUserRequest request, StreamObserver<CreateUserResponse> observer) {
+    KeyPair keys = PrivateKeys.generate(random);
+    Replies.answer(
+        requests
+            .submit(UserControl.renew(request, UserCertificate.digest(keys.getPublic())))
+            .thenApplyAsync(renewed -> withCredential(renewed, keys), replies),
+        observer);
+  }
+
   private CreateUserResponse withCredential(UserControl.Created created, KeyPair keys) {
     UserInfo user = created.user();
     String name = user.getSpec().getName();
@@ -113,7 +124,11 @@ public final class UsersService extends UsersGrpc.UsersImplBase {
 
   @Override
   public void updateUser(UpdateUserRequest request, StreamObserver<UserInfo> observer) {
-    Replies.submit(requests, UserControl.update(request), observer);
+    UpdateUserRequest nothing = UpdateUserRequest.newBuilder().setName(request.getName()).build();
+    Replies.answer(
+        requests.submit(
+            RequestIds.current().once(UserControl.update(request), UserControl.update(nothing))),
+        observer);
   }
 
   @Override

@@ -3,10 +3,13 @@ package dev.swarm.core.control.node;
 import dev.swarm.core.model.IssuedCertificates;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.pki.CertificateAuthority;
 import dev.swarm.core.pki.PeerCertificate;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NodeRole;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The role that a peer's TLS certificate grants according to the cluster state, or the reason why
@@ -45,6 +48,10 @@ public enum CertificateStanding {
       return REMOVED;
     }
     Node node = snapshot.nodes().get(new NodeId(id));
+    if (certificate.holder().role() == NodeRole.MANAGER
+        && isLostInRestore(snapshot, node, certificate.serial())) {
+      return node == null ? REMOVED : DEMOTED;
+    }
     if (node == null) {
       // During a restore, workers that joined after the backup may also return.
       boolean returns = snapshot.holdsStill() && certificate.holder().role() != NodeRole.MANAGER;
@@ -59,6 +66,25 @@ public enum CertificateStanding {
     return node.role() == NodeRole.MANAGER && !mayPredateADemotion(node, certificate.serial())
         ? MANAGER
         : AHEAD;
+  }
+
+  /**
+   * Whether a certificate was issued between a backup and its restore, which demoted all managers.
+   * An external CA or an older leader does not put the generation in serial numbers.
+   */
+  private static boolean isLostInRestore(Snapshot snapshot, @Nullable Node node, String serial) {
+    int generation =
+        snapshot
+            .cluster()
+            .filter(cluster -> cluster.object().getSpec().getCaConfig().getExternalCasCount() == 0)
+            .map(cluster -> cluster.object().getGeneration())
+            .orElse(0);
+    return generation != 0
+        && snapshot.featureLevel() >= Generations.FEATURE_LEVEL
+        && !serial.isEmpty()
+        && !CertificateAuthority.isOfGeneration(serial, generation)
+        && (node == null
+            || node.issued().asManager().stream().noneMatch(one -> one.serial().equals(serial)));
   }
 
   /**

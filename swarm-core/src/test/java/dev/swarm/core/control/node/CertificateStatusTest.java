@@ -74,6 +74,7 @@ class CertificateStatusTest {
         CertificateRequest.create(KEYS, RANDOM),
         new PeerIdentity("cluster", role, ID.value()),
         validity,
+        Restoration.generation(controlApiFixture.snapshot),
         controlApiFixture.now,
         RANDOM);
   }
@@ -310,6 +311,29 @@ class CertificateStatusTest {
 
     assertStands(CertificateStanding.AHEAD, controlApiFixture.snapshot, forgotten);
     assertStands(CertificateStanding.AHEAD, controlApiFixture.snapshot, afterTheBackup);
+    assertStands(CertificateStanding.MANAGER, controlApiFixture.snapshot, fresh);
+  }
+
+  @Test
+  void evenAStaleManagerRejectsACertificateFromBetweenABackupAndItsRestore() {
+    joins(NodeRole.WORKER);
+    NodeId other = controlApiFixture.node("m", Node.State.READY, NodeRole.MANAGER);
+    Snapshot backup = controlApiFixture.snapshot;
+    Node manager = backup.nodes().find(other).orElseThrow();
+    becomes(NodeRole.MANAGER);
+    PeerCertificate lost = renews();
+    Snapshot stale = Restoration.begin(backup, manager, controlApiFixture.now);
+    controlApiFixture.snapshot = stale;
+    becomes(NodeRole.MANAGER);
+    PeerCertificate fresh = renews();
+
+    assertStands(CertificateStanding.DEMOTED, stale, lost);
+    assertStands(CertificateStanding.DEMOTED, controlApiFixture.snapshot, lost);
+    assertStands(
+        CertificateStanding.REMOVED,
+        Restoration.begin(history.getFirst(), manager, controlApiFixture.now),
+        lost);
+    assertStands(CertificateStanding.AHEAD, stale, fresh);
     assertStands(CertificateStanding.MANAGER, controlApiFixture.snapshot, fresh);
   }
 }
