@@ -12,6 +12,8 @@ import dev.swarm.core.control.cluster.ClusterSecrets;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.manager.access.SocketReadsService;
+import dev.swarm.manager.alert.AlertSender;
+import dev.swarm.manager.alert.AlertsService;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;
@@ -71,6 +73,7 @@ record ApiServices(
     ClusterImages images,
     ImageStorage pushedImages,
     Checkup checkup,
+    AlertSender webhooks,
     ClusterSecrets secrets,
     Clock clock,
     IdSource ids,
@@ -153,8 +156,14 @@ record ApiServices(
                 new RecoveryService(control, log.log(), dispatcher::returned, clock),
                 MANAGER,
                 OF_NODES)
-            .allow(ADMIN, "ReadIndex", "DescribeRestore")
+            .allow(ADMIN, "ReadIndex", "RecordBackup", "DescribeRestore")
             .allowAudited(ADMIN, "FinishRestore", "ReadmitNode"),
+        GrpcService.of(
+                new AlertsService(control, checkup::diagnose, webhooks, clock), MANAGER, OF_NODES)
+            .allow(VIEWER, "ListProblems")
+            .allow(ADMIN, "ListReceivers")
+            .allowAudited(
+                ADMIN, "AddReceiver", "RemoveReceiver", "TestReceiver", "SilenceReceivers"),
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES)
             .allow(ADMIN, "ListInvitations")
             .allowAudited(ADMIN, "CreateInvitation", "RemoveInvitation"),

@@ -12,6 +12,7 @@ import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.control.cluster.ClusterSecrets;
 import dev.swarm.core.control.node.CertificateStanding;
 import dev.swarm.core.control.node.NodeAdmission;
+import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.model.FeatureLevel;
@@ -29,6 +30,10 @@ import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.host.grpc.GrpcProviders;
+import dev.swarm.manager.alert.AlertMonitor;
+import dev.swarm.manager.alert.AlertSender;
+import dev.swarm.manager.alert.QuorumAlertStore;
+import dev.swarm.manager.alert.WebhookSender;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.HealthService;
 import dev.swarm.manager.api.Replies;
@@ -181,6 +186,7 @@ public final class Manager implements AutoCloseable {
   private final Measured measured;
   private final OwnCheckup ownCheckup;
   private final Checkup checkup;
+  private final AlertSender webhooks;
   private final Set<LocalAgentLink> links = ConcurrentHashMap.newKeySet();
   private final Set<CompletableFuture<Void>> keyWaiters = ConcurrentHashMap.newKeySet();
   private final Object closing = new Object();
@@ -305,6 +311,16 @@ public final class Manager implements AutoCloseable {
             localChannel,
             clock,
             blocking);
+    webhooks = new WebhookSender(control::snapshot, new NodeId(self), blocking);
+    control.listen(
+        new AlertMonitor(
+            control,
+            log.log(),
+            checkup::diagnose,
+            webhooks,
+            new QuorumAlertStore(options.directory()),
+            memberEvents,
+            clock));
     try {
       GrpcServers servers = serve();
       grpcServers = servers;
@@ -433,6 +449,7 @@ public final class Manager implements AutoCloseable {
                 images,
                 pushedImages,
                 checkup,
+                webhooks,
                 secrets,
                 clock,
                 ids,
@@ -686,6 +703,16 @@ public final class Manager implements AutoCloseable {
   /** Returns the latest result of {@link #health}, if any. */
   public Optional<HealthReport> lastHealth() {
     return checkup.last();
+  }
+
+  /** Like {@link #health}, with each problem's kind, object, severity, start time and remedy. */
+  public CompletionStage<Diagnosis> diagnose() {
+    return checkup.diagnose();
+  }
+
+  /** Returns the latest result of {@link #diagnose} or {@link #health}, if any. */
+  public Optional<Diagnosis> lastDiagnosis() {
+    return checkup.lastDiagnosis();
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.swarm.node;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
@@ -9,18 +10,28 @@ import dev.swarm.manager.RandomIds;
 import dev.swarm.manager.backup.BackupFile;
 import dev.swarm.manager.backup.BackupKey;
 import dev.swarm.manager.ca.RestoredCluster;
+import dev.swarm.v1.RecordBackupRequest;
+import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmVersion;
 import dev.swarm.worker.api.UnavailableException;
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates backups of a swarm's state, and reads them for a restore. */
 final class BackupCodec {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupCodec.class);
+  private static final int RECORD_SECONDS_MAX = 5;
+
   private final Clock clock;
   private final SecureRandom random;
 
@@ -33,11 +44,29 @@ final class BackupCodec {
    * Returns a backup of {@code state}, encrypted with {@code keyText} or, if that is empty, a new
    * key.
    */
-  Backup create(Snapshot state, String keyText) {
+  Backup create(Snapshot state, String keyText, Channel leader) {
     BackupKey key = keyText.isEmpty() ? BackupKey.create(random) : key(keyText);
     Instant now = clock.now();
     return new Backup(
-        key.text(), out -> BackupFile.write(state, key, now, SwarmVersion.CURRENT, random, out));
+        key.text(),
+        out -> {
+          BackupFile.write(state, key, now, SwarmVersion.CURRENT, random, out);
+          if (state.featureLevel() >= FeatureLevel.ALERTS) {
+            record(leader);
+          }
+        });
+  }
+
+  /** The backup is valid even if the swarm cannot record it. */
+  private static void record(Channel leader) {
+    try {
+      var _ =
+          RecoveryGrpc.newBlockingStub(leader)
+              .withDeadlineAfter(RECORD_SECONDS_MAX, TimeUnit.SECONDS)
+              .recordBackup(RecordBackupRequest.getDefaultInstance());
+    } catch (StatusRuntimeException e) {
+      LOG.warn("cannot record the time of the backup: {}", Reason.of(e));
+    }
   }
 
   /** A wrong key or a damaged file causes an {@link InvalidRequestException}. */

@@ -3,6 +3,7 @@ package dev.swarm.node;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.pki.UnlockKeyText;
 import dev.swarm.core.pki.Validity;
@@ -327,7 +328,8 @@ public final class SwarmNode implements AutoCloseable {
       return backupCodec.create(
           Waits.await(
               requireManager().upToDate(), READ_TIMEOUT, "cannot read the latest swarm state"),
-          key);
+          key,
+          requireManager().localChannel());
     } catch (IOException e) {
       throw new UnavailableException(
           "cannot create a backup without a leader, because only the leader has the latest state"
@@ -407,9 +409,16 @@ public final class SwarmNode implements AutoCloseable {
 
   /** The health of the cluster. Requires a running manager, but no leader. */
   public HealthReport health() {
+    return diagnose().report();
+  }
+
+  /** Like {@link #health}, with each problem's kind, object, severity, start time and remedy. */
+  public Diagnosis diagnose() {
     try {
       return Waits.await(
-          requireManager().health(), READ_TIMEOUT, "the manager did not report the swarm's health");
+          requireManager().diagnose(),
+          READ_TIMEOUT,
+          "the manager did not report the swarm's health");
     } catch (IOException e) {
       throw new UnavailableException(Reason.of(e), e);
     }

@@ -109,7 +109,7 @@ class GrpcAuthorizationTest {
           Volumes/ListVolumes Volumes/GetVolumeMove Maintenance/GetMaintenance WhatIf/Predict
           Revisions/ListRevisions Deploys/GetDeploy Deploys/GetServiceProgress
           Drains/GetDrainStatus TaskMoves/ListMoves Jobs/ListRuns Users/GetCaller
-          PushedImages/ListPushedImages
+          Alerts/ListProblems PushedImages/ListPushedImages
           """);
 
   private static final Set<String> FOR_DEPLOYERS =
@@ -136,6 +136,8 @@ class GrpcAuthorizationTest {
           Maintenance/AbortMaintenance Recovery/ReadIndex Recovery/DescribeRestore
           Recovery/FinishRestore Recovery/ReadmitNode Invitations/CreateInvitation
           Invitations/ListInvitations Invitations/RemoveInvitation Drains/DrainNode
+          Alerts/AddReceiver Alerts/ListReceivers Alerts/RemoveReceiver Alerts/TestReceiver
+          Alerts/SilenceReceivers Recovery/RecordBackup
           TaskMoves/Rebalance Users/GetUserAccess Users/SetUserAccess Users/CreateUser
           Users/ListUsers Users/UpdateUser Users/RenewUser Users/RemoveUser
           """);

@@ -4,13 +4,13 @@ import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
 import dev.swarm.core.control.cluster.FeatureLevels;
 import dev.swarm.core.health.HealthReport;
-import dev.swarm.core.health.HealthRules;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.FinishRestoreRequest;
 import dev.swarm.v1.ReadIndexRequest;
+import dev.swarm.v1.RecordBackupRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.WhatIfGrpc;
 import dev.swarm.v1.WhatIfRequest;
@@ -50,7 +50,7 @@ record ClusterCommands(SimClient client) {
               .services()
               .thenApply(
                   _ -> {
-                    HealthReport report = HealthRules.judge(client.leader().api().health());
+                    HealthReport report = client.leader().api().diagnose(_ -> true).report();
                     simulation.note("health: " + report.problems());
                     return report.status() == HealthReport.Status.HEALTHY
                         ? Result.SUCCEEDED
@@ -69,7 +69,14 @@ record ClusterCommands(SimClient client) {
       case "swarm backup" ->
           client
               .call(RecoveryGrpc.getReadIndexMethod(), ReadIndexRequest.getDefaultInstance())
-              .thenCompose(_ -> done(simulation.membership()::backUp));
+              .thenCompose(_ -> done(simulation.membership()::backUp))
+              .thenCompose(
+                  result ->
+                      client
+                          .submit(
+                              RecoveryGrpc.getRecordBackupMethod(),
+                              RecordBackupRequest.getDefaultInstance())
+                          .exceptionally(_ -> result));
       case "swarm restore" ->
           line.operands().isEmpty()
               ? client.submit(

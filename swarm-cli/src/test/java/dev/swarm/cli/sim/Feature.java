@@ -39,6 +39,7 @@ enum Feature {
   // The cluster.
   OLD_LEVEL,
   DRILL,
+  ALERTS,
   NETWORKS,
   ENGINE_NODES,
   ROLE_CHANGES,
@@ -85,7 +86,10 @@ enum Feature {
     int requests = random.of(List.of(30, 50, 80));
     int faults = random.of(List.of(0, 0, 2, 10, 30, 60));
     Set<Feature> enabled = EnumSet.of(random.of(List.of(SERVICES, STACKS)));
-    for (Feature feature : values()) {
+    if (SimRandom.of(seed).percent(10)) {
+      enabled.add(ALERTS);
+    }
+    for (Feature feature : EnumSet.complementOf(EnumSet.of(ALERTS))) {
       int percent =
           switch (feature) {
             case OLD_LEVEL, DRILL, CLIENTS -> 12;

@@ -105,7 +105,11 @@ enum InjectedBug {
   /** A deploy succeeds without waiting for its tasks. */
   DEPLOY_SUCCEEDS_EARLY("TRUTH: a reported success is false"),
   /** An ordered deploy does not wait for the promotion of a dependency. */
-  DEPLOY_PASSES_CANARIES("NO_HARM: a version spreads without promotion");
+  DEPLOY_PASSES_CANARIES("NO_HARM: a version spreads without promotion"),
+  /** An alert counts as delivered, but does not arrive. */
+  ALERT_LOST("ALERTS: no alert"),
+  /** The end of an alert is not sent. */
+  ALERT_NEVER_ENDS("ALERTS: no end");
 
   private final String violation;
 
@@ -197,6 +201,8 @@ enum InjectedBug {
           UNCONFIRMED_READ,
           DEAD_MANAGER,
           UNHEARD_END,
+          ALERT_LOST,
+          ALERT_NEVER_ENDS,
           HASTY_ROTATION ->
           sound;
     };

@@ -74,6 +74,7 @@ class RequestCoverageTest {
   /** Enables the features that make the method likely, which shortens the search. */
   private static Set<Feature> featuresFor(String method) {
     return switch (method.replaceAll(".*\\.|/.*", "")) {
+      case "Alerts" -> Set.of(Feature.ALERTS);
       case "Maintenance" -> Set.of(Feature.MAINTENANCE);
       case "Volumes" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.VOLUME_COMMANDS);
       case "PushedImages" -> Set.of(Feature.STACKS, Feature.PUSHED_IMAGES);

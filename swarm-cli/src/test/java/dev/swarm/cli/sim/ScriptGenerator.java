@@ -20,6 +20,7 @@ final class ScriptGenerator {
   private final OperatorGenerator operator;
   private final FaultGenerator faults;
   private final ImageGenerator images;
+  private final Optional<AlertGenerator> alerts;
   private final List<Feature> requestKinds = new ArrayList<>();
   private final List<Feature> faultKinds;
 
@@ -40,6 +41,11 @@ final class ScriptGenerator {
     operator = new OperatorGenerator(choose);
     faults = new FaultGenerator(choose);
     images = new ImageGenerator(SimRandom.of(~seed).split().split());
+    alerts =
+        Optional.of(
+                new AlertGenerator(
+                    new Choices(SimRandom.of(~seed).split(), features, choose.setup())))
+            .filter(_ -> features.contains(Feature.ALERTS));
     features.stream()
         .sorted()
         .forEach(one -> requestKinds.addAll(Collections.nCopies(weight(one), one)));
@@ -87,6 +93,16 @@ final class ScriptGenerator {
 
   Setup setup() {
     return choose.setup();
+  }
+
+  /** Returns the lines before the first turn. */
+  List<ScriptLine> opening() {
+    return Script.of(alerts.map(AlertGenerator::opening).orElse("")).lines();
+  }
+
+  /** Returns the lines after the last turn. */
+  List<ScriptLine> ending() {
+    return Script.of(alerts.map(AlertGenerator::ending).orElse("")).lines();
   }
 
   /** Returns how often a run calls {@link #next}. */

@@ -1,6 +1,8 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthFacts;
+import dev.swarm.core.health.HealthRules;
 import dev.swarm.core.health.ManagerHealth;
 import dev.swarm.core.health.NodeHealth;
 import dev.swarm.core.maintenance.MaintenanceFacts;
@@ -8,6 +10,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.alert.AlertsService;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;
@@ -36,6 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The gRPC services of one manager process, called without a transport. */
@@ -72,6 +76,11 @@ final class SimApi {
             new DrainService(control, whatIf, move -> move, clock, direct),
             new RevisionsService(control, direct),
             new UpdatesService(control),
+            new AlertsService(
+                control,
+                () -> CompletableFuture.completedStage(diagnose(_ -> true)),
+                new SimWebhooks(simulation),
+                clock),
             new SimPushedImagesService(control),
             new JobsService(control, direct),
             new TaskMovesService(control, clock, direct),
@@ -99,8 +108,12 @@ final class SimApi {
     return call.reply;
   }
 
+  Diagnosis diagnose(Predicate<SimManager> reachable) {
+    return HealthRules.diagnose(health(reachable), process.control().snapshot(), Optional.empty());
+  }
+
   /** Returns the input of a health report. Certificates, disks and clocks are not simulated. */
-  HealthFacts health() {
+  private HealthFacts health(Predicate<SimManager> reachable) {
     Snapshot state = process.control().snapshot();
     ManagerHealth.Trial works = new ManagerHealth.Trial(Duration.ZERO, "");
     List<ManagerHealth> managers =
@@ -114,6 +127,7 @@ final class SimApi {
                         Simulation.address(one.index()),
                         simulation.raft().leads(one.index()),
                         one.process()
+                            .filter(_ -> reachable.test(one))
                             .map(
                                 _ ->
                                     new ManagerHealth.Answer(
@@ -135,7 +149,7 @@ final class SimApi {
 
     @Override
     public HealthFacts health() {
-      return SimApi.this.health();
+      return SimApi.this.health(_ -> true);
     }
 
     @Override

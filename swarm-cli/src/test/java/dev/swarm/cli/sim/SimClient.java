@@ -65,6 +65,7 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
     return switch (words[Math.min(1, words.length - 1)]) {
       case "service", "task", "rebalance" -> new ServiceCommands(this).run();
       case "stack", "repeat-deploy", "abandon-upload" -> new StackCommands(this).run();
+      case "alert" -> new AlertCommands(this).run();
       case "node" -> new NodeCommands(this).run();
       case "image" -> new ImageCommands(this).run();
       case "volume" -> new VolumeCommands(this).run();

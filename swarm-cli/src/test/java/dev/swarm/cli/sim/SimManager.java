@@ -8,6 +8,8 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.alert.AlertMonitor;
+import dev.swarm.manager.alert.QuorumAlertStore;
 import dev.swarm.manager.ca.RootKeeper;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.loop.CommitListener;
@@ -35,6 +37,7 @@ final class SimManager {
   private final SimReplicatedLog log;
   private final SimRandom simRandom;
   private final Clock clock;
+  private final QuorumAlertStore quorumAlerts = new QuorumAlertStore(Optional.empty());
   private Duration ahead; // clock offset from the true time
   private Duration leaped = Duration.ZERO; // calendar time that the simulation skipped
   private Optional<Process> process = Optional.empty();
@@ -233,6 +236,15 @@ final class SimManager {
       keepers.add(roots);
       api = new SimApi(simulation, this, log, clock);
       control.listen(
+          new AlertMonitor(
+              control,
+              log,
+              () -> CompletableFuture.completedStage(api.diagnose(this::reaches)),
+              new SimWebhooks(simulation),
+              quorumAlerts,
+              port,
+              clock));
+      control.listen(
           new CommitListener() {
             @Override
             public void committed(Snapshot snapshot, List<Delta> deltas) {}
@@ -246,6 +258,10 @@ final class SimManager {
               leads = now;
             }
           });
+    }
+
+    private boolean reaches(SimManager other) {
+      return !simulation.network().isCut(new SimNetwork.DirectedLink(index, other.index));
     }
 
     private void enter(ReplicatedLog.Peer peer) {

@@ -312,7 +312,12 @@ final class Simulation {
   }
 
   long simulate(ScriptGenerator generator) {
-    return simulate(() -> IntStream.range(0, generator.turns()).forEach(_ -> takeTurn(generator)));
+    return simulate(
+        () -> {
+          generator.opening().forEach(user::run);
+          IntStream.range(0, generator.turns()).forEach(_ -> takeTurn(generator));
+          generator.ending().forEach(user::run);
+        });
   }
 
   /**

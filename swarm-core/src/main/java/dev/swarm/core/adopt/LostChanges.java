@@ -213,6 +213,9 @@ public final class LostChanges {
     if (!current.table(StoredKinds.PUSHED_IMAGES).isEmpty()) {
       add(Kind.CLUSTER, "pushed images", "will be deleted");
     }
+    if (!current.table(StoredKinds.ALERT_RECEIVERS).isEmpty()) {
+      add(Kind.CLUSTER, "alert receivers", "will be deleted");
+    }
     if (!current.stackRevisions().isEmpty()) {
       add(Kind.CLUSTER, "stack revisions", "will be deleted");
     }

@@ -10,7 +10,6 @@ import dev.swarm.core.store.StoredKinds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -35,7 +34,7 @@ final class DateHealthRules {
     }
     return state.table(StoredKinds.USERS).stream()
         .filter(user -> !user.isExpired(now) && user.isExpired(now.plus(USER_NOTICE)))
-        .filter(user -> !user.isExpired(user.meta().createdAt().plus(USER_LIFETIME_MIN)))
+        .filter(user -> !user.isExpired(user.issuedAt().plus(USER_LIFETIME_MIN)))
         .collect(Collectors.toMap(User::id, User::until));
   }
 
@@ -53,34 +52,51 @@ final class DateHealthRules {
     }
   }
 
-  static void judge(HealthFacts facts, List<String> problems) {
+  static void judge(HealthFacts facts, ProblemList problems) {
     if (TimeRewind.isFarAhead(facts.lastEntryAt(), facts.at())) {
       problems.add(
-          "the Raft log is dated %s ahead of this manager's clock, which slows timers and distorts this report: correct the managers' clocks; the leader then moves the stored times back within 10 minutes, if the swarm has feature level %d (otherwise, upgrade the managers)"
+          ProblemKind.RAFT_LOG_AHEAD,
+          "",
+          "the Raft log is dated %s ahead of this manager's clock, which slows timers and distorts this report"
               .formatted(
-                  DurationAndSizeFormatter.time(Duration.between(facts.at(), facts.lastEntryAt())),
-                  FeatureLevel.TIME_REWIND));
+                  DurationAndSizeFormatter.time(Duration.between(facts.at(), facts.lastEntryAt()))),
+          "correct the managers' clocks; the leader then moves the stored times back within 10 minutes, if the swarm has feature level %d (otherwise, upgrade the managers)"
+              .formatted(FeatureLevel.TIME_REWIND));
     }
     facts
         .rootCaUntil()
         .map(until -> Duration.between(facts.at(), until))
         .filter(left -> left.compareTo(ROOT_CA_NOTICE) < 0)
-        .ifPresent(left -> problems.add(describeRootCa(left)));
+        .ifPresent(left -> judgeRootCa(left, problems));
     new TreeMap<>(facts.expiringUsers())
         .forEach(
             (name, until) ->
                 problems.add(
-                    "the credential of user %s expires in %s: to remove the user, run 'swarm user rm %1$s', and create the user again if it is still needed"
+                    ProblemKind.USER_EXPIRING,
+                    name,
+                    "the credential of user %s expires in %s"
                         .formatted(
                             name,
-                            DurationAndSizeFormatter.time(Duration.between(facts.at(), until)))));
+                            DurationAndSizeFormatter.time(Duration.between(facts.at(), until))),
+                    "renew it with 'swarm user renew %1$s', or remove the user with 'swarm user rm %1$s'"
+                        .formatted(name)));
   }
 
-  private static String describeRootCa(Duration left) {
-    return left.isPositive()
-        ? "the swarm's root CA expires in %s, after which no node can connect: to rotate it, run 'swarm ca --rotate' (with --ca-cert for a CA of your own); the rotation waits until each Down node returns or is removed"
-            .formatted(DurationAndSizeFormatter.time(left))
-        : "the swarm's root CA has expired, so no node can reconnect: if this manager's clock is"
-            + " wrong, correct it; otherwise, create a new swarm";
+  private static void judgeRootCa(Duration left, ProblemList problems) {
+    if (left.isPositive()) {
+      problems.add(
+          ProblemKind.ROOT_CA_EXPIRING,
+          "",
+          "the swarm's root CA expires in %s, after which no node can connect"
+              .formatted(DurationAndSizeFormatter.time(left)),
+          "to rotate it, run 'swarm ca --rotate' (with --ca-cert for a CA of your own); the"
+              + " rotation waits until each Down node returns or is removed");
+    } else {
+      problems.add(
+          ProblemKind.ROOT_CA_EXPIRING,
+          "",
+          "the swarm's root CA has expired, so no node can reconnect",
+          "if this manager's clock is wrong, correct it; otherwise, create a new swarm");
+    }
   }
 }

@@ -3,8 +3,8 @@ package dev.swarm.core.health;
 import dev.swarm.core.health.ManagerHealth.Answer;
 import dev.swarm.core.health.ManagerHealth.Disk;
 import dev.swarm.core.health.ManagerHealth.Trial;
+import dev.swarm.core.model.NodeId;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * Reports a manager that is unresponsive, cannot reach the leader, commits slowly or is low on disk
@@ -20,43 +20,54 @@ final class ManagerHealthRules {
 
   /** Adds the manager's problems. If the cluster has no {@code quorum}, checks only disk space. */
   static void judge(
-      ManagerHealth manager, HealthFacts facts, boolean quorum, List<String> problems) {
+      ManagerHealth manager, HealthFacts facts, boolean quorum, ProblemList problems) {
+    String name = problems.nameOf(new NodeId(manager.id()), manager.name());
     String who = "manager " + manager.name();
     if (manager.answer().isEmpty()) {
       if (quorum) {
         problems.add(
-            "%s (%s) does not respond: %s. Start its daemon; if the manager is permanently lost, demote and remove it: run 'swarm node demote %s' and 'swarm node rm --force %s', then add a new manager"
-                .formatted(
-                    who, manager.address(), manager.silence(), manager.name(), manager.name()));
+            ProblemKind.MANAGER_DOWN,
+            name,
+            "%s (%s) does not respond: %s".formatted(who, manager.address(), manager.silence()),
+            ". ",
+            "Start its daemon; if the manager is permanently lost, demote and remove it: run 'swarm node demote %s' and 'swarm node rm --force %s', then add a new manager"
+                .formatted(name, name));
       }
       return;
     }
     Answer answer = manager.answer().get();
     if (quorum) {
-      judge(who, answer, problems);
+      judge(name, who, answer, problems);
     }
     if (isShort(answer.disk())) {
       problems.add(
-          "%s has %s left on the disk that holds its Raft log (log size: %s): free up space in its --data-dir; a manager stops if it cannot write the log"
+          ProblemKind.MANAGER_DISK_FULL,
+          name,
+          "%s has %s left on the disk that holds its Raft log (log size: %s)"
               .formatted(
                   who,
                   DurationAndSizeFormatter.bytes(answer.disk().freeBytes()),
-                  DurationAndSizeFormatter.bytes(answer.disk().logBytes())));
+                  DurationAndSizeFormatter.bytes(answer.disk().logBytes())),
+          "free up space in its --data-dir; a manager stops if it cannot write the log");
     }
   }
 
-  private static void judge(String who, Answer answer, List<String> problems) {
+  private static void judge(String name, String who, Answer answer, ProblemList problems) {
     Trial failed = answer.read().worked() ? answer.commit() : answer.read();
     if (!failed.worked()) {
       problems.add(
-          who
-              + " responds, but its requests to the leader fail: "
-              + failed.failure()
-              + ". Check that it can reach the other managers");
+          ProblemKind.MANAGER_FAILING,
+          name,
+          who + " responds, but its requests to the leader fail: " + failed.failure(),
+          ". ",
+          "Check that it can reach the other managers");
     } else if (answer.commit().took().compareTo(SLOW) > 0) {
       problems.add(
-          "a test write to the Raft log through %s took %s: check for a slow disk or network between the managers"
-              .formatted(who, DurationAndSizeFormatter.time(answer.commit().took())));
+          ProblemKind.COMMITS_SLOW,
+          name,
+          "a test write to the Raft log through %s took %s"
+              .formatted(who, DurationAndSizeFormatter.time(answer.commit().took())),
+          "check for a slow disk or network between the managers");
     }
   }
 

@@ -1,7 +1,5 @@
 package dev.swarm.core.health;
 
-import java.util.List;
-
 /** Reports an overlay network that is nearly out of addresses or overlaps a host's network. */
 final class NetworkHealthRules {
   /**
@@ -12,35 +10,35 @@ final class NetworkHealthRules {
 
   private NetworkHealthRules() {}
 
-  static void judge(NetworkHealth network, List<String> problems) {
+  static void judge(NetworkHealth network, ProblemList problems) {
     long free = network.addresses() - network.addressesTaken();
     if (!network.removed()
         && network.addresses() > 0
         && free <= network.addresses() / FREE_FRACTION) {
       problems.add(
-          "network %s has %d of %d addresses left: move its services to a network with a larger --subnet"
-              .formatted(network.name(), Math.max(0, free), network.addresses()));
+          ProblemKind.NETWORK_FULL,
+          network.name(),
+          "network %s has %d of %d addresses left"
+              .formatted(network.name(), Math.max(0, free), network.addresses()),
+          "move its services to a network with a larger --subnet");
     }
-    network.overlap().ifPresent(overlap -> problems.add(describe(network.name(), overlap)));
+    network.overlap().ifPresent(overlap -> judge(network.name(), overlap, problems));
   }
 
-  private static String describe(String name, NetworkHealth.Overlap overlap) {
-    String cause =
-        "subnet %s of network %s overlaps %s, which node %s uses, so "
-            .formatted(overlap.subnet(), name, overlap.hostNetwork(), overlap.node());
-    if (!overlap.ingress()) {
-      return cause
-          + "its tasks cannot reach hosts in that subnet: create a network with an unused --subnet,"
-          + " move the services with 'swarm service update --network-add NEW --network-rm "
-          + name
-          + "', and remove the old network";
-    }
-    return cause
-        + "published ports can fail for clients and nodes in that subnet: remove all published"
-        + " ports with 'swarm service update --publish-rm', run 'swarm network rm "
-        + name
-        + "' and 'swarm network create --ingress --subnet UNUSED_SUBNET "
-        + name
-        + "', then publish the ports again";
+  private static void judge(String name, NetworkHealth.Overlap overlap, ProblemList problems) {
+    String effect =
+        overlap.ingress()
+            ? "published ports can fail for clients and nodes in that subnet"
+            : "its tasks cannot reach hosts in that subnet";
+    problems.add(
+        ProblemKind.SUBNET_OVERLAP,
+        name,
+        "subnet %s of network %s overlaps %s, which node %s uses, so %s"
+            .formatted(overlap.subnet(), name, overlap.hostNetwork(), overlap.node(), effect),
+        overlap.ingress()
+            ? "remove all published ports with 'swarm service update --publish-rm', run 'swarm network rm %1$s' and 'swarm network create --ingress --subnet UNUSED_SUBNET %1$s', then publish the ports again"
+                .formatted(name)
+            : "create a network with an unused --subnet, move the services with 'swarm service update --network-add NEW --network-rm %s', and remove the old network"
+                .formatted(name));
   }
 }

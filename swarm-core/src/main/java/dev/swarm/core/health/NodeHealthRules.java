@@ -16,31 +16,44 @@ final class NodeHealthRules {
   private NodeHealthRules() {}
 
   /** Adds the node's problems; {@code called} is the name or ID to use in suggested commands. */
-  static void judge(NodeHealth node, String called, Instant now, List<String> problems) {
+  static void judge(NodeHealth node, String called, Instant now, ProblemList problems) {
     String who = "node " + node.name();
+    String age = DurationAndSizeFormatter.time(Duration.between(node.since(), now));
     boolean down = node.state() == Node.State.DOWN;
     if (down && !node.drained()) {
       problems.add(
-          "%s has been down for %s: start its daemon; if the node is permanently gone, remove it: run 'swarm node rm %s'; if the downtime is planned, drain it"
-              .formatted(
-                  who, DurationAndSizeFormatter.time(Duration.between(node.since(), now)), called));
+          ProblemKind.NODE_DOWN,
+          called,
+          who + " has been down for " + age,
+          "start its daemon; if the node is permanently gone, remove it: run 'swarm node rm %s'; if the downtime is planned, drain it"
+              .formatted(called));
     }
     if (node.state() == Node.State.DISCONNECTED && !node.drained()) {
       problems.add(
-          "the daemon of %s was stopped gracefully %s ago: start it again; the node is marked Down a minute after the stop"
-              .formatted(who, DurationAndSizeFormatter.time(Duration.between(node.since(), now))));
+          ProblemKind.NODE_DOWN,
+          called,
+          "the daemon of %s was stopped gracefully %s ago".formatted(who, age),
+          "start it again; the node is marked Down a minute after the stop");
     }
     for (String copy : node.beat().map(NodeHealth.Beat::copies).orElse(List.of())) {
       problems.add(
-          "%s at %s has a copy at %s, such as a cloned disk, which the managers refuse: to take it out of the swarm, run 'swarm leave --force' on the copy and join it as a new node; to use the copy instead, shut down the original and restart the copy's daemon"
-              .formatted(who, node.address(), copy));
+          ProblemKind.NODE_CLONED,
+          called,
+          "%s at %s has a copy at %s, such as a cloned disk, which the managers refuse"
+              .formatted(who, node.address(), copy),
+          "to take it out of the swarm, run 'swarm leave --force' on the copy and join it as a new"
+              + " node; to use the copy instead, shut down the original and restart the copy's"
+              + " daemon");
     }
     if (node.engineAway() && !down) {
       problems.add(
-          "the container engine of %s does not respond, so the node gets no new tasks: run 'systemctl status docker' on the node"
-              .formatted(who));
+          ProblemKind.ENGINE_DOWN,
+          called,
+          "the container engine of %s does not respond, so the node gets no new tasks"
+              .formatted(who),
+          "run 'systemctl status docker' on the node");
     }
-    node.conditions().forEach(condition -> problems.add(describe(condition, who, called)));
+    node.conditions().forEach(condition -> judge(condition, who, called, problems));
     node.certificateUntil()
         .ifPresent(until -> judgeCertificate(node, called, now, until, problems));
     node.beat()
@@ -49,30 +62,49 @@ final class NodeHealthRules {
         .ifPresent(
             ahead ->
                 problems.add(
-                    "the clock of %s is %s %s the leader's: enable time synchronization on both (chrony, systemd-timesyncd)"
+                    ProblemKind.CLOCK_SKEW,
+                    called,
+                    "the clock of %s is %s %s the leader's"
                         .formatted(
                             who,
                             DurationAndSizeFormatter.time(ahead.abs()),
-                            ahead.isNegative() ? "behind" : "ahead of")));
+                            ahead.isNegative() ? "behind" : "ahead of"),
+                    "enable time synchronization on both (chrony, systemd-timesyncd)"));
   }
 
-  private static String describe(NodeCondition condition, String who, String called) {
-    return switch (condition.kind()) {
+  private static void judge(
+      NodeCondition condition, String who, String called, ProblemList problems) {
+    switch (condition.kind()) {
       case LEGACY_NETWORK ->
-          "%s has a local bridge network, left by an earlier Swarm version, in place of overlay network %s, so traffic on that network does not reach other nodes: to drain the node and then activate it, run 'swarm node update --availability drain %s', wait until its tasks have stopped, disconnect any other containers from the network, then run 'swarm node update --availability active %s'"
-              .formatted(who, condition.detail(), called, called);
+          problems.add(
+              ProblemKind.LEGACY_NETWORK,
+              called,
+              "%s has a local bridge network, left by an earlier Swarm version, in place of overlay network %s, so traffic on that network does not reach other nodes"
+                  .formatted(who, condition.detail()),
+              "to drain the node and then activate it, run 'swarm node update --availability drain %s', wait until its tasks have stopped, disconnect any other containers from the network, then run 'swarm node update --availability active %s'"
+                  .formatted(called, called));
       case NETWORK_FAILED ->
-          "%s cannot apply its overlay network configuration (%s), so it gets no new tasks that use an overlay network or the routing mesh: fix the cause, which its daemon log shows in full, or drain the node; the node recovers automatically"
-              .formatted(who, condition.detail());
+          problems.add(
+              ProblemKind.NODE_NETWORK_FAILED,
+              called,
+              "%s cannot apply its overlay network configuration (%s), so it gets no new tasks that use an overlay network or the routing mesh"
+                  .formatted(who, condition.detail()),
+              "fix the cause, which its daemon log shows in full, or drain the node; the node"
+                  + " recovers automatically");
       case ADDRESS_GONE ->
-          "%s uses the address %s, which its machine no longer has: to change the address, run 'swarm update --advertise-addr ADDRESS' on the node, with --listen-addr if it listens on one address"
-              .formatted(who, condition.detail());
-      case LOW_DISK -> DiskHealthRules.describe(condition, who, called);
-    };
+          problems.add(
+              ProblemKind.NODE_ADDRESS_GONE,
+              called,
+              "%s uses the address %s, which its machine no longer has"
+                  .formatted(who, condition.detail()),
+              "to change the address, run 'swarm update --advertise-addr ADDRESS' on the node, with"
+                  + " --listen-addr if it listens on one address");
+      case LOW_DISK -> DiskHealthRules.judge(condition, who, called, problems);
+    }
   }
 
   private static void judgeCertificate(
-      NodeHealth node, String called, Instant now, Instant until, List<String> problems) {
+      NodeHealth node, String called, Instant now, Instant until, ProblemList problems) {
     Duration left = Duration.between(now, until);
     if (node.hasInvalidCertificate(now)) {
       String why =
@@ -88,12 +120,17 @@ final class NodeHealthRules {
                   + called
                   + "'";
       problems.add(
-          "the certificate of node %s %s, so the node cannot reconnect: start its daemon, %s"
-              .formatted(node.name(), why, remedy));
+          ProblemKind.CERTIFICATE_INVALID,
+          called,
+          "the certificate of node %s %s, so the node cannot reconnect".formatted(node.name(), why),
+          "start its daemon, " + remedy);
     } else if (left.compareTo(node.certificateLife().dividedBy(LATE_FRACTION)) < 0) {
       problems.add(
-          "the certificate of node %s expires in %s and should have been renewed: check its daemon log for the reason"
-              .formatted(node.name(), DurationAndSizeFormatter.time(left)));
+          ProblemKind.CERTIFICATE_NOT_RENEWED,
+          called,
+          "the certificate of node %s expires in %s and should have been renewed"
+              .formatted(node.name(), DurationAndSizeFormatter.time(left)),
+          "check its daemon log for the reason");
     }
   }
 }

@@ -3,7 +3,6 @@ package dev.swarm.core.health;
 import dev.swarm.core.model.TaskReason;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 
 /** Reports tasks that the scheduler has not placed, with the reason and a remedy. */
 final class PendingTaskHealthRules {
@@ -12,7 +11,7 @@ final class PendingTaskHealthRules {
 
   private PendingTaskHealthRules() {}
 
-  static void judge(PendingTasks tasks, Instant now, List<String> problems) {
+  static void judge(PendingTasks tasks, Instant now, ProblemList problems) {
     if (tasks.reason().isEmpty()
         && Duration.between(tasks.since(), now).compareTo(PLACED_WITHIN) < 0) {
       return;
@@ -25,13 +24,24 @@ final class PendingTaskHealthRules {
                 tasks.count() == 1 ? " is" : "s are",
                 tasks.reason().isEmpty() ? "not scheduled yet" : tasks.reason());
     if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_VOLUME) {
-      problems.add(pending); // the reason has its own remedy
+      // The reason has its own remedy.
+      int end = tasks.reason().contains(": ") ? pending.lastIndexOf(": ") : -1;
+      problems.add(
+          ProblemKind.TASKS_PENDING,
+          tasks.service(),
+          end < 0 ? pending : pending.substring(0, end),
+          end < 0
+              ? "to see the volume's state, run 'swarm volume ls'"
+              : pending.substring(end + 2));
       return;
     }
     problems.add(
-        "%s. %s, or reduce the service's requirements with 'swarm service update'"
+        ProblemKind.TASKS_PENDING,
+        tasks.service(),
+        pending,
+        ". ",
+        "%s, or reduce the service's requirements with 'swarm service update'"
             .formatted(
-                pending,
                 TaskReason.of(tasks.reason()) == TaskReason.Plain.NO_ADDRESS
                     ? "Move the service to a network with a larger --subnet"
                     : "Add a suitable node"));

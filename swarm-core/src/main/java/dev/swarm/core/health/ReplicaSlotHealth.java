@@ -1,6 +1,7 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
@@ -118,6 +119,20 @@ final class ReplicaSlotHealth {
     return hasFailed(last) && last.desired() != TaskState.REMOVE;
   }
 
+  /** Returns since when a desired replica has had no running task. */
+  Instant missingSince() {
+    return current.map(this::vacantSince).orElseGet(() -> tasks.getLast().endedAt());
+  }
+
+  /** Returns the node of the newest task that has one. */
+  NodeId lastNode() {
+    return tasks.reversed().stream()
+        .map(Task::node)
+        .filter(node -> !node.equals(NodeId.NONE))
+        .findFirst()
+        .orElse(NodeId.NONE);
+  }
+
   private Instant vacantSince(Task wanted) {
     if (wanted.state() == TaskState.RUNNING) {
       return downSince(wanted).orElse(now);
@@ -155,16 +170,18 @@ final class ReplicaSlotHealth {
         || historyShowsCrashLoop(current.get());
   }
 
+  Stream<Task> recentCrashes() {
+    return tasks.stream()
+        .filter(this::hasCrashed)
+        .filter(task -> task.endedAt().isAfter(now.minus(CRASH_LOOP_WINDOW)));
+  }
+
   private boolean historyShowsCrashLoop(Task wanted) {
     if (tasks.size() < CRASH_LOOP_FAILURES) {
       return false;
     }
     List<Task> crashes =
-        tasks.stream()
-            .filter(this::hasCrashed)
-            .filter(task -> task.endedAt().isAfter(now.minus(CRASH_LOOP_WINDOW)))
-            .filter(task -> task.template().runsLike(wanted.template()))
-            .toList();
+        recentCrashes().filter(task -> task.template().runsLike(wanted.template())).toList();
     if (crashes.size() < CRASH_LOOP_FAILURES) {
       return false;
     }

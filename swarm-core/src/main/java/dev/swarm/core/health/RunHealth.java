@@ -6,7 +6,6 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.v1.JobRun;
 import dev.swarm.v1.JobRun.State;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -52,20 +51,26 @@ final class RunHealth {
                         run.getMessage()));
   }
 
-  private static Stream<JobRun> sinceSuccess(Service service) {
+  static Stream<JobRun> sinceSuccess(Service service) {
     return JobRuns.of(service).stream()
         .flatMap(status -> status.getRunsList().reversed().stream())
         .takeWhile(run -> run.getState() != State.SUCCEEDED);
   }
 
-  static void judge(ServiceHealth service, List<String> problems) {
+  static void judge(ServiceHealth service, ProblemList problems) {
     service
         .failedRun()
         .or(service::missedRun)
-        .map(
+        .ifPresent(
             problem ->
-                "job %1$s: %2$s. See 'swarm service runs %1$s' and 'swarm service logs %1$s'; 'swarm service run %1$s' runs it now"
-                    .formatted(service.name(), problem))
-        .ifPresent(problems::add);
+                problems.add(
+                    service.failedRun().isPresent()
+                        ? ProblemKind.RUN_FAILED
+                        : ProblemKind.RUN_MISSED,
+                    service.name(),
+                    "job " + service.name() + ": " + problem,
+                    ". ",
+                    "See 'swarm service runs %1$s' and 'swarm service logs %1$s'; 'swarm service run %1$s' runs it now"
+                        .formatted(service.name())));
   }
 }

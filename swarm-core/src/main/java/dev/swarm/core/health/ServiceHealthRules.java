@@ -13,33 +13,49 @@ final class ServiceHealthRules {
    * there are more than {@code explained}, the number already reported as pending or on a Down
    * node.
    */
-  static void judge(ServiceHealth service, long explained, List<String> problems) {
+  static void judge(ServiceHealth service, long explained, ProblemList problems) {
     String name = service.name();
     RunHealth.judge(service, problems);
     List<String> stuck = service.stuckTasks();
     if (!stuck.isEmpty()) {
       problems.add(
-          "service %s: %s%s did not stop when asked, and may block a replacement: end the task's container, process or thread on its node, or restart the program that runs the task"
+          ProblemKind.TASK_STUCK,
+          name,
+          "service %s: %s%s did not stop when asked, and may block a replacement"
               .formatted(
                   name,
                   stuck.getFirst(),
-                  stuck.size() > 1 ? " (and " + (stuck.size() - 1) + " more)" : ""));
+                  stuck.size() > 1 ? " (and " + (stuck.size() - 1) + " more)" : ""),
+          "end the task's container, process or thread on its node, or restart the program that"
+              + " runs the task");
     }
     if (service.isCrashLooping()) {
       problems.add(
-          "service %s is in a crash loop, with %d of %d tasks running (%s): find the cause with 'swarm service logs %s' and 'swarm service ps --no-trunc %s', then update or roll back the service"
-              .formatted(name, service.running(), service.desired(), service.reason(), name, name));
+          ProblemKind.SERVICE_CRASH_LOOPING,
+          name,
+          "service %s is in a crash loop, with %d of %d tasks running (%s)"
+              .formatted(name, service.running(), service.desired(), service.reason()),
+          "find the cause with 'swarm service logs %s' and 'swarm service ps --no-trunc %s', then update or roll back the service"
+              .formatted(name, name));
     } else if (service.overdue() > explained + stuck.size()) {
       problems.add(
-          "service %s stays below its desired replica count, with %d of %d tasks running (%s): find the cause with 'swarm service ps --no-trunc %s'; 'swarm service update --force %s' restarts its tasks"
-              .formatted(name, service.running(), service.desired(), service.reason(), name, name));
+          ProblemKind.SERVICE_BELOW_REPLICAS,
+          name,
+          "service %s stays below its desired replica count, with %d of %d tasks running (%s)"
+              .formatted(name, service.running(), service.desired(), service.reason()),
+          "find the cause with 'swarm service ps --no-trunc %s'; 'swarm service update --force %s' restarts its tasks"
+              .formatted(name, name));
     }
     service
         .pausedUpdate()
         .ifPresent(
             message ->
                 problems.add(
-                    "service %s: %s. Find the cause with 'swarm service ps --no-trunc %s', then fix it with 'swarm service update' or run 'swarm service rollback %s'"
-                        .formatted(name, message, name, name)));
+                    ProblemKind.UPDATE_PAUSED,
+                    name,
+                    "service " + name + ": " + message,
+                    ". ",
+                    "Find the cause with 'swarm service ps --no-trunc %s', then fix it with 'swarm service update' or run 'swarm service rollback %s'"
+                        .formatted(name, name)));
   }
 }

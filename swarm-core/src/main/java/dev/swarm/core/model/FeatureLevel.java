@@ -95,6 +95,9 @@ public final class FeatureLevel {
    */
   public static final int VOLUME_MARKS = 8;
 
+  /** The format version that adds alert receivers and the time of the last backup. */
+  public static final int ALERTS = 8;
+
   private static final int KNOWN = REVERSIBLE_FAILOVER;
 
   private FeatureLevel() {}

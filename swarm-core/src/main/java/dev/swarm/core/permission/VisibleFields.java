@@ -124,6 +124,8 @@ final class VisibleFields {
           DrainStatus: node_id hostname draining complete warnings started_at deadline tasks
             volume_moves volume_errors;
           DrainedTask: task_id service_id name state done forced destination message;
+          ListProblemsResponse: problems;
+          Problem: kind object severity since summary remedy caused_by;
           MaintenanceStatus: state started_at options nodes current message warnings;
           MaintenanceStatus.Entry: id name phase;
           MaintenanceOptions: reboot allow_quorum_loss allow_pending drain_deadline timeout monitor;

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
@@ -20,6 +21,7 @@ import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.store.KindCodec.Field;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.core.wire.ToWire;
+import dev.swarm.log.v1.AlertReceiverRecord;
 import dev.swarm.log.v1.Change;
 import dev.swarm.log.v1.Change.KindCase;
 import dev.swarm.log.v1.DeployPartRecord;
@@ -353,6 +355,28 @@ public final class StoredKinds {
                   Change.Builder::setRemoveRequestReceipt),
               ImageHeader::getRequestReceipts,
               ImageHeader.Builder::setRequestReceipts));
+
+  public static final StoredKind<AlertReceiver> ALERT_RECEIVERS =
+      define(
+          AlertReceiver.class,
+          FeatureLevel.ALERTS,
+          AlertReceiver::id,
+          AlertReceiver::meta,
+          AlertReceiver::withMeta,
+          new KindCodec<>(
+              AlertReceiverRecord.parser(),
+              AlertReceiverCodec::encode,
+              AlertReceiverCodec::decode,
+              new Field<>(
+                  KindCase.PUT_ALERT_RECEIVER,
+                  Change::getPutAlertReceiver,
+                  Change.Builder::setPutAlertReceiver),
+              new Field<>(
+                  KindCase.REMOVE_ALERT_RECEIVER,
+                  Change::getRemoveAlertReceiver,
+                  Change.Builder::setRemoveAlertReceiver),
+              ImageHeader::getAlertReceivers,
+              ImageHeader.Builder::setAlertReceivers));
 
   private StoredKinds() {}
 

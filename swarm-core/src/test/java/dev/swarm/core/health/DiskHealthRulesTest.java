@@ -12,6 +12,7 @@ import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NodeDescription;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -40,7 +41,8 @@ class DiskHealthRulesTest {
         HealthFacts.of(
             cluster.now(), state, List.of(), NodeHealth.of(state, Map.of()), List.of(), true);
 
-    List<String> problems = DiskHealthRules.withAdvice(HealthRules.judge(facts), state).problems();
+    List<String> problems =
+        HealthRules.diagnose(facts, state, Optional.empty()).report().problems();
     assertEquals(
         suggestions,
         problems.stream().filter(text -> text.contains("--image-prune-threshold")).count());

@@ -8,7 +8,6 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NetworkSpec;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,10 +33,7 @@ class HostSubnetOverlapTest {
   }
 
   private List<String> problems() {
-    List<String> problems = new ArrayList<>();
-    NetworkHealth.of(clusterFixture.snapshot())
-        .forEach(network -> NetworkHealthRules.judge(network, problems));
-    return problems;
+    return Diagnoses.of(clusterFixture).report().problems();
   }
 
   @Test

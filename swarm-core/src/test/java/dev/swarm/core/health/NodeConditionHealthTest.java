@@ -11,7 +11,6 @@ import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.PluginDescription;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -43,9 +42,9 @@ class NodeConditionHealthTest {
   })
   void conditionIsReportedWithARemedy(Kind kind, String detail, String problem, String remedy) {
     report(new NodeCondition(kind, detail).toPlugin());
-    List<String> problems = new ArrayList<>();
-    NodeHealthRules.judge(health(), "w1", clusterFixture.now(), problems);
-    assertEquals(1, problems.size(), problems::toString);
+    List<String> problems = Diagnoses.of(clusterFixture).report().problems();
+    assertEquals(
+        1, problems.stream().filter(text -> text.contains("w1")).count(), problems::toString);
     assertTrue(problems.getFirst().contains(problem), problems::toString);
     assertTrue(problems.getFirst().contains(remedy), problems::toString);
   }

@@ -1,6 +1,7 @@
 package dev.swarm.core.store;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
@@ -24,6 +25,8 @@ import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
+import dev.swarm.v1.ReceiverInfo;
+import dev.swarm.v1.ReceiverSpec;
 import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackSpec;
@@ -131,6 +134,15 @@ final class RandomObjectChanges {
             put
                 ? new Change.Put<>(StoredKinds.USER_ACCESS, userAccess(dice))
                 : new Change.Remove(StoredKinds.USER_ACCESS, UserAccess.ID),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.ALERT_RECEIVERS,
+                    new AlertReceiver(
+                        Meta.NONE,
+                        ReceiverInfo.newBuilder()
+                            .setSpec(ReceiverSpec.newBuilder().setName(id))
+                            .build()))
+                : new Change.Remove(StoredKinds.ALERT_RECEIVERS, id),
             new Change.SetDataVersion(
                 dice.nextBoolean() ? DataKind.DATA_KIND_SECRET : DataKind.DATA_KIND_CONFIG,
                 id,

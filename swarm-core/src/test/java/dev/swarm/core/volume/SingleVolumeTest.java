@@ -17,7 +17,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.control.volume.VolumeWaits;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.drain.DrainReport;
+import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.health.MissingData;
+import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -218,6 +220,9 @@ class SingleVolumeTest extends VolumeScenario {
     assertEquals(
         List.of(service("web")),
         StrayReader.of(cluster.snapshot()).stream().map(StrayReader::service).toList());
+    assertEquals(
+        List.of("VolumeReaderMisplaced service/web"),
+        Diagnoses.of(cluster).problems().stream().map(ProblemKind::key).toList());
 
     cluster.report(task("apart").id(), TaskState.FAILED);
     pass(Duration.ofMinutes(1));

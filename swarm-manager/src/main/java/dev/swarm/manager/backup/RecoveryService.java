@@ -4,6 +4,7 @@ import dev.swarm.core.adopt.DockerImport;
 import dev.swarm.core.control.node.Readmission;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.node.Returned;
+import dev.swarm.core.health.LastBackup;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.plan.Decision;
@@ -22,6 +23,8 @@ import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.ReadIndexResponse;
 import dev.swarm.v1.ReadmitNodeRequest;
 import dev.swarm.v1.ReadmitNodeResponse;
+import dev.swarm.v1.RecordBackupRequest;
+import dev.swarm.v1.RecordBackupResponse;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.UnknownTask;
 import io.grpc.stub.StreamObserver;
@@ -62,6 +65,12 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
     Replies.answer(
         log.confirm().thenApply(led -> ReadIndexResponse.newBuilder().setIndex(index).build()),
         observer);
+  }
+
+  @Override
+  public void recordBackup(
+      RecordBackupRequest request, StreamObserver<RecordBackupResponse> observer) {
+    Replies.answer(requests.submit(LastBackup.record()), observer);
   }
 
   @Override

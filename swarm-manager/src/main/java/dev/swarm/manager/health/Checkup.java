@@ -1,6 +1,6 @@
 package dev.swarm.manager.health;
 
-import dev.swarm.core.health.DiskHealthRules;
+import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.HealthRules;
@@ -60,8 +60,8 @@ public final class Checkup {
   private final Clock clock;
   private final Executor blocking;
   private final Promises promises = new Promises();
-  private @Nullable CompletableFuture<HealthReport> underWay;
-  private volatile Optional<HealthReport> last = Optional.empty();
+  private @Nullable CompletableFuture<Diagnosis> underWay;
+  private volatile Optional<Diagnosis> last = Optional.empty();
 
   /**
    * Creates a health checker on the manager with node ID {@code self}.
@@ -89,8 +89,13 @@ public final class Checkup {
   }
 
   /** Returns a fresh report. Concurrent callers share one check. */
-  public synchronized CompletionStage<HealthReport> report() {
-    CompletableFuture<HealthReport> running = underWay;
+  public CompletionStage<HealthReport> report() {
+    return diagnose().thenApply(Diagnosis::report);
+  }
+
+  /** Like {@link #report}, with the details of the problems. */
+  public synchronized CompletionStage<Diagnosis> diagnose() {
+    CompletableFuture<Diagnosis> running = underWay;
     if (running == null || running.isDone()) {
       running = begin();
       underWay = running;
@@ -98,7 +103,7 @@ public final class Checkup {
     return promises.follow(running);
   }
 
-  private CompletableFuture<HealthReport> begin() {
+  private CompletableFuture<Diagnosis> begin() {
     try {
       return CompletableFuture.supplyAsync(this::examine, blocking);
     } catch (RejectedExecutionException e) {
@@ -114,10 +119,14 @@ public final class Checkup {
 
   /** Returns the most recent report, if any. Never blocks. */
   public Optional<HealthReport> last() {
+    return last.map(Diagnosis::report);
+  }
+
+  public Optional<Diagnosis> lastDiagnosis() {
     return last;
   }
 
-  private HealthReport examine() {
+  private Diagnosis examine() {
     CompletableFuture<Optional<ListBeatsResponse>> heard =
         CompletableFuture.supplyAsync(this::askLeader, blocking);
     List<CompletableFuture<ManagerHealth>> asked =
@@ -131,16 +140,17 @@ public final class Checkup {
             .toList();
     Optional<ListBeatsResponse> said = heard.join();
     Snapshot now = state.get();
-    HealthReport report =
-        HealthRules.judge(
+    Diagnosis report =
+        HealthRules.diagnose(
             HealthFacts.of(
                 clock.now().truncatedTo(ChronoUnit.MILLIS),
                 now,
                 managers,
                 NodeHealth.of(now, said.map(Checkup::beats).orElse(Map.of())),
                 said.<List<String>>map(ListBeatsResponse::getSetAsideList).orElse(List.of()),
-                said.isPresent()));
-    report = DiskHealthRules.withAdvice(report, now);
+                said.isPresent()),
+            now,
+            last);
     last = Optional.of(report);
     return report;
   }

@@ -1,8 +1,10 @@
 package dev.swarm.manager.micrometer;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
+import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
@@ -79,6 +81,7 @@ public final class ClusterGauges implements MeterBinder {
         "API requests waiting for this manager to process them",
         () -> manager.get().map(Manager::waiting).orElse(0));
     health(registry);
+    problems(registry);
     services(
         registry,
         "below.replicas",
@@ -227,6 +230,33 @@ public final class ClusterGauges implements MeterBinder {
         "log.bytes",
         "Size of the largest Raft log among the managers",
         report -> disks(report).map(ManagerHealth.Disk::logBytes).max(Long::compare));
+  }
+
+  private void problems(MeterRegistry registry) {
+    for (ProblemKind kind : ProblemKind.values()) {
+      Gauge.builder(
+              "swarm.health.problem",
+              () ->
+                  diagnosis()
+                      .map(
+                          found -> (double) found.problems().stream().filter(kind::matches).count())
+                      .orElse(Double.NaN))
+          .description("Problems of one kind that 'swarm health' reports")
+          .tags("kind", kind.id(), "severity", lower(kind.severity()))
+          .register(registry);
+    }
+    health(
+        registry,
+        "backup.age.seconds",
+        "Time since the last backup of the swarm",
+        report ->
+            diagnosis()
+                .flatMap(Diagnosis::lastBackup)
+                .map(at -> seconds(Duration.between(at, report.facts().at()))));
+  }
+
+  private Optional<Diagnosis> diagnosis() {
+    return manager.get().flatMap(Manager::lastDiagnosis);
   }
 
   private void services(

@@ -1,10 +1,12 @@
 package dev.swarm.manager.micrometer;
 
 import dev.swarm.core.health.ServiceHealth;
+import dev.swarm.v1.Problem;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.ToIntFunction;
 
 /**
@@ -16,8 +18,13 @@ public final class ServiceGauges {
   private record Family(MultiGauge gauge, ToIntFunction<ServiceHealth> value) {}
 
   private final List<Family> families;
+  private final MultiGauge problemStarts;
 
   public ServiceGauges(MeterRegistry registry) {
+    problemStarts =
+        MultiGauge.builder("swarm.health.problem.start.time.seconds")
+            .description("When the problem began, in Unix time")
+            .register(registry);
     families =
         List.of(
             family(
@@ -71,6 +78,23 @@ public final class ServiceGauges {
           .gauge()
           .register(services.stream().map(service -> row(family, service)).toList(), true);
     }
+  }
+
+  /** Sets one gauge for each problem, whose object can be a service. */
+  public synchronized void updateProblems(List<Problem> problems) {
+    problemStarts.register(problems.stream().map(ServiceGauges::row).toList(), true);
+  }
+
+  private static MultiGauge.Row<?> row(Problem problem) {
+    return MultiGauge.Row.of(
+        Tags.of(
+            "kind",
+            problem.getKind(),
+            "object",
+            problem.getObject(),
+            "severity",
+            problem.getSeverity().name().toLowerCase(Locale.ROOT)),
+        problem.getSince().getSeconds());
   }
 
   private static MultiGauge.Row<?> row(Family family, ServiceHealth service) {

@@ -19,6 +19,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -74,6 +75,18 @@ final class RetryingManagerConnection {
         factory.andThen(stub -> stub.withMaxInboundMessageSize(Integer.MAX_VALUE)),
         request,
         () -> {});
+  }
+
+  /** Removes an object. If an attempt may have taken effect, a missing object counts as removed. */
+  <S extends AbstractStub<S>, R> void remove(Function<Channel, S> factory, Function<S, R> request) {
+    AtomicBoolean mayBeRemoved = new AtomicBoolean();
+    try {
+      var _ = retry(factory, request, () -> mayBeRemoved.set(true));
+    } catch (NotFoundException e) {
+      if (!mayBeRemoved.get()) {
+        throw e;
+      }
+    }
   }
 
   /**

@@ -237,6 +237,11 @@ public final class SwarmClient implements AutoCloseable {
     return new Maintenance(retryingManagerConnection);
   }
 
+  /** Returns the operations on problems and alert receivers. */
+  public Alerts alerts() {
+    return new Alerts(retryingManagerConnection);
+  }
+
   /** Returns the operations on users. */
   public Users users() {
     return new Users(retryingManagerConnection);

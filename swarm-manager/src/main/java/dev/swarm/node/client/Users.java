@@ -17,7 +17,6 @@ import dev.swarm.worker.api.InvalidRequestException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -93,18 +92,7 @@ public final class Users {
   public void remove(String name) {
     Arguments.notNull("name", name);
     RemoveUserRequest request = RemoveUserRequest.newBuilder().setName(name).build();
-    AtomicBoolean mayBeRemoved = new AtomicBoolean();
-    try {
-      var _ =
-          connection.retry(
-              UsersGrpc::newBlockingStub,
-              users -> users.removeUser(request),
-              () -> mayBeRemoved.set(true));
-    } catch (NotFoundException e) {
-      if (!mayBeRemoved.get()) {
-        throw e;
-      }
-    }
+    connection.remove(UsersGrpc::newBlockingStub, users -> users.removeUser(request));
   }
 
   private <R> R call(Function<UsersBlockingStub, R> request) {

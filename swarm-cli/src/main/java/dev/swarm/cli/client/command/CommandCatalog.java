@@ -68,6 +68,7 @@ import dev.swarm.cli.client.command.stack.StackRmCommand;
 import dev.swarm.cli.client.command.stack.StackRollbackCommand;
 import dev.swarm.cli.client.command.stack.StackServicesCommand;
 import dev.swarm.cli.client.command.stack.StackStatusCommand;
+import dev.swarm.cli.client.command.system.AlertCommands;
 import dev.swarm.cli.client.command.system.DialStdioCommand;
 import dev.swarm.cli.client.command.system.DoctorCommand;
 import dev.swarm.cli.client.command.system.HealthCommand;
@@ -118,6 +119,11 @@ final class CommandCatalog {
           "ca",
           "unlock",
           "unlock-key",
+          "alert add",
+          "alert ls",
+          "alert rm",
+          "alert test",
+          "alert silence",
           "user enable",
           "user disable",
           "user create",
@@ -207,7 +213,7 @@ final class CommandCatalog {
   static final List<String> GROUPS =
       List.of(
           "node", "service", "task", "secret", "config", "network", "volume", "image", "stack",
-          "compose", "user", "context");
+          "compose", "alert", "user", "context");
 
   /**
    * A section of {@code swarm --help}, such as "Backup" with {@code backup} and {@code restore}.
@@ -232,7 +238,8 @@ final class CommandCatalog {
                   "image",
                   "secret",
                   "config")),
-          new HelpSection("Monitoring", List.of("health", "stats", "whatif", "info", "dashboard")),
+          new HelpSection(
+              "Monitoring", List.of("health", "alert", "stats", "whatif", "info", "dashboard")),
           new HelpSection("Security", List.of("user", "ca", "unlock", "unlock-key")),
           new HelpSection("Backup", List.of("backup", "restore")),
           new HelpSection(
@@ -271,6 +278,11 @@ final class CommandCatalog {
           case "ca" -> CaCommand.command();
           case "unlock" -> UnlockCommand.command();
           case "unlock-key" -> UnlockKeyCommand.command();
+          case "alert add" -> AlertCommands.add();
+          case "alert ls", "alert list" -> AlertCommands.ls();
+          case "alert rm", "alert remove" -> AlertCommands.rm();
+          case "alert test" -> AlertCommands.test();
+          case "alert silence" -> AlertCommands.silence();
           case "user enable" -> UserAccessCommands.enable();
           case "user disable" -> UserAccessCommands.disable();
           case "user create" -> UserCreateCommand.command();

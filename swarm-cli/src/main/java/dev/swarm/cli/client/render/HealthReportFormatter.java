@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 
 /**
@@ -22,6 +23,14 @@ public final class HealthReportFormatter {
     TerminalTextBuilder terminalTextBuilder = new TerminalTextBuilder();
     terminalTextBuilder.line(verdict(report));
     report.path("Problems").forEach(problem -> terminalTextBuilder.line("- " + problem.asText()));
+    Instant now = TableValueFormatter.time(report.path("At"));
+    if (report.has("LastBackup")) {
+      terminalTextBuilder.line("Last backup: " + ago(report.path("LastBackup"), now));
+    }
+    table(terminalTextBuilder, report.path("ProblemDetails"), "PROBLEM\tOBJECT\tSEVERITY\tSINCE");
+    report
+        .path("ProblemDetails")
+        .forEach(problem -> terminalTextBuilder.line(problem(problem, now)));
     table(
         terminalTextBuilder,
         report.path("Managers"),
@@ -81,6 +90,18 @@ public final class HealthReportFormatter {
   private static String text(JsonNode of, String field) {
     String text = of.path(field).asText().replace('\t', ' ');
     return text.isEmpty() ? NOTHING : text;
+  }
+
+  private static String problem(JsonNode problem, Instant now) {
+    return cells(
+        text(problem, "Kind"),
+        text(problem, "Object"),
+        text(problem, "Severity"),
+        ago(problem.path("Since"), now));
+  }
+
+  private static String ago(JsonNode time, Instant now) {
+    return TableValueFormatter.ago(TableValueFormatter.time(time), now);
   }
 
   private static String manager(JsonNode manager) {

@@ -1,6 +1,7 @@
 package dev.swarm.cli.node.metrics;
 
 import dev.swarm.cli.node.engineapi.http.Route;
+import dev.swarm.core.health.Diagnosis;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.metrics.Measures;
 import dev.swarm.manager.micrometer.ClusterGauges;
@@ -152,6 +153,13 @@ public final class NodeMetrics implements AutoCloseable {
                 now.manager()
                     .flatMap(Manager::lastHealth)
                     .map(report -> report.facts().services())
+                    .orElse(List.of())));
+    services.ifPresent(
+        gauges ->
+            gauges.updateProblems(
+                now.manager()
+                    .flatMap(Manager::lastDiagnosis)
+                    .map(Diagnosis::problems)
                     .orElse(List.of())));
     // A scrape starts a health check unless one is running. Scrapes show the last finished check.
     now.manager().ifPresent(Manager::health);

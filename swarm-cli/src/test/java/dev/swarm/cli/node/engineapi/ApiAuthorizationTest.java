@@ -49,6 +49,11 @@ class ApiAuthorizationTest {
           POST /swarm/maintenance/abort
           GET /stacks/{name}/logs
           POST /swarm/whatif
+          GET /swarm/alerts
+          POST /swarm/alerts
+          POST /swarm/alerts/silence
+          POST /swarm/alerts/{name}/test
+          DELETE /swarm/alerts/{name}
           GET /swarm/join-tokens
           POST /swarm/join-tokens
           DELETE /swarm/join-tokens/{id}

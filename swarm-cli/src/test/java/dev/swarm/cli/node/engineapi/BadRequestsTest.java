@@ -67,6 +67,12 @@ class BadRequestsTest {
       POST /swarm/images/pushes | /v1.9/swarm/images/pushes | | 400 | client version 1.9 is too old
       POST /swarm/images/pushes/{id}/finish | /v1.9/swarm/images/pushes/x/finish | | 400 | client version 1.9 is too old
       POST /swarm/images/pushes/{id}/layer | /swarm/images/pushes/x/layer?deflate=1 | {"not":"deflate"} | 400 | cannot read the layer
+      GET /swarm/alerts | /v1.9/swarm/alerts | | 400 | client version 1.9 is too old
+      POST /swarm/alerts | /swarm/alerts | {"Name":"ops","URL":"hooks"} | 400 | must be like https://
+      POST /swarm/alerts | /swarm/alerts | {"Name":"ops","Format":"mail"} | 400 | is not one of json
+      POST /swarm/alerts/silence | /swarm/alerts/silence | {"For":"2h"} | 400 | For
+      POST /swarm/alerts/{name}/test | /swarm/alerts/nope/test | | 404 | alert receiver nope not found
+      DELETE /swarm/alerts/{name} | /swarm/alerts/nope | | 404 | alert receiver nope not found
       GET /swarm/join-tokens | /v1.9/swarm/join-tokens | | 400 | client version 1.9 is too old
       POST /swarm/join-tokens | /swarm/join-tokens | {"Availability":"active"} | 400 | Role: must be set
       POST /swarm/join-tokens | /swarm/join-tokens | {"Role":"worker","Availability":"active","UsesMax":-1} | 400 | UsesMax

@@ -3,9 +3,10 @@ package dev.swarm.cli.node.engineapi;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
 import dev.swarm.cli.node.engineapi.users.ManagerUsers;
+import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthFacts;
-import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.HealthRules;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
 import dev.swarm.node.RestoreRequest;
@@ -54,21 +55,14 @@ final class FakeNode implements LocalSwarmOperations {
   }
 
   @Override
-  public HealthReport health() {
+  public Diagnosis health() {
     if (!status.controlAvailable()) {
       throw ApiErrorException.unavailable(status.whyNoManager());
     }
-    return HealthRules.judge(
-        new HealthFacts(
-            Instant.EPOCH,
-            List.of(),
-            List.of(),
-            List.of(),
-            List.of(),
-            List.of(),
-            false,
-            Instant.MIN,
-            false));
+    return HealthRules.diagnose(
+        HealthFacts.of(Instant.EPOCH, Snapshot.EMPTY, List.of(), List.of(), List.of(), false),
+        Snapshot.EMPTY,
+        Optional.empty());
   }
 
   @Override

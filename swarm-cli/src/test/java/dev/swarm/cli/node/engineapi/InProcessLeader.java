@@ -12,6 +12,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.manager.RandomIds;
+import dev.swarm.manager.alert.AlertsService;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;
@@ -117,6 +118,12 @@ final class InProcessLeader implements AutoCloseable {
                     new RandomIds(new SecureRandom()),
                     Runnable::run))
             .addService(whatIf)
+            .addService(
+                new AlertsService(
+                    control,
+                    CompletableFuture::new,
+                    (_, _) -> CompletableFuture.completedStage(""),
+                    clock))
             .addService(new DrainService(control, whatIf, move -> move, clock, Runnable::run))
             .addService(
                 new InvitationsService(

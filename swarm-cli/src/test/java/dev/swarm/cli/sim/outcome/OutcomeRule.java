@@ -7,7 +7,8 @@ public enum OutcomeRule {
   DATA,
   TRUTH,
   NO_HARM,
-  ONCE;
+  ONCE,
+  ALERTS;
 
   /** Describes each way in which the run broke this rule. */
   public Stream<String> violations(RunHistory history) {
@@ -16,6 +17,11 @@ public enum OutcomeRule {
           case DATA -> new DataCheck(history).violations();
           case TRUTH -> new TruthCheck(history).violations();
           case NO_HARM -> new NoHarmCheck(history).violations();
+          case ALERTS ->
+              history
+                  .operations()
+                  .filter(one -> one.is("swarm alert add"))
+                  .flatMap(add -> new AlertCheck(history, add).violations());
           case ONCE -> new OnceCheck(history).violations();
         };
     return found.map(violation -> this + ": " + violation);

@@ -26,6 +26,8 @@ public final class RunHistory {
 
   private final List<SessionChange> sessions = new ArrayList<>();
 
+  private final List<Notification> notifications = new ArrayList<>();
+
   private record FailedStart(Task task, Duration at) {}
 
   private record SessionChange(String host, boolean open, Duration at) {}
@@ -66,6 +68,14 @@ public final class RunHistory {
   public Container.Write wrote(Container by, String volume, Duration at) {
     writes.add(new Container.Write(by, volume, at));
     return writes.getLast();
+  }
+
+  public void received(Notification notification) {
+    notifications.add(notification);
+  }
+
+  public Stream<Notification> notifications() {
+    return notifications.stream();
   }
 
   public Stream<Operation> operations() {

@@ -26,7 +26,8 @@ public record ScriptLine(List<String> words) {
           "config",
           "network",
           "task",
-          "join-token");
+          "join-token",
+          "alert");
 
   public static ScriptLine of(String text) {
     return new ScriptLine(

@@ -5,10 +5,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.swarm.cli.json.AlertJsonMappings;
 import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.core.access.Role;
+import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
 import dev.swarm.core.health.MissingData;
@@ -53,11 +55,16 @@ final class HealthRoutes {
     return value.isTextual() ? TextNode.valueOf(ResponseFilter.text(value.asText())) : value;
   }
 
-  static ObjectNode json(HealthReport report) {
+  static ObjectNode json(Diagnosis diagnosis) {
+    HealthReport report = diagnosis.report();
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("Status", word(report.status()));
     out.put("At", report.facts().at().toString());
     report.problems().forEach(out.putArray("Problems")::add);
+    diagnosis.problems().stream()
+        .map(AlertJsonMappings.PROBLEM::write)
+        .forEach(out.putArray("ProblemDetails")::add);
+    diagnosis.lastBackup().ifPresent(at -> out.put("LastBackup", at.toString()));
     out.putObject("Quorum")
         .put("Managers", report.quorum().managers())
         .put("Answering", report.quorum().answering())

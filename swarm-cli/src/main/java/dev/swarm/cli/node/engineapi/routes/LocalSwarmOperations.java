@@ -2,7 +2,7 @@ package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.users.ManagerUsers;
-import dev.swarm.core.health.HealthReport;
+import dev.swarm.core.health.Diagnosis;
 import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
 import dev.swarm.node.RestoreRequest;
@@ -22,7 +22,7 @@ public interface LocalSwarmOperations extends LocalSwarmStatus {
    * Returns the cluster's health, even without a leader. Fails unless this node is a running
    * manager.
    */
-  HealthReport health();
+  Diagnosis health();
 
   /** Returns the users of this node's manager; empty unless one is running. Never blocks. */
   default Optional<ManagerUsers> users() {

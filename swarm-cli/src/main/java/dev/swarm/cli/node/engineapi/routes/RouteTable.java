@@ -51,6 +51,7 @@ public final class RouteTable {
     SwarmRoutes swarm = new SwarmRoutes(client, node);
     AdoptionRoutes adoption = new AdoptionRoutes(node);
     HealthRoutes health = new HealthRoutes(node);
+    AlertRoutes alerts = new AlertRoutes(client);
     MaintenanceRoutes maintenance = new MaintenanceRoutes(client);
     BackupRestoreRoutes recovery = new BackupRestoreRoutes(node, client);
     JoinTokenRoutes invitations = new JoinTokenRoutes(client);
@@ -84,6 +85,11 @@ public final class RouteTable {
         Route.of("GET", "/events", VIEWER, events::stream),
         Route.of("GET", "/swarm", VIEWER, swarm::inspect),
         Route.extension("GET", "/swarm/health", VIEWER, health::report),
+        Route.extension("GET", "/swarm/alerts", ADMIN, alerts::list),
+        Route.extension("POST", "/swarm/alerts", ADMIN, alerts::add),
+        Route.extension("POST", "/swarm/alerts/silence", ADMIN, alerts::silence),
+        Route.extension("POST", "/swarm/alerts/{name}/test", ADMIN, alerts::test),
+        Route.extension("DELETE", "/swarm/alerts/{name}", ADMIN, alerts::remove),
         Route.extension("GET", "/swarm/stats", VIEWER, new StatsRoutes(client)::report),
         Route.extension("GET", "/swarm/maintenance", VIEWER, maintenance::inspect),
         Route.extension("POST", "/swarm/maintenance", ADMIN, maintenance::start),

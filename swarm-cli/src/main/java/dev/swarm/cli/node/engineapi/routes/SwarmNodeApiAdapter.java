@@ -3,7 +3,7 @@ package dev.swarm.cli.node.engineapi.routes;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.SwarmExceptionMapper;
 import dev.swarm.cli.node.engineapi.users.ManagerUsers;
-import dev.swarm.core.health.HealthReport;
+import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.port.Clock;
 import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
@@ -118,8 +118,8 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
   }
 
   @Override
-  public HealthReport health() {
-    return call(node::health);
+  public Diagnosis health() {
+    return call(node::diagnose);
   }
 
   @Override

@@ -42,8 +42,12 @@ class HealthRoutesTest {
 
     JsonNode json =
         HealthRoutes.json(
-            HealthRules.judge(
-                HealthFacts.of(NOW, Snapshot.EMPTY, List.of(), List.of(node), List.of(), true)));
+            HealthRules.diagnose(
+                HealthFacts.of(NOW, Snapshot.EMPTY, List.of(), List.of(node), List.of(), true),
+                Snapshot.EMPTY,
+                Optional.empty()));
+    assertEquals("CertificateInvalid", json.at("/ProblemDetails/1/Kind").asText());
+    assertEquals("node/a", json.at("/ProblemDetails/1/Object").asText());
 
     assertEquals("0", json.at("/Nodes/0/CertificateDaysLeft").asText());
     assertEquals(

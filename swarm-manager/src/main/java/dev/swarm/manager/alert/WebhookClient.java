@@ -1,0 +1,146 @@
+package dev.swarm.manager.alert;
+
+import dev.swarm.v1.ReceiverSpec;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * Makes one HTTP request, with the host's CAs and proxy settings. It follows no redirects and reads
+ * no response body.
+ */
+record WebhookClient(Map<String, String> environment, Duration timeout) {
+  private static final List<String> CA_BUNDLES =
+      List.of(
+          "/etc/ssl/certs/ca-certificates.crt",
+          "/etc/pki/tls/certs/ca-bundle.crt",
+          "/etc/ssl/ca-bundle.pem");
+
+  /**
+   * Returns the reason for a failure, or an empty string. An exception's own message could quote
+   * the URL.
+   */
+  String send(AlertMessage message) {
+    URI url = URI.create(message.receiver().getUrl());
+    try {
+      HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+      proxy(url).map(ProxySelector::of).ifPresent(builder::proxy);
+      if (url.getScheme().equals("https")) {
+        builder.sslContext(tls());
+      }
+      HttpClient client = builder.build();
+      try {
+        int status =
+            client
+                .send(request(url, message), HttpResponse.BodyHandlers.ofInputStream())
+                .statusCode();
+        return status / 100 == 2 ? "" : "HTTP status " + status;
+      } finally {
+        client.shutdownNow();
+      }
+    } catch (HttpTimeoutException e) {
+      return "no response within " + timeout.toSeconds() + " s";
+    } catch (SSLException e) {
+      return "the TLS handshake failed, or the manager does not trust the certificate";
+    } catch (GeneralSecurityException e) {
+      return "the manager's CA bundle cannot be read";
+    } catch (IOException | UncheckedIOException e) {
+      return "the connection failed";
+    } catch (IllegalArgumentException e) {
+      return "the URL or the manager's proxy setting is invalid";
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return "the manager is stopping";
+    }
+  }
+
+  private HttpRequest request(URI url, AlertMessage message) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(url).timeout(timeout).header("User-Agent", "swarm");
+    if (url.getUserInfo() != null) {
+      request.header(
+          "Authorization",
+          "Basic "
+              + Base64.getEncoder()
+                  .encodeToString(url.getUserInfo().getBytes(StandardCharsets.UTF_8)));
+    }
+    if (message.receiver().getFormat() != ReceiverSpec.Format.HEARTBEAT) {
+      request
+          .header("Content-Type", message.contentType())
+          .POST(HttpRequest.BodyPublishers.ofString(message.body()));
+    }
+    return request.build();
+  }
+
+  /** Java ignores the usual proxy variables. */
+  Optional<InetSocketAddress> proxy(URI url) {
+    String host = "." + url.getHost().toLowerCase(Locale.ROOT);
+    boolean direct =
+        Stream.of(("localhost,127.0.0.1,[::1]," + variable("no_proxy").orElse("")).split(","))
+            .map(entry -> entry.strip().toLowerCase(Locale.ROOT).replaceFirst("^\\*?\\.", ""))
+            .anyMatch(entry -> entry.equals("*") || host.endsWith("." + entry));
+    return variable(url.getScheme() + "_proxy")
+        .filter(_ -> !direct)
+        .map(text -> URI.create(text.contains("://") ? text : "http://" + text))
+        .map(
+            proxy ->
+                new InetSocketAddress(proxy.getHost(), proxy.getPort() < 0 ? 80 : proxy.getPort()));
+  }
+
+  private Optional<String> variable(String name) {
+    return Stream.of(name.toUpperCase(Locale.ROOT), name)
+        .map(key -> environment.getOrDefault(key, ""))
+        .filter(value -> !value.isEmpty())
+        .findFirst();
+  }
+
+  /** The bundled runtime's own CA list lacks the CAs that an operator has installed. */
+  private SSLContext tls() throws GeneralSecurityException {
+    Optional<Path> bundle =
+        variable("ssl_cert_file")
+            .map(Path::of)
+            .or(() -> CA_BUNDLES.stream().map(Path::of).filter(Files::isReadable).findFirst());
+    if (bundle.isEmpty()) {
+      return SSLContext.getDefault();
+    }
+    KeyStore roots = KeyStore.getInstance("PKCS12");
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(bundle.get()))) {
+      roots.load(null, null);
+      for (Certificate root : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+        roots.setCertificateEntry("root" + roots.size(), root);
+      }
+    } catch (IOException e) {
+      throw new GeneralSecurityException(e);
+    }
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(roots);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    return context;
+  }
+}

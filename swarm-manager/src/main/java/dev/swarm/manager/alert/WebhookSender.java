@@ -1,0 +1,27 @@
+package dev.swarm.manager.alert;
+
+import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.Alert;
+import dev.swarm.v1.ReceiverSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Sends each request on its own thread, so that a slow receiver delays nothing else. */
+public record WebhookSender(Supplier<Snapshot> state, NodeId self, Executor blocking)
+    implements AlertSender {
+  @Override
+  public CompletionStage<String> send(ReceiverSpec receiver, List<Alert> alerts) {
+    Snapshot now = state.get();
+    var message =
+        new AlertMessage(
+            receiver, alerts, now.cluster().map(Cluster::id).orElse(""), now.nodeName(self));
+    return CompletableFuture.supplyAsync(
+        () -> new WebhookClient(System.getenv(), Duration.ofSeconds(10)).send(message), blocking);
+  }
+}
