@@ -677,6 +677,7 @@ class ArchitectureTest {
                         "docker.swarmkit.v1",
                         "dev.swarm.v1",
                         "dev.swarm.compose",
+                        "dev.swarm.core.access",
                         "dev.swarm.core.adopt",
                         "dev.swarm.core.backup",
                         "dev.swarm.core.constraint",

@@ -10,6 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.access.Principal;
+import dev.swarm.core.access.Role;
+import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.manager.volume.ArchiveCall;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainsGrpc;
@@ -119,6 +122,7 @@ class VolumeTransferTest {
     byte[] archive = exportWithAndWithoutStopping();
     importOnlyCompleteArchivesIntoEmptyVolumes(archive);
     missingVolumeIsNotFoundOnANamedNode();
+    deployerExportsOnlyItsOwnVolume();
     cancelledMoveLeavesNothingBehind();
     moveContinuesUnderANewLeader();
     drainMovesTheVolumeBackOverItsOldCopy();
@@ -283,5 +287,19 @@ class VolumeTransferTest {
       assertThrows(
           IOException.class, () -> call.input().transferTo(OutputStream.nullOutputStream()));
     }
+  }
+
+  private void deployerExportsOnlyItsOwnVolume() throws Exception {
+    on("w").create("shop_data", Map.of());
+    Files.write(on("w").data("shop_data").resolve("table"), content);
+
+    var deployer = CallingUser.as(new Principal("ci", Role.DEPLOYER, List.of("shop"), List.of()));
+    var own =
+        ExportVolumeRequest.newBuilder().setVolume(DATA.toBuilder().setName("shop_data")).build();
+    try (ArchiveCall call =
+        deployer.call(() -> ArchiveCall.export(managers.getLast().channel(), own))) {
+      assertTrue(call.input().readAllBytes().length > content.length);
+    }
+    assertRefused(() -> deployer.call(() -> export(false)), "may not export volume data");
   }
 }

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The addresses of a swarm's managers, and how a client identifies itself to them.
@@ -52,14 +54,21 @@ public record ClientContext(
    * @throws IllegalArgumentException with a message for the user
    */
   public Endpoint endpoint() {
+    return endpoint(_ -> {});
+  }
+
+  /**
+   * {@code onHosts} receives the host that has answered, followed by the managers that it knows.
+   */
+  Endpoint endpoint(Consumer<List<String>> onHosts) {
     if (hosts.isEmpty()) {
       throw new IllegalArgumentException("no manager's address is known: give one with --host");
     }
-    List<Endpoint> all = hosts.stream().distinct().map(this::endpoint).toList();
+    List<Endpoint> all = hosts.stream().distinct().map(host -> endpoint(host, onHosts)).toList();
     return all.size() == 1 ? all.getFirst() : new FailoverEndpoint(all);
   }
 
-  private Endpoint endpoint(String host) {
+  private Endpoint endpoint(String host, Consumer<List<String>> onHosts) {
     Endpoint plain = Endpoint.parse(host);
     if (tls.isEmpty()) {
       return plain;
@@ -67,7 +76,15 @@ public record ClientContext(
     if (plain instanceof Endpoint.Tcp tcp) {
       // The users' CA signs server certificates only for this swarm's managers, so a manager may
       // be reached by any name, such as that of a port forwarding.
-      return new TlsEndpoint(tcp.at(), tls.get(), user.isEmpty());
+      return new TlsEndpoint(
+          tcp.at(),
+          tls.get(),
+          user.isEmpty(),
+          managers ->
+              onHosts.accept(
+                  Stream.concat(Stream.of(host), managers.stream().map(each -> "tcp://" + each))
+                      .distinct()
+                      .toList()));
     }
     if (plain instanceof SshEndpoint ssh) {
       return ssh.through(new SshEndpoint.Tunnel(userPort, tls.get()));

@@ -3,6 +3,7 @@ package dev.swarm.cli.context;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.ClientTls;
+import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.Json;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.TextSplitter;
@@ -154,6 +155,13 @@ public final class ContextStore {
     } finally {
       delete(unfinished);
     }
+  }
+
+  /** Returns a context's endpoint, with the managers that earlier commands have learned of. */
+  Endpoint learningEndpoint(ClientContext context) {
+    return root == null
+        ? context.endpoint()
+        : ManagerAddressCache.endpoint(context, root.resolve("managers"));
   }
 
   public void remove(String name) throws IOException {

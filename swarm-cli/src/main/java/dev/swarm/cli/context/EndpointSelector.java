@@ -85,16 +85,16 @@ public final class EndpointSelector {
     }
     List<String> host = flags.containsKey("host") ? List.of(flag("host")) : List.of();
     if (flags.containsKey("credential")) {
-      return endpoint(ClientContext.ofCredential(Path.of(flag("credential"))).at(host));
+      return endpoint(ClientContext.ofCredential(Path.of(flag("credential"))), host);
     }
     if (usesCredentialVariable()) {
       ClientContext context = ClientContext.ofCredential(Path.of(variable("SWARM_CREDENTIAL")));
-      return endpoint(hasHost() ? context.at(List.of(host(local))) : context);
+      return endpoint(context, hasHost() ? List.of(host(local)) : List.of());
     }
     String name = contextName();
     return name.equals(ContextStore.DEFAULT)
         ? withDockerTls(Endpoint.parse(host(local)))
-        : endpoint(contexts.load(name).at(host));
+        : endpoint(contexts.load(name), host);
   }
 
   /** Returns the name of the context in effect, or an empty string for a credential file. */
@@ -125,9 +125,9 @@ public final class EndpointSelector {
     return !flags.containsKey("context") && !variable("SWARM_CREDENTIAL").isEmpty();
   }
 
-  private Endpoint endpoint(ClientContext context) {
+  private Endpoint endpoint(ClientContext context, List<String> hosts) {
     rejectTlsFlags("cannot be combined with a context or a credential file");
-    return context.endpoint();
+    return hosts.isEmpty() ? contexts.learningEndpoint(context) : context.at(hosts).endpoint();
   }
 
   /** Docker's variables are ignored for other hosts, because they may be meant for Docker. */

@@ -13,6 +13,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +72,11 @@ public final class HttpConnection implements Closeable {
    * @throws DaemonErrorException if the daemon rejects the user
    */
   HttpConnection greeted(Duration timeout) throws IOException {
+    return greeted(timeout, _ -> {});
+  }
+
+  /** Also passes the successful answer to {@code listener}. */
+  HttpConnection greeted(Duration timeout, Consumer<HttpReply> listener) throws IOException {
     try {
       HttpReply reply = exchange("GET", PING.toString(), Map.of(), null, timeout);
       if (reply.status() == 401 || reply.status() == 403) {
@@ -80,6 +86,7 @@ public final class HttpConnection implements Closeable {
       if (!isReusableAfter(reply)) {
         throw new IOException("it closed the connection after status " + reply.status());
       }
+      listener.accept(reply);
       return this;
     } catch (IOException e) {
       close();

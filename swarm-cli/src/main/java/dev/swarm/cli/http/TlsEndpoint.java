@@ -6,16 +6,41 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
 import jdk.net.ExtendedSocketOptions;
 
-/** A TCP address with TLS. */
-public record TlsEndpoint(HostPort at, ClientTls tls, boolean verifyHostName) implements Endpoint {
+/**
+ * A TCP address with TLS.
+ *
+ * @param onManagers receives the addresses that a manager reports to a user on connecting
+ */
+public record TlsEndpoint(
+    HostPort at, ClientTls tls, boolean verifyHostName, Consumer<List<String>> onManagers)
+    implements Endpoint {
+  /**
+   * The header of a ping's response with the managers' addresses for users, separated by spaces.
+   */
+  public static final String MANAGERS_HEADER = "Swarm-Managers";
+
   private static final int KEEPALIVE_SECONDS = 5;
   private static final int KEEPALIVE_PROBES = 4;
 
+  public TlsEndpoint(HostPort at, ClientTls tls, boolean verifyHostName) {
+    this(at, tls, verifyHostName, _ -> {});
+  }
+
   @Override
   public HttpConnection open(Duration timeout) throws IOException {
-    return HttpConnection.open(this, () -> connect(timeout)).greeted(Duration.ofSeconds(15));
+    return HttpConnection.open(this, () -> connect(timeout))
+        .greeted(Duration.ofSeconds(15), this::learn);
+  }
+
+  private void learn(HttpReply ping) {
+    String managers = ping.header(MANAGERS_HEADER);
+    if (!managers.isEmpty()) {
+      onManagers.accept(List.of(managers.split(" ")));
+    }
   }
 
   private Link connect(Duration timeout) throws IOException {

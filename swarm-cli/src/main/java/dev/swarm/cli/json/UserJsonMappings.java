@@ -2,6 +2,7 @@ package dev.swarm.cli.json;
 
 import dev.swarm.v1.CreateUserRequest;
 import dev.swarm.v1.CreateUserResponse;
+import dev.swarm.v1.RenewUserRequest;
 import dev.swarm.v1.UpdateUserRequest;
 import dev.swarm.v1.UserAccessSpec;
 import dev.swarm.v1.UserInfo;
@@ -19,6 +20,10 @@ public final class UserJsonMappings {
           .always("Role", "role", ROLE)
           .field("Stacks", "stacks")
           .field("Networks", "networks")
+          .field("Secrets", "secrets")
+          .field("Configs", "configs")
+          .field("Volumes", "volumes")
+          .field("Settings", "settings")
           .build();
 
   public static final ProtobufJsonMapping USER =
@@ -27,6 +32,7 @@ public final class UserJsonMappings {
           .always("CreatedAt", "created_at")
           .always("ExpiresAt", "expires_at")
           .always("Expired", "expired")
+          .field("PreviousExpiresAt", "previous_expires_at")
           .build();
 
   public static final ProtobufJsonMapping CREATE =
@@ -37,6 +43,12 @@ public final class UserJsonMappings {
 
   public static final ProtobufJsonMapping CREATED =
       ProtobufJsonMapping.conventional(CreateUserResponse.getDefaultInstance(), USER);
+
+  public static final ProtobufJsonMapping RENEW =
+      ProtobufJsonMapping.of(RenewUserRequest.getDefaultInstance())
+          .field("ExpiresAfter", "expires_after")
+          .field("Overlap", "overlap", ScalarJsonConverter.DURATION_OR_ABSENT)
+          .build();
 
   public static final ProtobufJsonMapping UPDATE =
       ProtobufJsonMapping.conventional(UpdateUserRequest.getDefaultInstance());

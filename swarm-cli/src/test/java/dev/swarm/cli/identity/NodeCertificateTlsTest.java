@@ -15,6 +15,7 @@ import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.pki.TlsContexts;
+import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.ForwardedCaller;
 import dev.swarm.manager.tls.ManagerChannels;
@@ -369,8 +370,8 @@ class NodeCertificateTlsTest {
     // A node that was off at the end still trusts the old root.
     heartbeatAs(moved.withRoot(first.root()));
     String error =
-        String.valueOf(
-            assertThrows(StatusRuntimeException.class, () -> heartbeatAs(old)).getCause());
+        GrpcStatusText.of(
+            assertThrows(StatusRuntimeException.class, () -> heartbeatAs(old)).getStatus());
     assertTrue(error.contains("swarm node readmit " + old.nodeId()), error);
   }
 

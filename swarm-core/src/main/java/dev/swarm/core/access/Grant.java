@@ -5,6 +5,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A kind of thing that an administrator gives to a deployer. Each has a list in {@code UserSpec},
@@ -49,6 +51,15 @@ public enum Grant {
 
   public void set(Message.Builder message, String prefix, List<String> names) {
     message.setField(field(message, prefix), names);
+  }
+
+  /** Returns an error message if a manager of an older release has ignored a requested grant. */
+  public static Optional<String> ignored(
+      MessageOrBuilder request, String prefix, MessageOrBuilder stored) {
+    return Stream.of(SECRET, CONFIG, VOLUME, SETTING)
+        .filter(kind -> !kind.get(stored, "").containsAll(kind.get(request, prefix)))
+        .findFirst()
+        .map(kind -> "cannot grant a " + kind.noun() + ": upgrade all managers first");
   }
 
   private FieldDescriptor field(MessageOrBuilder message, String prefix) {

@@ -4,6 +4,7 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkService;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -110,7 +111,7 @@ record DnsRecords(
   }
 
   Stream<Ipv4> addressesOf(String name) {
-    return Stream.ofNullable(addresses.get(name)).flatMap(SortedSet::stream);
+    return addresses.getOrDefault(name, Collections.emptySortedSet()).stream();
   }
 
   private void container(NetworkEndpoint endpoint) {

@@ -18,25 +18,22 @@ import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.SubscribeLogsMessage;
 import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Set;
 
 /**
  * Removes from a response what a viewer or deployer may not see. A deployer sees the objects of its
  * own stacks whole, apart from registry credentials.
  */
 public final class ResponseFilter {
-  private static final String HIDDEN = "(hidden)";
-
-  /** The task errors that go on to quote a task's output, environment, configs or mount options. */
-  private static final Pattern QUOTING_ERROR =
-      Pattern.compile(
-          "(the last health check (?:failed|exited with code \\d+)|expanding [a-z ]+(?= \")"
-              + "|failed to expand templated|invalid environment variable|setenv"
-              + "|failed to mount local volume)[: ].*",
-          Pattern.DOTALL);
+  private static final Set<FieldDescriptor> TASK_ERRORS =
+      Set.of(
+          TaskStatus.getDescriptor().findFieldByNumber(TaskStatus.ERR_FIELD_NUMBER),
+          ServiceProgress.Replica.getDescriptor()
+              .findFieldByNumber(ServiceProgress.Replica.ERROR_FIELD_NUMBER));
 
   private static final FieldDescriptor ENV =
       ContainerSpec.getDescriptor().findFieldByNumber(ContainerSpec.ENV_FIELD_NUMBER);
@@ -51,9 +48,7 @@ public final class ResponseFilter {
 
   /** Shortens a message that may include a task's error to what a viewer may read. */
   public static String text(String message) {
-    return message.indexOf(' ') < 0
-        ? message
-        : QUOTING_ERROR.matcher(message).replaceFirst("$1 " + HIDDEN);
+    return message.indexOf(' ') < 0 ? message : VisibleErrors.in(message);
   }
 
   /**
@@ -112,7 +107,8 @@ public final class ResponseFilter {
     return switch (value) {
       case Message inner -> filter(inner, own);
       case String entry when !own && field.equals(ENV) ->
-          entry.replaceFirst("(?s)=.*", "=" + HIDDEN);
+          entry.replaceFirst("(?s)=.*", "=" + VisibleErrors.HIDDEN);
+      case String error when !own && TASK_ERRORS.contains(field) -> VisibleErrors.ofTask(error);
       case String text when !own -> text(text);
       default -> value;
     };

@@ -39,10 +39,13 @@ final class MemberTrustManager extends PeerTrustManager {
               .toArray(X509Certificate[]::new),
           authType);
     } catch (CertificateException e) {
-      throw new CertificateException(
-          "%s. If the root CA changed while this node was offline, run 'swarm node readmit %s' on a manager, then run the printed command on this node"
-              .formatted(e.getMessage(), node.nodeId()),
-          e);
+      // A cause would replace this message in the daemon log.
+      CertificateException advice =
+          new CertificateException(
+              "%s. If the root CA changed while this node was offline, run 'swarm node readmit %s' on a manager, then run the printed command on this node"
+                  .formatted(e.getMessage(), node.nodeId()));
+      advice.addSuppressed(e);
+      throw advice;
     }
   }
 }

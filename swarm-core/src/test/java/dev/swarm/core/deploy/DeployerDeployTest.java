@@ -13,12 +13,16 @@ import dev.swarm.compose.ComposeFile;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.control.secret.SecretControl;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.permission.Permissions;
+import dev.swarm.core.permission.ResponseFilter;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.Deployment.State;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
@@ -219,5 +223,26 @@ class DeployerDeployTest {
         stack.snapshot().secrets().stream()
             .collect(
                 Collectors.toMap(each -> each.name(), each -> StackLabel.of(each.annotations()))));
+  }
+
+  @Test
+  void aViewerReadsThatADeployFailedButNotWhatTheTasksErrorQuotes() {
+    stack.start(stack.guarded(WEB));
+    stack.cluster.advanceTime(Duration.ofSeconds(1));
+    stack.cluster.apply(
+        Change.AdvanceTask.report(
+            stack.cluster.tasks().getFirst().id(),
+            TaskStatus.of(TaskState.FAILED, stack.cluster.now(), "")
+                .withErr("cannot run -phunter2")));
+    stack.cluster.advanceTime(DeployFixture.TIMEOUT.multipliedBy(2));
+    DeployStatus status = stack.status("");
+
+    String seen =
+        new ResponseFilter(new Principal("v", Role.VIEWER, Map.of()), stack.snapshot())
+            .apply(Role.VIEWER, status)
+            .toString();
+
+    assertTrue(status.toString().contains("hunter2"), status::toString);
+    assertTrue(seen.contains("FAILED") && !seen.contains("hunter2"), seen);
   }
 }

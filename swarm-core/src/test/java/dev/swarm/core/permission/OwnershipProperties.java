@@ -1,6 +1,5 @@
 package dev.swarm.core.permission;
 
-import static dev.swarm.core.permission.DeployerFixture.create;
 import static dev.swarm.core.permission.DeployerFixture.named;
 import static dev.swarm.core.permission.DeployerFixture.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -45,7 +44,7 @@ class OwnershipProperties {
       String own = (stack.isEmpty() ? "" : stack + "_") + kind + NAMES.indexOf(name);
       return switch (kind) {
         case SERVICE ->
-            create(
+            DeployerFixture.create(
                 service(
                     stack,
                     stack.isEmpty() ? name : stack + "_" + name,
@@ -63,9 +62,9 @@ class OwnershipProperties {
                 CreateNetworkRequest.newBuilder()
                     .setSpec(NetworkSpec.newBuilder().setAnnotations(named(name, "")))
                     .build());
-        case VOLUME -> create(service(stack, own, DeployerRulesTest.volume(name)));
+        case VOLUME -> DeployerFixture.create(service(stack, own, DeployerRulesTest.volume(name)));
         case CONFLICT ->
-            create(
+            DeployerFixture.create(
                 service(
                     stack,
                     own,
@@ -91,10 +90,10 @@ class OwnershipProperties {
     Collections.shuffle(requests, random);
     DeployerFixture cluster = new DeployerFixture();
     cluster.network("proxy", "");
-    Map<String, Permissions> callers = new HashMap<>(Map.of("", Permissions.ALL));
+    Map<String, Permissions> callers = new HashMap<>();
     stacks.forEach(stack -> callers.put(stack, cluster.team(stack)));
     Function<Request, Decision<?>> guarded =
-        request -> callers.get(request.stack()).guard(request.decision());
+        request -> callers.getOrDefault(request.stack(), Permissions.ALL).guard(request.decision());
     Predicate<Request> isAccepted =
         request -> cluster.api.decide(guarded.apply(request)) instanceof Verdict.Accepted<?>;
     List<Request> acceptedAlone = requests.stream().filter(isAccepted).toList();

@@ -48,7 +48,7 @@ class ResponseFilterTest {
       Annotations.indices CAConfig.external_cas CAConfig.signing_ca_cert CAConfig.signing_ca_key
       Certificate.csr Cluster.blacklisted_certificates Cluster.encryption_key_lamport_clock
       Cluster.former_heartbeat_period Cluster.generation Task.instance Task.volume_claims
-      Cluster.heartbeat_period_changed_at Cluster.maintenance
+      Cluster.heartbeat_period_changed_at Cluster.last_backup_at Cluster.maintenance
       Cluster.network_bootstrap_keys Cluster.unlock_keys ClusterSpec.acceptance_policy
       ConfigReference.runtime ConfigSpec.data ContainerSpec.args ContainerSpec.command
       ContainerSpec.privileges ContainerSpec.pull_options DataVersion.revoked_values
@@ -172,12 +172,41 @@ class ResponseFilterTest {
         "expanding env \"private{{.X}}\" failed: template parsing error",
         "failed to expand templated config c: function \"private\" not defined",
         "invalid environment variable for a process (expected NAME=VALUE): 1=private",
-        "dockerexec: unhealthy container: the last health check failed: private"
+        "dockerexec: unhealthy container: the last health check failed: private",
+        "starting container failed: OCI runtime create failed: exec: \"db -pprivate\": not found",
+        "executable file not found in PATH: private",
+        "failed to initialize logging driver: token private",
+        "private: thrown by an embedded task\nprivate"
       })
   void aTaskErrorInsideAnotherMessageLosesWhatItQuotes(String error) {
     DeployStatus.Builder status = DeployStatus.newBuilder();
-    status.getDeploymentBuilder().addWarnings("the deploy failed: " + error);
+    for (String message :
+        List.of(
+            "the deploy failed: task web.1 on node a: %s",
+            "task web.1: task: non-zero exit (1)\ntask web.2: %s",
+            "canary web.1 on node a: %s",
+            "web.1 failed on a: %s",
+            "stopped; the new task is not running yet: %s",
+            "waiting to retry a replacement that ended: %s",
+            "service web is in a crash loop, with 0 of 1 tasks running (%s)")) {
+      status.getDeploymentBuilder().addWarnings(message.formatted(error));
+    }
+    status.addServicesBuilder().addReplicasBuilder().setError(error);
     String seen = seenBy(VIEWER, status.build());
     assertTrue(seen.contains("the deploy failed") && !seen.contains("private"), seen);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "task: non-zero exit (137): OOM-killed (memory limit 64 MiB)",
+        "No such image: nginx:none",
+        "no suitable node (insufficient resources on 2 nodes)",
+        "the task did not finish: its host shut down"
+      })
+  void aKnownErrorStaysWhole(String error) {
+    String message = "1 of 1 task failed: task web.1 on node a: " + error;
+    assertEquals(error, VisibleErrors.ofTask(error));
+    assertEquals(message, ResponseFilter.text(message));
   }
 }

@@ -1,6 +1,7 @@
 package dev.swarm.manager.access;
 
 import com.google.protobuf.Message;
+import dev.swarm.core.access.Role;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.permission.ResponseFilter;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -26,6 +27,7 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   private final AuditLog audit;
   private final AtomicBoolean recorded = new AtomicBoolean();
   private volatile String object = "";
+  private volatile String change = "";
   private volatile boolean denied;
 
   CheckedCall(
@@ -51,6 +53,8 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
   Listener<Q> listener(Listener<Q> handler) {
     return new SimpleForwardingServerCallListener<>(handler) {
+      private boolean isFirst = true;
+
       @Override
       @SuppressWarnings("unchecked") // a request is replaced only by one of its own type
       public void onMessage(Q message) {
@@ -64,6 +68,13 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             || (request instanceof DeployRequest part && !part.getStack().isEmpty())) {
           object = AuditedObject.of(request, now);
         }
+        if (access.audited()
+            && (isFirst || request instanceof DeployRequest)
+            && change.length() < AuditLog.DETAIL_CHARS_MAX) {
+          String earlier = change;
+          change = (earlier + " " + AuditedChange.of(request, now)).strip();
+        }
+        isFirst = false;
         try {
           super.onMessage((Q) permissions.admit(access.role(), request, now));
         } catch (RejectedException e) {
@@ -100,6 +111,9 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   @Override
   @SuppressWarnings("unchecked") // the filter keeps the type
   public void sendMessage(R message) {
+    if (!permissions.isRestricted() && JoinTokenReads.isIn((Message) message)) {
+      audit.record(caller, operation(this), "join tokens", "read");
+    }
     super.sendMessage(
         permissions.isRestricted()
             ? (R)
@@ -112,7 +126,13 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   public void close(Status status, Metadata trailers) {
     if (!denied) {
       record(status);
-      super.close(status, trailers);
+      String message = status.getDescription();
+      boolean isForViewer = permissions.isRestricted() && access.role() == Role.VIEWER;
+      super.close(
+          isForViewer && message != null
+              ? status.withDescription(ResponseFilter.text(message))
+              : status,
+          trailers);
     }
   }
 
@@ -125,7 +145,7 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
       audit.denied(
           caller, operation(this), object, Objects.requireNonNullElse(status.getDescription(), ""));
     } else if (access.audited()) {
-      audit.record(caller, operation(this), object, RoleInterceptor.word(status.getCode()));
+      audit.record(caller, operation(this), object, RoleInterceptor.word(status.getCode()), change);
     }
   }
 }

@@ -39,11 +39,13 @@ public record DenialAuditor(AuditLog audit) implements ServerInterceptor {
           @Override
           public void close(Status status, Metadata trailers) {
             if (!started && isDenial(status) && !(status.getCause() instanceof Audited)) {
-              audit.denied(
-                  address(call),
-                  CheckedCall.operation(call),
-                  "",
-                  Objects.requireNonNullElse(status.getDescription(), ""));
+              audit
+                  .from(address(call))
+                  .denied(
+                      address(call),
+                      CheckedCall.operation(call),
+                      "",
+                      Objects.requireNonNullElse(status.getDescription(), ""));
             }
             super.close(status, trailers);
           }

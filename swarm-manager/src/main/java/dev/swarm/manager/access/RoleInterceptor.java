@@ -5,6 +5,7 @@ import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.audit.AuditLog;
 import dev.swarm.manager.tls.Caller;
+import dev.swarm.manager.tls.CallerAddress;
 import dev.swarm.manager.tls.CallingUser;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -39,19 +40,24 @@ public record RoleInterceptor(
                   word(user.get().role()),
                   operation,
                   access == null ? "is not for users" : "needs the role " + word(access.role()));
-      audit.denied(user.get().name(), operation, "", why);
+      audit.from(CallerAddress.current()).denied(user.get().name(), operation, "", why);
       call.close(
           DenialAuditor.audited(Status.PERMISSION_DENIED.withDescription(why)), new Metadata());
       return new ServerCall.Listener<>() {};
     }
     Permissions permissions = new Permissions(user);
-    if (access == null || !(access.audited() || permissions.isRestricted())) {
+    if (access == null
+        || !(access.audited()
+            || permissions.isRestricted()
+            || (user.isPresent() && JoinTokenReads.isPossible(call.getMethodDescriptor())))) {
       return next.startCall(call, headers);
     }
     String caller =
         user.map(Principal::name)
             .orElseGet(() -> "node " + state.get().nodeName(Caller.currentNode()));
-    CheckedCall<Q, R> checked = new CheckedCall<>(call, access, permissions, caller, state, audit);
+    CheckedCall<Q, R> checked =
+        new CheckedCall<>(
+            call, access, permissions, caller, state, audit.from(CallerAddress.current()));
     return checked.listener(next.startCall(checked, headers));
   }
 

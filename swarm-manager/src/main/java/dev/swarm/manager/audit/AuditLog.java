@@ -20,20 +20,36 @@ public final class AuditLog {
   public static final AuditLog SHARED =
       new AuditLog(new SystemClock(), LoggerFactory.getLogger(LOGGER)::info, LineBudget::real);
 
+  public static final int DETAIL_CHARS_MAX = 4000;
+
   private static final int VALUE_CHARS_MAX = 500;
   private static final Pattern TOKEN = Pattern.compile("(SWM[A-Z]{3}-)[\\w+/=%-]+");
 
   private final Clock clock;
   private final Consumer<String> lines;
   private final LineBudget denials;
+  private final String address;
 
   AuditLog(Clock clock, Consumer<String> lines, Function<LineBudget.Summary, LineBudget> budget) {
     this.clock = clock;
     this.lines = lines;
+    address = "";
     denials =
         budget.apply(
             (caller, more) ->
                 lines.accept(line(caller, "", "", "denied", "") + ",\"count\":" + more + "}"));
+  }
+
+  private AuditLog(AuditLog log, String address) {
+    clock = log.clock;
+    lines = log.lines;
+    denials = log.denials;
+    this.address = address;
+  }
+
+  /** Returns a view of this log whose lines have the caller's IP address, unless that is empty. */
+  public AuditLog from(String callerAddress) {
+    return new AuditLog(this, callerAddress);
   }
 
   /**
@@ -59,24 +75,29 @@ public final class AuditLog {
 
   private String line(
       String caller, String operation, String object, String result, String detail) {
-    return "{\"time\":\"%s\",\"caller\":%s,\"operation\":%s,\"object\":%s,\"result\":%s%s"
+    return "{\"time\":\"%s\",%s\"caller\":%s,\"operation\":%s,\"object\":%s,\"result\":%s%s"
         .formatted(
             clock.now(),
+            address.isEmpty() ? "" : "\"address\":" + quoted(address) + ",",
             quoted(caller),
             quoted(operation),
             quoted(object),
             quoted(result),
-            detail.isEmpty() ? "" : ",\"detail\":" + quoted(detail));
+            detail.isEmpty() ? "" : ",\"detail\":" + quoted(detail, DETAIL_CHARS_MAX));
+  }
+
+  private static String quoted(String given) {
+    return quoted(given, VALUE_CHARS_MAX);
   }
 
   /** The result is printable ASCII, so no log layout or terminal changes or interprets it. */
-  private static String quoted(String given) {
+  private static String quoted(String given, int charsMax) {
     // A caller may pass a token or key where an ID belongs.
     String text = TOKEN.matcher(given).replaceAll("$1(hidden)");
     StringBuilder json = new StringBuilder("\"");
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if (json.length() > VALUE_CHARS_MAX) {
+      if (json.length() > charsMax) {
         json.append("...");
         break;
       } else if (c == '"' || c == '\\') {

@@ -28,6 +28,7 @@ final class BrokeredSession {
   final Task task;
   private final String nodeName;
   private final String caller;
+  private final AuditLog audit;
   private final ExecStart start;
   private final StreamPeer<ExecOutput> client;
   private final Consumer<BrokeredSession> onEnd;
@@ -56,6 +57,7 @@ final class BrokeredSession {
       Task task,
       String nodeName,
       String caller,
+      AuditLog audit,
       ExecStart start,
       StreamPeer<ExecOutput> client,
       Consumer<BrokeredSession> onEnd) {
@@ -63,6 +65,7 @@ final class BrokeredSession {
     this.task = task;
     this.nodeName = nodeName;
     this.caller = caller;
+    this.audit = audit;
     this.start = start;
     this.client = client;
     this.onEnd = onEnd;
@@ -163,7 +166,7 @@ final class BrokeredSession {
   }
 
   private void audit(String event) {
-    AuditLog.SHARED.record(
+    audit.record(
         caller,
         OPERATION,
         ExecTargets.name(task),

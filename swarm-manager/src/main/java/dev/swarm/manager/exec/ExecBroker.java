@@ -68,8 +68,8 @@ public final class ExecBroker implements CommitListener {
 
   /** Accepts a stream from {@code manager}. The result must be called on the event loop. */
   StreamReceiver<ExecInput> client(
-      NodeId manager, Permissions permissions, StreamPeer<ExecOutput> peer) {
-    return new ClientStream(manager, permissions, peer);
+      NodeId manager, Permissions permissions, AuditLog audit, StreamPeer<ExecOutput> peer) {
+    return new ClientStream(manager, permissions, audit, peer);
   }
 
   /**
@@ -184,13 +184,16 @@ public final class ExecBroker implements CommitListener {
   private final class ClientStream implements StreamReceiver<ExecInput> {
     private final NodeId manager;
     private final Permissions permissions;
+    private final AuditLog audit;
     private final StreamPeer<ExecOutput> peer;
     private @Nullable BrokeredSession session;
     private boolean requested;
     private boolean closed;
 
-    ClientStream(NodeId manager, Permissions permissions, StreamPeer<ExecOutput> peer) {
+    ClientStream(
+        NodeId manager, Permissions permissions, AuditLog audit, StreamPeer<ExecOutput> peer) {
       this.permissions = permissions;
+      this.audit = audit;
       this.manager = manager;
       this.peer = peer;
     }
@@ -240,6 +243,7 @@ public final class ExecBroker implements CommitListener {
                 task,
                 snapshot.nodeName(task.node()),
                 audited,
+                audit,
                 start,
                 peer,
                 ended -> sessions.remove(ended.id));
@@ -250,8 +254,7 @@ public final class ExecBroker implements CommitListener {
         String why = e.rejection().message();
         // RoleInterceptor audits denials.
         if (e.rejection().kind() != Rejection.Kind.PERMISSION_DENIED) {
-          AuditLog.SHARED.record(
-              audited, BrokeredSession.OPERATION, start.getTarget(), "rejected", why);
+          audit.record(audited, BrokeredSession.OPERATION, start.getTarget(), "rejected", why);
         }
         peer.close(Replies.status(e.rejection()).withDescription("cannot exec: " + why));
       }

@@ -3,8 +3,10 @@ package dev.swarm.manager.exec;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.manager.api.Replies;
+import dev.swarm.manager.audit.AuditLog;
 import dev.swarm.manager.stream.DuplexCalls;
 import dev.swarm.manager.tls.Caller;
+import dev.swarm.manager.tls.CallerAddress;
 import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
@@ -22,7 +24,9 @@ public final class ExecService extends ExecGrpc.ExecImplBase {
   public StreamObserver<ExecInput> run(StreamObserver<ExecOutput> out) {
     NodeId manager = Caller.currentManager();
     Permissions caller = Replies.caller();
-    return DuplexCalls.accept(broker.events(), out, peer -> broker.client(manager, caller, peer));
+    AuditLog audit = AuditLog.SHARED.from(CallerAddress.current());
+    return DuplexCalls.accept(
+        broker.events(), out, peer -> broker.client(manager, caller, audit, peer));
   }
 
   @Override

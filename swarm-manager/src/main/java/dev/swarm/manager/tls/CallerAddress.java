@@ -21,7 +21,7 @@ public final class CallerAddress implements ServerInterceptor {
   static final Metadata.Key<String> HEADER =
       Metadata.Key.of("swarm-forwarded-address", Metadata.ASCII_STRING_MARSHALLER);
 
-  private static final Context.Key<String> KEY = Context.keyWithDefault("swarm-caller-address", "");
+  static final Context.Key<String> KEY = Context.keyWithDefault("swarm-caller-address", "");
   private static final int TEXT_MAX = 64;
 
   private final String own;
@@ -35,21 +35,30 @@ public final class CallerAddress implements ServerInterceptor {
     return KEY.get();
   }
 
+  /**
+   * Returns a child of {@code context} whose in-process calls are made for a client at an address.
+   */
+  public static Context at(Context context, String address) {
+    return context.withValue(KEY, address);
+  }
+
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     String address =
         ForwardedCaller.isForwarded(headers)
             ? Optional.ofNullable(headers.get(HEADER)).orElse("")
-            : ofConnection(call);
+            : ofConnection(call, headers);
     String bounded = address.length() > TEXT_MAX ? "" : address;
     return Contexts.interceptCall(Context.current().withValue(KEY, bounded), call, headers, next);
   }
 
-  private String ofConnection(ServerCall<?, ?> call) {
+  private String ofConnection(ServerCall<?, ?> call, Metadata headers) {
     SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     if (!(remote instanceof InetSocketAddress inet) || inet.getAddress() == null) {
-      return "";
+      // An in-process call for an API client has the header, which is empty for a Unix socket.
+      String client = headers.get(HEADER);
+      return client == null ? "" : client.isEmpty() ? own : client;
     }
     return inet.getAddress().isLoopbackAddress() && !own.isEmpty()
         ? own

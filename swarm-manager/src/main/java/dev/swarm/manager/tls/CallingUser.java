@@ -42,7 +42,8 @@ public final class CallingUser {
    * administrator's.
    */
   public static Context detached() {
-    return Context.ROOT.withValues(KEY, KEY.get(), CLAIM, CLAIM.get());
+    return Context.ROOT.withValues(
+        KEY, KEY.get(), CLAIM, CLAIM.get(), CallerAddress.KEY, CallerAddress.current());
   }
 
   /** Returns the current context, with the user of {@code claim} if that user is not stored. */

@@ -36,10 +36,14 @@ public final class LocalCallers implements ServerInterceptor {
           public <Q, R> ClientCall<Q, R> interceptCall(
               MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
             Optional<UserClaim> user = CallingUser.claim();
+            String address = CallerAddress.current();
             return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
               @Override
               public void start(Listener<R> listener, Metadata headers) {
                 UserClaim.write(user, headers);
+                if (user.isPresent()) {
+                  headers.put(CallerAddress.HEADER, address);
+                }
                 super.start(listener, headers);
               }
             };

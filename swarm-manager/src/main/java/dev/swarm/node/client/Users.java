@@ -2,11 +2,14 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.access.Grant;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.CreateUserRequest;
+import dev.swarm.v1.CreateUserResponse;
 import dev.swarm.v1.GetUserAccessRequest;
 import dev.swarm.v1.ListUsersRequest;
 import dev.swarm.v1.RemoveUserRequest;
+import dev.swarm.v1.RenewUserRequest;
 import dev.swarm.v1.UpdateUserRequest;
 import dev.swarm.v1.UserAccessSpec;
 import dev.swarm.v1.UserInfo;
@@ -16,6 +19,7 @@ import dev.swarm.v1.UsersGrpc.UsersBlockingStub;
 import dev.swarm.worker.api.InvalidRequestException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -66,7 +70,33 @@ public final class Users {
             .setExpiresAfter(Durations.toWire(expiresAfter))
             .setRequestId(UUID.randomUUID().toString())
             .build();
-    return call(users -> users.createUser(request)).getCredential();
+    CreateUserResponse created = call(users -> users.createUser(request));
+    Optional<String> ignored = Grant.ignored(spec, "", created.getUser().getSpec());
+    if (ignored.isPresent()) {
+      remove(spec.getName());
+      throw new InvalidRequestException(ignored.get());
+    }
+    return created.getCredential();
+  }
+
+  /**
+   * Returns the text of a new credential file for a user, who may have expired.
+   *
+   * @param expiresAfter at most 5 years; zero for 90 days
+   * @param overlap how long the current credential stays valid; zero revokes it
+   * @throws NotFoundException if the user does not exist
+   */
+  public String renew(String name, Duration expiresAfter, Duration overlap) {
+    Arguments.notNull("name", name, "expiresAfter", expiresAfter);
+    Arguments.notNull("overlap", overlap);
+    RenewUserRequest request =
+        RenewUserRequest.newBuilder()
+            .setName(name)
+            .setExpiresAfter(Durations.toWire(expiresAfter))
+            .setOverlap(Durations.toWire(overlap))
+            .setRequestId(UUID.randomUUID().toString())
+            .build();
+    return call(users -> users.renewUser(request)).getCredential();
   }
 
   /** Returns all users, including expired ones, sorted by name. */
@@ -75,13 +105,19 @@ public final class Users {
   }
 
   /**
-   * Changes a deployer's stacks and networks. The credential stays valid.
+   * Changes a deployer's grants. The credential stays valid.
    *
+   * @throws InvalidRequestException if the deployer lacks a grant that the change removes
    * @throws NotFoundException if the user does not exist
    */
   public UserInfo update(UpdateUserRequest change) {
     Arguments.notNull("change", change);
-    return call(users -> users.updateUser(change));
+    UserInfo updated = call(users -> users.updateUser(change));
+    Optional<String> ignored = Grant.ignored(change, "add_", updated.getSpec());
+    if (ignored.isPresent()) {
+      throw new InvalidRequestException(ignored.get());
+    }
+    return updated;
   }
 
   /**

@@ -18,6 +18,7 @@ import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.audit.AuditLog;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.raft.MemoryLog;
@@ -219,7 +220,7 @@ final class ExecFixture {
 
   Peer<ExecOutput, ExecInput> run(ExecStart.Builder start) {
     Peer<ExecOutput, ExecInput> client =
-        new Peer<>(peer -> broker.client(new NodeId("m"), Permissions.ALL, peer));
+        new Peer<>(peer -> broker.client(new NodeId("m"), Permissions.ALL, AuditLog.SHARED, peer));
     client.deliver(ExecInput.newBuilder().setStart(start).build());
     settle();
     return client;

@@ -80,7 +80,7 @@ import dev.swarm.cli.client.command.task.TaskInspectCommand;
 import dev.swarm.cli.client.command.task.TaskLsCommand;
 import dev.swarm.cli.client.command.user.UserAccessCommands;
 import dev.swarm.cli.client.command.user.UserCommands;
-import dev.swarm.cli.client.command.user.UserCreateCommand;
+import dev.swarm.cli.client.command.user.UserCredentialCommands;
 import dev.swarm.cli.client.command.volume.VolumeExportCommand;
 import dev.swarm.cli.client.command.volume.VolumeImportCommand;
 import dev.swarm.cli.client.command.volume.VolumeInspectCommand;
@@ -129,6 +129,7 @@ final class CommandCatalog {
           "user create",
           "user ls",
           "user update",
+          "user renew",
           "user rm",
           "node add",
           "node ls",
@@ -285,7 +286,8 @@ final class CommandCatalog {
           case "alert silence" -> AlertCommands.silence();
           case "user enable" -> UserAccessCommands.enable();
           case "user disable" -> UserAccessCommands.disable();
-          case "user create" -> UserCreateCommand.command();
+          case "user create" -> UserCredentialCommands.create();
+          case "user renew" -> UserCredentialCommands.renew();
           case "user ls", "user list" -> UserCommands.ls();
           case "user update" -> UserCommands.update();
           case "user rm", "user remove" -> UserCommands.rm();

@@ -6,18 +6,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats the output of {@code swarm user ls}. */
 public final class UserTableFormatter {
   private static final String DEFAULT_FORMAT =
-      "table {{.Name}}\t{{.Role}}\t{{.Stacks}}\t{{.Networks}}\t{{.Expires}}";
+      "table {{.Name}}\t{{.Role}}\t{{.Stacks}}\t{{.Networks}}\t{{.Expires}}\t{{.Grants}}";
 
   private UserTableFormatter() {}
 
   /** Formats the users as a table, or with the {@code --format} value if it is not empty. */
   public static String render(JsonNode users, String format, Instant now) {
     Map<String, String> heads = new LinkedHashMap<>();
-    for (String column : List.of("Name", "Role", "Stacks", "Networks", "Expires")) {
+    for (String column : List.of("Name", "Role", "Stacks", "Networks", "Expires", "Grants")) {
       heads.put(column, column.toUpperCase(Locale.ROOT));
     }
     return new ListFormatter(DEFAULT_FORMAT, heads)
@@ -33,6 +35,15 @@ public final class UserTableFormatter {
           list, String.join(",", user.path(list).valueStream().map(JsonNode::asText).toList()));
     }
     fields.put("Expires", JoinTokenTableFormatter.expires(user.path("ExpiresAt"), now));
+    fields.put(
+        "Grants",
+        Stream.of("Secret", "Config", "Volume", "Setting")
+            .flatMap(
+                kind ->
+                    user.path(kind + "s")
+                        .valueStream()
+                        .map(name -> kind.toLowerCase(Locale.ROOT) + ":" + name.asText()))
+            .collect(Collectors.joining(",")));
     return ListFormatter.row(fields);
   }
 }

@@ -1,9 +1,12 @@
 package dev.swarm.cli.node.dashboard;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.DashboardClient;
+import dev.swarm.cli.node.engineapi.http.SignInAudit;
 import dev.swarm.cli.node.engineapi.http.UserCertificateHeader;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
@@ -44,7 +47,7 @@ final class CredentialSignIn {
    * @param origin part of the signed text, so that another site cannot relay a challenge
    * @throws ApiErrorException if the user cannot sign in
    */
-  Map<String, String> verify(Fields form, String origin) {
+  Map<String, String> verify(Fields form, String origin, DashboardClient browser) {
     String challenge = field(form, "challenge");
     X509Certificate certificate = UserCertificateHeader.decode(field(form, "certificate"));
     String signed = "swarm dashboard sign-in\n" + origin + "\n" + challenge;
@@ -55,7 +58,8 @@ final class CredentialSignIn {
     Map<String, String> headers = UserCertificateHeader.of(certificate);
     try (ApiClient api = new ApiClient(daemon)) {
       // An older daemon, which would ignore the header, lacks this route.
-      var _ = api.get(RequestTarget.of("swarm", "whoami"), headers);
+      JsonNode user = api.get(RequestTarget.of("swarm", "whoami"), browser.addTo(headers));
+      SignInAudit.DASHBOARD.succeeded(user.path("Name").asText(), browser.address());
       return headers;
     } catch (IOException e) {
       throw new ApiErrorException(403, "cannot sign in: " + Reason.of(e));

@@ -3,6 +3,7 @@ package dev.swarm.cli.node.dashboard;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.node.engineapi.http.IdleTimeoutDisabler;
 import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
+import dev.swarm.cli.node.engineapi.http.SignInAudit;
 import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
@@ -72,6 +73,7 @@ public final class DashboardServer implements AutoCloseable {
     connector.setPort(address.getPort());
     connector.setIdleTimeout(HEAD_MILLIS_MAX);
     tls.ifPresent(files -> files.registerWith(connector));
+    connector.addBean(SignInAudit.DASHBOARD);
     server.addConnector(connector);
     server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, connector));
     StaticFileHandler files = new StaticFileHandler();

@@ -7,7 +7,7 @@ import org.eclipse.jetty.server.Request;
 /**
  * The session of an authenticated request.
  *
- * @param headers what the session's API requests carry; nothing for an administrator
+ * @param headers what the session's API requests carry
  * @param signOut ends the session
  */
 record DashboardSession(Map<String, String> headers, Runnable signOut) {

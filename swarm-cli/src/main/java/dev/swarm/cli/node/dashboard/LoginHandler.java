@@ -1,7 +1,10 @@
 package dev.swarm.cli.node.dashboard;
 
+import dev.swarm.cli.node.engineapi.http.ApiClientIdentity;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.DashboardClient;
 import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
+import dev.swarm.cli.node.engineapi.http.SignInAudit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -54,7 +57,7 @@ final class LoginHandler extends Handler.Wrapper {
     String path = Request.getPathInContext(request);
     return switch (authMethod) {
       case AuthMethod.Certificate _ -> {
-        new DashboardSession(Map.of(), () -> {}).attachTo(request);
+        new DashboardSession(browser(request).addTo(Map.of()), () -> {}).attachTo(request);
         yield super.handle(request, response, callback);
       }
       case OneTimeLinkAuth _, PasswordAuth _, AuthMethod.UsersOnly _
@@ -70,9 +73,9 @@ final class LoginHandler extends Handler.Wrapper {
       case OneTimeLinkAuth links when path.equals(OneTimeLinkAuth.PATH) -> {
         String key = Request.extractQueryParameters(request).getValue("key");
         if (key != null && links.take(key)) {
-          startSession(Map.of(), request, response, callback);
+          startAdminSession(request, response, callback);
         } else {
-          files.send("link.html", 403, response, callback);
+          refuse(request, "the link is invalid or was used", "link.html", 403, response, callback);
         }
         yield true;
       }
@@ -124,8 +127,10 @@ final class LoginHandler extends Handler.Wrapper {
     // The security filter has checked that a POST has this dashboard's origin.
     String origin = String.valueOf(request.getHeaders().get(HttpHeader.ORIGIN));
     try {
-      startSession(credentials.verify(form(request), origin), request, response, callback);
+      startSession(
+          credentials.verify(form(request), origin, browser(request)), request, response, callback);
     } catch (ApiErrorException e) {
+      SignInAudit.DASHBOARD.failed(browser(request).address(), e.message());
       JsonErrorHandler.send(response, e, callback);
     }
   }
@@ -146,10 +151,34 @@ final class LoginHandler extends Handler.Wrapper {
       throws IOException {
     String given = Optional.ofNullable(form(request).getValue("password")).orElse("");
     switch (passwordAuth.attempt(given, Request.getRemoteAddr(request))) {
-      case RIGHT -> startSession(Map.of(), request, response, callback);
-      case WRONG -> files.send("wrong.html", 403, response, callback);
-      case TOO_MANY -> files.send("too-many.html", 429, response, callback);
+      case RIGHT -> startAdminSession(request, response, callback);
+      case WRONG -> refuse(request, "wrong password", "wrong.html", 403, response, callback);
+      case TOO_MANY ->
+          refuse(request, "too many wrong passwords", "too-many.html", 429, response, callback);
     }
+  }
+
+  private DashboardClient browser(Request request) {
+    String subject =
+        authMethod instanceof AuthMethod.Certificate ? " " + ApiClientIdentity.of(request) : "";
+    return new DashboardClient("dashboard" + subject, ApiClientIdentity.address(request));
+  }
+
+  private void refuse(
+      Request request,
+      String reason,
+      String page,
+      int status,
+      Response response,
+      Callback callback) {
+    SignInAudit.DASHBOARD.failed(browser(request).address(), reason);
+    files.send(page, status, response, callback);
+  }
+
+  private void startAdminSession(Request request, Response response, Callback callback) {
+    DashboardClient browser = browser(request);
+    SignInAudit.DASHBOARD.succeeded(browser.name(), browser.address());
+    startSession(Map.of(), request, response, callback);
   }
 
   private void startSession(
@@ -174,7 +203,10 @@ final class LoginHandler extends Handler.Wrapper {
             id ->
                 loginSessions
                     .use(id)
-                    .map(headers -> new DashboardSession(headers, () -> loginSessions.end(id)))
+                    .map(
+                        headers ->
+                            new DashboardSession(
+                                browser(request).addTo(headers), () -> loginSessions.end(id)))
                     .stream())
         .findFirst();
   }

@@ -18,6 +18,7 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.dashboard.OneTimeLinkAuth;
+import dev.swarm.cli.node.engineapi.AuditRecorder;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
 import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
 import dev.swarm.cli.terminal.Sleeper;
@@ -26,12 +27,14 @@ import dev.swarm.host.SystemClock;
 import dev.swarm.host.tls.UserCredential;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.node.SwarmNode;
+import dev.swarm.node.client.SwarmClient;
 import dev.swarm.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.CookieManager;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -53,6 +56,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,6 +75,9 @@ class UserAccessTest {
   private final IdSource ids = new RandomIds(new SecureRandom());
   private final HttpClient browser = HttpClient.newHttpClient();
   private final int port = FreePorts.port();
+  private final OneTimeLinkAuth links = new OneTimeLinkAuth(ids);
+  private final List<String> audit = new CopyOnWriteArrayList<>();
+  private SwarmNode node;
   private Path directory;
   private Path socket;
   private String origin;
@@ -82,7 +89,8 @@ class UserAccessTest {
     directory = temporary;
     socket = directory.resolve("api.sock");
     String address = FreePorts.address();
-    SwarmNode node =
+    open.add(new AuditRecorder(audit));
+    node =
         SwarmNode.builder(directory.resolve("node"))
             .listen(address)
             .engine(engine)
@@ -95,7 +103,7 @@ class UserAccessTest {
         DashboardServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             Optional.empty(),
-            new OneTimeLinkAuth(ids),
+            links,
             new Endpoint.Unix(socket),
             ids,
             new SystemClock());
@@ -369,5 +377,156 @@ class UserAccessTest {
     assertEquals(401, send(page("/api/nodes").header("Cookie", cookie)).statusCode());
     assertTrue(send(page("/").header("Cookie", cookie)).body().contains("sign-in.js"));
     assertEquals(403, post(path, signInForm("web", "web", origin)).statusCode());
+  }
+
+  @Test
+  void renewedCredentialWorksBesideTheOldOneUntilTheOverlapEnds() throws IOException {
+    String old = create("rene", "--role viewer");
+    fails("user renew rene -o " + file("rene"), "already exists");
+    fails("user renew nobody -o " + file("rene2"), "not found");
+    assertTrue(succeeds("user renew rene -o " + file("rene2")).out().contains("works until"));
+    String renewed = "--credential " + file("rene2") + " ";
+    succeeds(old + "node ls");
+    succeeds(renewed + "node ls");
+    succeeds("user renew rene --overlap 0 -o " + file("rene3"));
+    fails(old + "node ls", "revoked");
+    fails(renewed + "node ls", "revoked");
+
+    Files.writeString(
+        file("rene4"), node.client().users().renew("rene", Duration.ZERO, Duration.ofHours(1)));
+    for (String valid : List.of("rene3", "rene4")) {
+      try (SwarmClient client = SwarmClient.connect(file(valid))) {
+        assertEquals(1, client.nodes().list().size());
+      }
+    }
+  }
+
+  @Test
+  void deployerUsesAGrantedSettingAndStackRmKeepsItsExternalSecret() throws IOException {
+    String deployer = create("dba", "--role deployer --stack data");
+    Path compose =
+        Files.writeString(
+            directory.resolve("data.yml"),
+            """
+            services:
+              db: {image: postgres, secrets: [data_password], ulimits: {memlock: -1}}
+            secrets: {data_password: {external: true}}
+            """);
+    String deploy = deployer + "stack deploy --detach -c " + compose + " data";
+    succeeds(deployer + "secret create data_password " + compose);
+    fails(deploy, "swarm user update dba --setting-add ulimits=memlock");
+    fails("user update dba --stack-rm date", "no such grant");
+    succeeds("user update dba --setting-add ulimits=memlock");
+    assertTrue(succeeds("user ls").out().contains("setting:ulimits=memlock"));
+    succeeds(deploy);
+    succeeds(deployer + "stack rm data");
+    succeeds(deployer + "secret inspect data_password");
+  }
+
+  /** Starts a node of another swarm, and returns the flags that connect to its socket. */
+  private String startNode(String name, String address) throws IOException {
+    SwarmNode other = SwarmNode.builder(directory.resolve(name)).listen(address).start();
+    open.add(other);
+    serve(other, directory.resolve(name + ".sock"));
+    return "-H unix://" + directory.resolve(name + ".sock") + " ";
+  }
+
+  @Test
+  void clientLearnsOfAManagerThatItsCredentialLacks() throws IOException {
+    String address = "127.0.0.3:" + FreePorts.port();
+    String later = "127.0.0.4:" + FreePorts.port();
+    String first = startNode("first", address);
+    String second = startNode("second", later);
+    succeeds(first + "init --advertise-addr %1$s --listen-addr %1$s".formatted(address));
+
+    succeeds(first + "user enable --port " + FreePorts.port());
+    succeeds(first + "user create roam --role viewer -o " + file("roam"));
+    String id = succeeds(first + "node ls -q").out().strip();
+    succeeds(
+        second
+            + "join --advertise-addr %1$s --listen-addr %1$s --token %2$s %3$s"
+                .formatted(
+                    later, succeeds(first + "join-token -q manager").out().strip(), address));
+    String user = "--credential " + file("roam") + " ";
+    await(
+        "the first manager reports the second", () -> swarm(first + "info").out().contains(later));
+    succeeds(user + "node ls");
+
+    succeeds(second + "node demote " + id);
+
+    await(
+        "the second manager answers",
+        () -> swarm(user + "info").out().matches("(?s).*Address: +127\\.0\\.0\\.4\\n.*"));
+  }
+
+  @Test
+  void restoreListsTheUsersThatItRevives() throws IOException {
+    create("revived", "--role admin");
+    String address = "127.0.0.5:" + FreePorts.port();
+    String restored = startNode("restored", address);
+    String files =
+        "--key-file %s %s".formatted(directory.resolve("backup.key"), directory.resolve("backup"));
+    String user = "--credential %s -H tcp://127.0.0.5:%d ".formatted(file("revived"), port);
+    succeeds("backup " + files);
+    try {
+      succeeds(
+          restored
+              + "restore --advertise-addr %1$s --listen-addr %1$s %2$s".formatted(address, files));
+      await(
+          "the user is told to wait",
+          () -> swarm(user + "node ls").err().contains("restore --finish"));
+      assertTrue(
+          succeeds(restored + "restore --finish --force").out().matches("(?s).*revived +admin.*"));
+      succeeds(user + "node ls");
+    } finally {
+      // The restored manager competes for the users' port on 127.0.0.1.
+      succeeds(restored + "leave --force");
+    }
+  }
+
+  private void assertAudited(String regex) {
+    assertTrue(
+        audit.stream().anyMatch(line -> line.replace("\"", "").matches(".*" + regex + ".*")),
+        regex + " in " + audit);
+  }
+
+  @Test
+  void auditLogHasTheAddressTheChangeAndReadsOfTokens() {
+    String admin = create("chief", "--role admin");
+    succeeds(admin + "service create -d --name audited --replicas 0 nginx:1");
+    succeeds(admin + "service update -d --image nginx:2 --env-add KEY=hunter2 audited");
+    succeeds(admin + "info");
+    assertFalse(audit.stream().anyMatch(line -> line.matches(".*chief.*join tokens.*")));
+    succeeds(admin + "join-token -q worker");
+    succeeds(admin + "service rm audited");
+
+    assertAudited("Users/CreateUser,object:chief,result:ok,detail:role=USER_ROLE_ADMIN");
+    assertAudited(
+        "address:127.0.0.1,caller:chief,.*UpdateService.*detail:task.container.image=nginx:2"
+            + " task.container.env");
+    assertAudited("caller:chief,.*object:join tokens,result:read");
+    assertFalse(audit.toString().contains("hunter2"));
+  }
+
+  @Test
+  void auditLogNamesTheDashboardsBrowserAndItsFailedSignIn() throws Exception {
+    String id = succeeds("service create -d --name clicked --replicas 0 nginx").out().strip();
+    // Denials are rate limited by address, so this test has its own.
+    try (HttpClient other =
+        HttpClient.newBuilder()
+            .localAddress(InetAddress.getByName("127.0.0.9"))
+            .cookieHandler(new CookieManager())
+            .build()) {
+      String link = links.next(URI.create(origin).getPort()).substring(origin.length());
+      for (HttpRequest.Builder request :
+          List.of(page(link), page(link), page("/api/services/" + id).DELETE())) {
+        other.send(request.build(), HttpResponse.BodyHandlers.discarding());
+      }
+    }
+
+    assertAudited(
+        "address:127.0.0.9,caller:dashboard,operation:sign-in,object:dashboard,result:ok");
+    assertAudited("address:127.0.0.9,.*operation:sign-in,object:dashboard,result:denied");
+    assertAudited("address:127.0.0.9,caller:dashboard via user .*RemoveService,object:clicked");
   }
 }

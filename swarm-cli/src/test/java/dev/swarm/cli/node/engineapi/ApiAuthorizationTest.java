@@ -62,6 +62,7 @@ class ApiAuthorizationTest {
           GET /swarm/users
           POST /swarm/users
           POST /swarm/users/{name}/update
+          POST /swarm/users/{name}/renew
           DELETE /swarm/users/{name}
           GET /swarm/volumes
           DELETE /swarm/volumes/{name}
@@ -158,6 +159,7 @@ class ApiAuthorizationTest {
           POST /swarm/leave
           GET /swarm/unlockkey
           POST /swarm/unlock
+          POST /auth
           GET /distribution/{image...}/json
           GET /containers/json
           GET /containers/{id}/json

@@ -59,6 +59,7 @@ class BadRequestsTest {
       GET /swarm/users | /v1.9/swarm/users | | 400 | client version 1.9 is too old
       POST /swarm/users | /swarm/users | {"Stacks":7} | 400 | Stacks
       POST /swarm/users/{name}/update | /swarm/users/ci/update | {"AddStacks":7} | 400 | AddStacks
+      POST /swarm/users/{name}/renew | /swarm/users/ci/renew | {"Overlap":"x"} | 400 | Overlap
       DELETE /swarm/users/{name} | /swarm/users/%20 | | 400 | user
       GET /swarm/images | /v1.9/swarm/images | | 400 | client version 1.9 is too old
       POST /swarm/images/prune | /swarm/images/prune?dryRun=maybe | | 400 | invalid value for dryRun
@@ -194,6 +195,7 @@ class BadRequestsTest {
       POST /networks/{id}/connect | /networks/nope/connect | {"Container":7}
       POST /networks/{id}/disconnect | /networks/nope/disconnect | {"Container":7}
       POST /containers/create | /containers/create?name=x | {"HostConfig":{"NetworkMode":""},"Image":7}
+      POST /auth | /auth | {"username":7}
       GET /distribution/{image...}/json | /distribution/a/b%20c/json |
       GET /volumes | /volumes?filters=x |
       POST /volumes/create | /volumes/create | {"Driver":7}

@@ -5,10 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.node.daemon.InProcessNodes;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
@@ -23,7 +19,6 @@ import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.UserTlsContexts;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.tls.UserCredential;
-import dev.swarm.manager.audit.AuditLog;
 import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.testing.FreePorts;
@@ -78,7 +73,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls every route as every kind of caller. The users are a real manager's, but the routes act on
@@ -130,7 +124,7 @@ class RouteRolesTest {
             new ManagerUsers(
                 manager.manager().orElseThrow().users(), InetAddress.getLoopbackAddress()));
     startServer();
-    recordAudit();
+    open.add(new AuditRecorder(audit));
     InProcessNodes.await(
         "the port is open", () -> !as(Role.VIEWER).exchange(request("GET /_ping")).isEmpty());
   }
@@ -180,23 +174,6 @@ class RouteRolesTest {
         return;
       }
     }
-  }
-
-  private void recordAudit() {
-    var appender =
-        new AppenderBase<ILoggingEvent>() {
-          @Override
-          protected void append(ILoggingEvent event) {
-            audit.add(event.getFormattedMessage());
-          }
-        };
-    appender.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER);
-    Level before = logger.getLevel();
-    logger.setLevel(Level.INFO);
-    logger.addAppender(appender);
-    open.add(() -> logger.detachAppender(appender));
-    open.add(() -> logger.setLevel(before));
   }
 
   @BeforeEach
@@ -467,5 +444,14 @@ class RouteRolesTest {
     return Stream.of("caller", "operation", "object", "result")
         .map(field -> json.path(field).asText())
         .collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void deployersRegistryLoginSucceedsWithoutReachingTheEngine() throws IOException {
+    String login = request("POST /auth", "", "{\"serveraddress\":\"registry.test\"}");
+    assertTrue(as(Role.DEPLOYER).exchange(login).contains("Login Succeeded"));
+    assertNothingHappened(login);
+    var _ = as(Role.ADMIN).exchange(login);
+    assertTrue(engineRequests().getLast().startsWith("POST /auth"));
   }
 }

@@ -155,6 +155,11 @@ public final class ClusterControl {
                     cluster.id(),
                     cluster.object().getSpec().getAnnotations()))
         .ifPresent(cluster -> response.addClusters(redacted(cluster)));
+    if (request.getOmitJoinTokens()) {
+      response
+          .getClustersBuilderList()
+          .forEach(cluster -> cluster.getRootCaBuilder().clearJoinTokens());
+    }
     return response.build();
   }
 

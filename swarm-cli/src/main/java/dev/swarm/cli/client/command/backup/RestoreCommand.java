@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.backup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.cluster.SwarmSpecFlags;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
@@ -8,6 +9,8 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
 import dev.swarm.cli.client.command.framework.KeyReader;
+import dev.swarm.cli.client.render.UserTableFormatter;
+import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestBody;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.SwarmBodies.RestoreStatus;
@@ -114,6 +117,30 @@ public final class RestoreCommand {
         When 'swarm node ls' shows all surviving nodes as Ready, run 'swarm restore --finish'.
         """
             .formatted(id, address, address));
+    commandContext.print(users(commandContext));
+  }
+
+  /**
+   * Lists the users who can connect again once the restore is finished. Empty if there are none.
+   */
+  private static String users(CommandContext commandContext) throws IOException {
+    JsonNode users;
+    try {
+      users = commandContext.api().get(RequestTarget.of("swarm", "users"));
+    } catch (DaemonErrorException e) {
+      if (e.status() == 404) {
+        return ""; // the daemon's release has no users
+      }
+      throw e;
+    }
+    return users.isEmpty()
+        ? ""
+        : "Finishing the restore lets these users connect, with the keys and grants in the"
+            + " backup:\n"
+            + UserTableFormatter.render(
+                users, "", commandContext.clientEnvironment().clock().instant())
+            + "Repeat later revocations with 'swarm user rm', 'swarm user update' or 'swarm user"
+            + " renew --overlap 0'.\n";
   }
 
   /**
@@ -156,8 +183,9 @@ public final class RestoreCommand {
   private static int finish(CommandContext commandContext, ParsedFlags parsedFlags)
       throws IOException {
     String losses = losses(commandContext);
-    commandContext.print(losses);
-    if (!losses.isEmpty()
+    String users = users(commandContext);
+    commandContext.print(losses + users);
+    if ((!losses.isEmpty() || (!users.isEmpty() && commandContext.clientEnvironment().terminal()))
         && !parsedFlags.on("force")
         && !ConfirmationPrompt.confirm(commandContext, "Are you sure you want to continue?")) {
       throw new IOException("cancelled: orchestration is still paused");

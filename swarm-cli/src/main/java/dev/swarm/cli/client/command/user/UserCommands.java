@@ -8,6 +8,7 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.UserJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.v1.UpdateUserRequest;
+import dev.swarm.v1.UserInfo;
 import java.util.List;
 
 /** Implements {@code swarm user ls}, {@code update} and {@code rm}. */
@@ -38,30 +39,26 @@ public final class UserCommands {
         "NAME",
         1,
         1,
-        "Change a deployer's stacks and networks",
-        List.of(
-            Flag.list("network-add", "list", "Grant a network outside the deployer's stacks"),
-            Flag.list("network-rm", "list", "Remove a granted network"),
-            Flag.list("stack-add", "list", "Add a stack; * matches any characters"),
-            Flag.list("stack-rm", "list", "Remove a stack or pattern")),
+        "Change a deployer's grants",
+        GrantFlags.sorted(GrantFlags.granting("-add"), GrantFlags.removing()),
         (context, flags, operands) -> {
-          if (!flags.hasAny("network-add", "network-rm", "stack-add", "stack-rm")) {
+          UpdateUserRequest.Builder edit = UpdateUserRequest.newBuilder();
+          GrantFlags.copy(flags, "-add", edit, "add_");
+          GrantFlags.copy(flags, "-rm", edit, "remove_");
+          UpdateUserRequest request = edit.build();
+          if (request.equals(UpdateUserRequest.getDefaultInstance())) {
             throw UsageError.conflict(
-                "nothing to change: use --stack-add, --stack-rm, --network-add or --network-rm");
+                "nothing to change: use a flag such as --stack-add or --stack-rm");
           }
-          UpdateUserRequest request =
-              UpdateUserRequest.newBuilder()
-                  .addAllAddStacks(flags.all("stack-add"))
-                  .addAllRemoveStacks(flags.all("stack-rm"))
-                  .addAllAddNetworks(flags.all("network-add"))
-                  .addAllRemoveNetworks(flags.all("network-rm"))
-                  .build();
           String name = operands.getFirst();
-          context
-              .api()
-              .post(
-                  RequestTarget.of("swarm", "users", name, "update"),
-                  UserJsonMappings.UPDATE.write(request));
+          JsonNode user =
+              context
+                  .api()
+                  .post(
+                      RequestTarget.of("swarm", "users", name, "update"),
+                      UserJsonMappings.UPDATE.write(request));
+          GrantFlags.requireStored(
+              request, "add_", UserJsonMappings.USER.readResponse(UserInfo.class, user));
           context.line(name);
           return 0;
         });

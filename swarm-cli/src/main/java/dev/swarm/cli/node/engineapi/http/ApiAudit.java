@@ -13,21 +13,26 @@ final class ApiAudit {
   private ApiAudit() {}
 
   static void denied(String caller, Request request, ApiErrorException why) {
-    AuditLog.SHARED.denied(caller, operation(request), path(request), why.message());
+    AuditLog.SHARED
+        .from(ApiClientIdentity.address(request))
+        .denied(caller, operation(request), path(request), why.message());
   }
 
   /** Records a request to the engine, unless it only reads. The proxy does not parse the result. */
   static void proxied(Principal caller, Request request) {
     // Attaching to a container through a WebSocket is a GET.
     if (!READS.contains(request.getMethod()) || request.getHeaders().contains(HttpHeader.UPGRADE)) {
-      AuditLog.SHARED.record(caller.name(), operation(request), path(request), "proxied");
+      AuditLog.SHARED
+          .from(ApiClientIdentity.address(request))
+          .record(caller.name(), operation(request), path(request), "proxied");
     }
   }
 
   /** Omits the error message, which may quote a join token. */
   static void ended(Principal caller, Request request, boolean succeeded) {
-    AuditLog.SHARED.record(
-        caller.name(), operation(request), path(request), succeeded ? "ok" : "failed");
+    AuditLog.SHARED
+        .from(ApiClientIdentity.address(request))
+        .record(caller.name(), operation(request), path(request), succeeded ? "ok" : "failed");
   }
 
   static String operation(Request request) {

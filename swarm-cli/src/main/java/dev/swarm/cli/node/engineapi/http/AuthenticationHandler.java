@@ -22,7 +22,10 @@ public final class AuthenticationHandler extends Handler.Wrapper {
         request.getConnectionMetaData().getConnector().getBean(ApiAuthenticator.class);
     ApiCaller caller;
     try {
-      caller = (own == null ? fallback : own).authenticate(request);
+      caller =
+          (own == null ? fallback : own)
+              .authenticate(request)
+              .at(ApiClientIdentity.address(request));
     } catch (ApiErrorException e) {
       ApiAudit.denied(ApiClientIdentity.of(request), request, e);
       response.getHeaders().put(HttpHeader.CONNECTION, "close");

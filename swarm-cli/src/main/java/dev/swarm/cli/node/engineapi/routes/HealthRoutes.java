@@ -20,6 +20,7 @@ import dev.swarm.core.health.PendingTasks;
 import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.permission.ResponseFilter;
+import dev.swarm.core.permission.VisibleErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,12 +45,30 @@ final class HealthRoutes {
   }
 
   /** This manager makes the report itself, so the leader's filter has not seen it. */
-  static JsonNode forViewer(JsonNode value) {
+  static JsonNode forViewer(ObjectNode report) {
+    for (JsonNode service : report.path("Services")) {
+      ((ObjectNode) service).put("Reason", VisibleErrors.ofTask(service.path("Reason").asText()));
+    }
+    // A problem's remedy follows its summary, and must not be hidden with an error in the summary.
+    ArrayNode problems = report.arrayNode();
+    for (JsonNode problem : report.path("Problems")) {
+      String summary =
+          report
+              .path("ProblemDetails")
+              .path(problems.size())
+              .path("Summary")
+              .asText(problem.asText());
+      problems.add(ResponseFilter.text(summary) + problem.asText().substring(summary.length()));
+    }
+    return ((ObjectNode) filtered(report)).set("Problems", problems);
+  }
+
+  private static JsonNode filtered(JsonNode value) {
     if (value instanceof ObjectNode object) {
-      object.properties().forEach(each -> each.setValue(forViewer(each.getValue())));
+      object.properties().forEach(each -> each.setValue(filtered(each.getValue())));
     } else if (value instanceof ArrayNode array) {
       for (int i = 0; i < array.size(); i++) {
-        array.set(i, forViewer(array.get(i)));
+        array.set(i, filtered(array.get(i)));
       }
     }
     return value.isTextual() ? TextNode.valueOf(ResponseFilter.text(value.asText())) : value;

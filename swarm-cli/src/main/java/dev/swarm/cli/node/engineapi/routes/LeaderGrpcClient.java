@@ -91,15 +91,15 @@ final class LeaderGrpcClient {
   }
 
   Cluster cluster() {
-    return cluster(clusters());
+    return cluster(control().listClusters(ListClustersRequest.getDefaultInstance()));
   }
 
   /**
-   * Returns the cluster object, with a list of the objects that the leader has stopped reconciling
-   * because of an internal error.
+   * Returns the cluster object without the join tokens, and a list of the objects that the leader
+   * has stopped reconciling because of an internal error.
    */
   ListClustersResponse clusters() {
-    return control().listClusters(ListClustersRequest.getDefaultInstance());
+    return control().listClusters(ListClustersRequest.newBuilder().setOmitJoinTokens(true).build());
   }
 
   static Cluster cluster(ListClustersResponse response) {

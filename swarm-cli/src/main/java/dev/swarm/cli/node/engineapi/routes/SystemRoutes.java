@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.http.TlsEndpoint;
 import dev.swarm.cli.json.ClusterJsonMappings;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.SwarmBodies.LocalNode;
+import dev.swarm.cli.node.engineapi.http.ApiCaller;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
@@ -16,6 +18,7 @@ import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.proxy.EngineVersionInfo;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.core.doctor.EngineChecks;
+import dev.swarm.core.net.HostPort;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.ListClustersResponse;
 import docker.swarmkit.v1.ListNodesRequest;
@@ -28,6 +31,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.eclipse.jetty.server.Request;
 
 /** Serves {@code /_ping}, {@code /version} and {@code /info}. */
 final class SystemRoutes {
@@ -71,7 +76,18 @@ final class SystemRoutes {
     apiExchange.setHeader("Content-Type", "text/plain; charset=utf-8");
     apiExchange.setHeader("Cache-Control", "no-cache, no-store, must-revalidate");
     apiExchange.setHeader("Pragma", "no-cache");
-    apiExchange.setHeader("Swarm", swarmStatus(node.currentStatus()));
+    LocalNodeStatus status = node.currentStatus();
+    apiExchange.setHeader("Swarm", swarmStatus(status));
+    int port = Request.getLocalPort(apiExchange.request());
+    if (ApiCaller.current().stored().isPresent() && port > 0) {
+      apiExchange.setHeader(
+          TlsEndpoint.MANAGERS_HEADER,
+          status.remoteManagers().stream()
+              .map(
+                  manager -> new HostPort(HostPort.manager(manager.addr()).host(), port).toString())
+              .sorted()
+              .collect(Collectors.joining(" ")));
+    }
     advertisedApiVersions.facts().ifPresent(facts -> copyHeaders(facts, apiExchange));
   }
 

@@ -4,15 +4,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.json.UserJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.users.UserPort;
-import dev.swarm.core.access.Principal;
+import dev.swarm.core.user.UserSpecs;
 import dev.swarm.v1.CreateUserRequest;
 import dev.swarm.v1.GetUserAccessRequest;
 import dev.swarm.v1.ListUsersRequest;
 import dev.swarm.v1.RemoveUserRequest;
+import dev.swarm.v1.RenewUserRequest;
 import dev.swarm.v1.UpdateUserRequest;
 import dev.swarm.v1.UserAccessSpec;
-import dev.swarm.v1.UserRole;
-import dev.swarm.v1.UserSpec;
 import dev.swarm.v1.UsersGrpc;
 import dev.swarm.v1.UsersGrpc.UsersBlockingStub;
 import java.io.IOException;
@@ -20,15 +19,7 @@ import java.io.IOException;
 /** The routes that manage users and the port on which the managers accept them. */
 record UserRoutes(LeaderGrpcClient swarm, UserPort port) {
   void caller(ApiExchange exchange) throws IOException {
-    Principal caller = exchange.caller();
-    UserSpec spec =
-        UserSpec.newBuilder()
-            .setName(caller.name())
-            .setRole(UserRole.valueOf("USER_ROLE_" + caller.role().name()))
-            .addAllStacks(caller.stacks())
-            .addAllNetworks(caller.networks())
-            .build();
-    exchange.reply(200, UserJsonMappings.SPEC.write(spec));
+    exchange.reply(200, UserJsonMappings.SPEC.write(UserSpecs.of(exchange.caller())));
   }
 
   void access(ApiExchange exchange) throws IOException {
@@ -63,6 +54,14 @@ record UserRoutes(LeaderGrpcClient swarm, UserPort port) {
             .setName(exchange.variable("name"))
             .build();
     exchange.reply(200, UserJsonMappings.USER.write(users().updateUser(request)));
+  }
+
+  void renew(ApiExchange exchange) throws IOException {
+    RenewUserRequest request =
+        exchange.body(UserJsonMappings.RENEW, RenewUserRequest.class).toBuilder()
+            .setName(exchange.variable("name"))
+            .build();
+    exchange.reply(200, UserJsonMappings.CREATED.write(users().renewUser(request)));
   }
 
   void remove(ApiExchange exchange) throws IOException {

@@ -3,6 +3,7 @@ package dev.swarm.cli.node.engineapi.users;
 import dev.swarm.cli.node.engineapi.http.ApiCaller;
 import dev.swarm.cli.node.engineapi.http.ApiClientIdentity;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.DashboardClient;
 import dev.swarm.cli.node.engineapi.http.UserCertificateHeader;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.UserCertificate;
@@ -48,6 +49,7 @@ public final class UserConnections {
 
   /** Authenticates a request to a listener whose clients are administrators. */
   public ApiCaller ofAdministrators(Request request) {
+    DashboardClient.trust(request);
     String signedIn = request.getHeaders().get(UserCertificateHeader.NAME);
     return signedIn == null
         ? ApiClientIdentity.administrator(request)

@@ -1,6 +1,7 @@
 package dev.swarm.cli.node.engineapi.users;
 
 import dev.swarm.cli.node.engineapi.http.ApiAuthenticator;
+import dev.swarm.cli.node.engineapi.http.SignInAudit;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.UserServerKeys;
 import dev.swarm.core.pki.UserTlsContexts;
@@ -155,6 +156,7 @@ public final class UserPort implements AutoCloseable {
     tls.setNeedClientAuth(true);
     ServerConnector connector = listeners.create(address, tls);
     connector.addBean((ApiAuthenticator) connections::ofUserPort);
+    connector.addBean(new SignInAudit("user port"));
     try {
       connector.open();
       connector.start();

@@ -12,13 +12,16 @@ import org.junit.jupiter.api.Test;
 class HealthForViewerTest {
   @Test
   void theReportOmitsTheOutputOfHealthChecks() {
-    String error = "web is crash-looping: " + HealthCheckError.of(1, "password hunter2");
+    String error = HealthCheckError.of(1, "password hunter2");
     ObjectNode report = JsonNodeFactory.instance.objectNode();
-    report.putArray("Problems").add(error);
+    String summary = "service web is in a crash loop, with 2 of 3 tasks running (" + error + ")";
+    report.putArray("Problems").add(summary + ": find the cause");
+    report.putArray("ProblemDetails").addObject().put("Summary", summary);
     report.putArray("Services").addObject().put("Reason", error).put("RunningTasks", 2);
 
     String shown = HealthRoutes.forViewer(report).toString();
 
+    assertTrue(shown.contains("(hidden): find the cause"), shown);
     assertFalse(shown.contains("hunter2"), shown);
     assertTrue(shown.contains("exited with code 1 (hidden)\",\"RunningTasks\":2"), shown);
   }
