@@ -58,11 +58,20 @@ export function updateImage(service: Service): void {
   });
 }
 
-export function force(service: Service): void {
+export function restart(service: Service): void {
   ask({
     title: `Restart all tasks of ${service.Spec.Name}?`,
     body: <p>Each task is replaced according to the service's update policy.</p>,
     button: "Restart",
+    act: () => post(`services/${service.ID}/restart`, {}, undefined),
+  });
+}
+
+/** A job without a schedule runs again only after an update. */
+export function force(service: Service): void {
+  ask({
+    title: `Run ${service.Spec.Name} again?`,
+    button: "Run",
     act: () =>
       edit(service.ID, (spec) => {
         spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1;

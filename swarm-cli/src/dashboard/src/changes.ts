@@ -80,6 +80,18 @@ function aboutNode(
   return undefined;
 }
 
+/** By an event's reason for an intended pause, or else by its update state. */
+const UPDATES: Record<string, [string, Tone]> = {
+  canary: ["canaries wait for promotion", "busy"],
+  request: ["update paused on request", "plain"],
+  updating: ["update in progress", "busy"],
+  paused: ["update paused by a failure", "bad"],
+  completed: ["update completed", "good"],
+  rollback_started: ["rollback started", "busy"],
+  rollback_paused: ["rollback paused by a failure", "bad"],
+  rollback_completed: ["rollback completed", "good"],
+};
+
 function aboutService(
   action: string,
   name: string,
@@ -96,8 +108,8 @@ function aboutService(
     };
   if (at["updatestate.new"]) {
     const state = at["updatestate.new"];
-    const tone = /paused/.test(state) ? "bad" : /completed/.test(state) ? "good" : "busy";
-    return { text: `${name}: update ${state.replaceAll("_", " ")}`, tone, link };
+    const [text, tone] = UPDATES[at.updatehold ?? state] ?? [`update ${state}`, "busy"];
+    return { text: `${name}: ${text}`, tone, link };
   }
   if (at["image.new"]) return { text: `${name}: new image ${at["image.new"]}`, tone: "busy", link };
   return undefined;

@@ -3,10 +3,12 @@ import { useEffect, useRef } from "preact/hooks";
 import { signOut } from "./api";
 import { Dialog } from "./dialog";
 import { NodePage, Nodes } from "./nodes";
-import { Events, Networks, Stacks, StoredObjects } from "./others";
+import { Events, Networks, StoredObjects } from "./others";
 import { Overview } from "./overview";
 import { Empty, useRoute, useSwarm } from "./parts";
+import { Problems } from "./problems";
 import { ServicePage, Services } from "./services";
+import { StackPage, Stacks } from "./stacks";
 import { connect } from "./swarm";
 import { Volumes } from "./volumes";
 
@@ -31,7 +33,7 @@ function View({ route: [view = "", id, tab] }: { route: string[] }) {
     case "nodes":
       return id ? <NodePage key={id} id={id} /> : <Nodes />;
     case "stacks":
-      return <Stacks />;
+      return id ? <StackPage key={id} stack={id} /> : <Stacks />;
     case "networks":
       return <Networks />;
     case "volumes":
@@ -111,7 +113,10 @@ function App() {
         {loaded ? (
           <View route={route} />
         ) : connection.state === "lost" ? (
-          <Empty title="Cannot load the swarm's state.">Retrying automatically.</Empty>
+          <>
+            <Problems />
+            <Empty title="Cannot load the swarm's state.">Retrying automatically.</Empty>
+          </>
         ) : (
           <p class="loading">Loading…</p>
         )}

@@ -1,7 +1,8 @@
 import { useState } from "preact/hooks";
 import { setAvailability, setRole } from "./actions";
-import { Empty, Facts, Labels, Link, Meter, Rows, Search, useClock, useSwarm } from "./parts";
-import { TaskRow } from "./tasks";
+import { Empty, Facts, Labels, Link, Meter, Search, useClock, useSwarm } from "./parts";
+import { Table } from "./table";
+import { TaskTable } from "./tasks";
 import { mayAct, nodeName, swarm } from "./swarm";
 import type { Node, Task } from "./types";
 import { type Sample, Used, useNodeUsage } from "./usage";
@@ -65,6 +66,9 @@ function Room({ node, usage }: { node: Node; usage?: Sample | string }) {
   );
 }
 
+const amount = (of: Sample | string | undefined, resource: "NanoCPUs" | "MemoryBytes"): number =>
+  typeof of === "object" ? (of.Usage?.[resource] ?? 0) : 0;
+
 export function Nodes() {
   const { nodes } = useSwarm();
   const usage = useNodeUsage();
@@ -83,8 +87,15 @@ export function Nodes() {
       {found.length === 0 ? (
         <Empty title="No matching nodes." />
       ) : (
-        <Rows
+        <Table
           label="Nodes"
+          layout="node-row"
+          columns={[
+            ["Name", (node) => nodeName(node.ID)],
+            ["Tasks", (node) => used(swarm.tasksOn.get(node.ID) ?? []).running],
+            ["CPU", (node) => amount(usage(node.ID), "NanoCPUs")],
+            ["Memory", (node) => amount(usage(node.ID), "MemoryBytes")],
+          ]}
           of={found}
           heights={[64, 104]}
           id={(node) => node.ID}
@@ -151,13 +162,7 @@ export function NodePage({ id }: { id: string }) {
       {tasks.length === 0 ? (
         <Empty title="No tasks on this node." />
       ) : (
-        <Rows
-          label="Tasks"
-          of={tasks}
-          heights={[44, 62]}
-          id={(task) => task.id}
-          row={(task) => <TaskRow task={task} of="service" />}
-        />
+        <TaskTable tasks={tasks} of="service" />
       )}
     </>
   );

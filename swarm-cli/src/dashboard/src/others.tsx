@@ -1,47 +1,9 @@
 import { useState } from "preact/hooks";
-import { Empty, Labels, Link, Rows, Search, useClock, useSwarm } from "./parts";
-import { LastDeploy } from "./progress";
-import { Revisions } from "./revisions";
-import { ServiceRow } from "./services";
+import { Empty, Labels, Link, Search, useClock, useSwarm } from "./parts";
 import { nodeName, serviceName, swarm } from "./swarm";
+import { Table } from "./table";
 import type { Network, Service, Stored, SwarmEvent } from "./types";
-import { ago, alphabetic, byName, clock, count, isOver, stackOf } from "./words";
-
-export function Stacks() {
-  const { services } = useSwarm();
-  const stacks = new Map<string, Service[]>();
-  for (const service of services.values()) {
-    const stack = stackOf(service.Spec.Labels);
-    if (stack) stacks.set(stack, [...(stacks.get(stack) ?? []), service]);
-  }
-  return (
-    <>
-      <h1>Stacks</h1>
-      {stacks.size === 0 ? (
-        <Empty title="There are no stacks.">
-          Deploy a Compose file: <code>swarm stack deploy -c compose.yaml shop</code>
-        </Empty>
-      ) : (
-        [...stacks].sort().map(([stack, of]) => (
-          <section key={stack} aria-label={stack}>
-            <h2>
-              {stack} <span class="dim">{count(of.length, "service")}</span>
-            </h2>
-            <LastDeploy stack={stack} />
-            <ul class="rows">
-              {of.sort(byName).map((service) => (
-                <li key={service.ID}>
-                  <ServiceRow service={service} />
-                </li>
-              ))}
-            </ul>
-            <Revisions stack={stack} />
-          </section>
-        ))
-      )}
-    </>
-  );
-}
+import { ago, alphabetic, byName, clock, count, isOver } from "./words";
 
 function users(network: Network): Service[] {
   return [...swarm.services.values()]
@@ -62,23 +24,31 @@ export function Networks() {
     <>
       <h1>Networks</h1>
       {networks.length === 0 && <Empty title="There are no networks." />}
-      {[...networks]
-        .sort((a, b) => alphabetic(a.Name, b.Name))
-        .map((network) => (
-          <section key={network.Id} class="card" aria-label={network.Name}>
-            <h2>
-              {network.Name}{" "}
-              <span class="dim">
-                {network.Driver}
-                {network.Ingress ? ", ingress" : ""}
-                {network.Internal ? ", internal" : ""}
-                {network.Attachable ? ", attachable" : ""}{" "}
-                {network.IPAM?.Config?.map((each) => each.Subnet).join(", ")}
-              </span>
-            </h2>
+      <Table
+        label="Networks"
+        layout="network-row"
+        columns={[
+          ["Name", (network) => network.Name],
+          ["Driver", (network) => network.Driver],
+          ["Subnets", (network) => network.IPAM?.Config?.[0]?.Subnet ?? ""],
+          ["Services", (network) => users(network).length],
+        ]}
+        of={[...networks].sort((a, b) => alphabetic(a.Name, b.Name))}
+        id={(network) => network.Id}
+        row={(network) => (
+          <div class="row network-row">
+            <b>{network.Name}</b>
+            <span class="dim">
+              {network.Driver}
+              {network.Ingress ? ", ingress" : ""}
+              {network.Internal ? ", internal" : ""}
+              {network.Attachable ? ", attachable" : ""}
+            </span>
+            <span>{network.IPAM?.Config?.map((each) => each.Subnet).join(", ")}</span>
             <Members of={network} />
-          </section>
-        ))}
+          </div>
+        )}
+      />
     </>
   );
 }
@@ -130,31 +100,39 @@ export function StoredObjects({ kind }: { kind: "secrets" | "configs" }) {
           Create one: <code>swarm {kind.slice(0, -1)} create NAME FILE</code>
         </Empty>
       )}
-      <ul class="rows">
-        {[...swarm[kind]].sort(byName).map((object) => {
+      <Table
+        label={title}
+        layout="stored-row"
+        columns={[
+          ["Name", (object) => object.Spec.Name],
+          ["Services", (object) => uses(object).length],
+          ["Labels"],
+          ["Created", (object) => Date.parse(object.CreatedAt)],
+        ]}
+        of={[...swarm[kind]].sort(byName)}
+        id={(object) => object.ID}
+        row={(object) => {
           const by = uses(object);
           return (
-            <li key={object.ID}>
-              <div class="row stored-row">
-                <b>{object.Spec.Name}</b>
-                <span>
-                  {by.length === 0 ? (
-                    <span class="dim">not used by any service</span>
-                  ) : (
-                    by.map((service) => (
-                      <Link key={service.ID} to={`services/${service.ID}`} class="spaced">
-                        {serviceName(service.ID)}
-                      </Link>
-                    ))
-                  )}
-                </span>
-                <Labels of={object.Spec.Labels} />
-                <span class="dim">{ago(Date.parse(object.CreatedAt))}</span>
-              </div>
-            </li>
+            <div class="row stored-row">
+              <b>{object.Spec.Name}</b>
+              <span>
+                {by.length === 0 ? (
+                  <span class="dim">not used by any service</span>
+                ) : (
+                  by.map((service) => (
+                    <Link key={service.ID} to={`services/${service.ID}`} class="spaced">
+                      {serviceName(service.ID)}
+                    </Link>
+                  ))
+                )}
+              </span>
+              <Labels of={object.Spec.Labels} />
+              <span class="dim">{ago(Date.parse(object.CreatedAt))}</span>
+            </div>
           );
-        })}
-      </ul>
+        }}
+      />
     </>
   );
 }
@@ -193,8 +171,15 @@ export function Events() {
       {found.length === 0 ? (
         <Empty title={events.length === 0 ? "No recent events." : "No matching events."} />
       ) : (
-        <Rows
+        <Table
           label="Events"
+          layout="event-row"
+          columns={[
+            ["Time", (event) => event.timeNano],
+            ["Event", (event) => `${event.Type} ${event.Action}`],
+            ["Object", nameOf],
+            ["Change", described],
+          ]}
           of={found}
           heights={[32, 52]}
           id={(event) => `${event.timeNano}${event.Actor.ID}${described(event)}`}

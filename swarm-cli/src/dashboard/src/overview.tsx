@@ -1,9 +1,11 @@
 import { memo } from "preact/compat";
 import { NodeTag } from "./nodes";
 import { Empty, Link, useClock, useSwarm } from "./parts";
+import { Problems } from "./problems";
 import { ServiceProgress } from "./progress";
-import { ServiceRow } from "./services";
+import { ServiceTable } from "./services";
 import { nodeName, serviceName, swarm } from "./swarm";
+import { CanaryTag } from "./tasks";
 import type { Node, Service, Task } from "./types";
 import { MissingData } from "./volumes";
 import { ago, alphabetic, byName, count, isOver, isUpdating, isWanted, look, tally, taskName, why } from "./words";
@@ -24,6 +26,7 @@ export function Overview() {
     <>
       <h1 class="unseen">Overview</h1>
       <MissingData />
+      <Problems />
       <Health />
       <div class="columns">
         <section aria-labelledby="nodes-heading">
@@ -43,7 +46,7 @@ export function Overview() {
         </section>
         <div class="side">
           <Attention />
-          <Updates of={[...services.values()].filter(isUpdating)} />
+          <Updates of={[...services.values()].filter((each) => isUpdating(each) || each.UpdateStatus?.Canary)} />
           <Changes />
         </div>
       </div>
@@ -152,6 +155,7 @@ const NodeBox = memo(({ node, tasks, named }: { node: Node; tasks: Task[]; named
           >
             <i class={`cell ${node.Status.State === "down" ? "leaving" : look(task)}`} />
             {named && taskName(task, () => "").replace(/\.$/, "")}
+            {named && <CanaryTag task={task} />}
           </a>
         ))}
       </div>
@@ -181,16 +185,11 @@ function TopServices() {
       <h2 class="next">
         <Link to="services">Services</Link>
       </h2>
-      <ul class="rows">
-        {services
+      <ServiceTable
+        of={services
           .sort((a, b) => Number(lack(b)) - Number(lack(a)) || byName(a, b))
-          .slice(0, TOP_SERVICES)
-          .map((service) => (
-            <li key={service.ID}>
-              <ServiceRow service={service} />
-            </li>
-          ))}
-      </ul>
+          .slice(0, TOP_SERVICES)}
+      />
     </>
   );
 }

@@ -1,10 +1,10 @@
 import { get } from "./api";
 import { useFetched } from "./fetched";
 import { State } from "./parts";
-import { mayAct, swarm } from "./swarm";
+import { mayOperate } from "./swarm";
 import type { Service } from "./types";
-import { PromoteStack } from "./updates";
-import { ago, isUpdating, stackOf } from "./words";
+import { CancelDeploy } from "./updates";
+import { ago, isUpdating } from "./words";
 
 /** Whether an operation has ended, as the managers decide it. */
 interface Progress {
@@ -69,9 +69,6 @@ export function LastDeploy({ stack }: { stack: string }) {
   const { State: state, StartedAt: started, Done: steps } = value.Deployment;
   // As in DeployReport.isRollback.
   const operation = steps?.[0]?.Kind === "restore" ? "Rollback" : "Deploy";
-  const hasCanaries = [...swarm.services.values()].some(
-    (each) => each.UpdateStatus?.Canary && stackOf(each.Spec.Labels) === stack,
-  );
   return (
     <p>
       <State look={LOOKS[value.Progress.State]}>
@@ -80,7 +77,7 @@ export function LastDeploy({ stack }: { stack: string }) {
       <span class="why">
         {started && `(started ${ago(Date.parse(started))})`} {value.Progress.Message}
       </span>{" "}
-      {hasCanaries && mayAct("deployer") && <PromoteStack stack={stack} />}
+      {state === "running" && mayOperate(stack) && <CancelDeploy stack={stack} />}
     </p>
   );
 }

@@ -1,6 +1,8 @@
-import { useState } from "preact/hooks";
-import { get } from "./api";
+import { get, post } from "./api";
+import { ask } from "./dialog";
 import { useFetched } from "./fetched";
+import { mayOperate } from "./swarm";
+import { Table } from "./table";
 import { ago } from "./words";
 
 /** An element of the response of GET /stacks/{name}/revisions. */
@@ -11,24 +13,25 @@ interface Revision {
   Current: boolean;
   Description: string;
   User?: string;
+  Interruption?: string;
   Changes?: string[];
+  Services?: { Name: string; Differences?: string[] }[];
 }
 
 /** The event stream does not report revisions. */
 const REFRESH_MS = 5000;
 
-/** Lists a stack's revisions, newest first. They are loaded only while the list is open. */
-export function Revisions({ stack }: { stack: string }) {
-  const [open, setOpen] = useState(false);
-  return (
-    <details class="revisions" onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary>Revisions</summary>
-      {open && <History stack={stack} />}
-    </details>
-  );
+function rollBack(stack: string, { Revision }: Revision): void {
+  ask({
+    title: `Roll ${stack} back to revision ${Revision}?`,
+    body: <p>The stack's services return to that revision. Jobs do not run again.</p>,
+    button: "Roll back",
+    act: () => post(`stacks/${encodeURIComponent(stack)}/rollback`, {}, { Revision }),
+  });
 }
 
-function History({ stack }: { stack: string }) {
+/** Lists a stack's revisions, newest first. */
+export function Revisions({ stack }: { stack: string }) {
   const { value, error } = useFetched(
     stack,
     () => get<Revision[]>(`stacks/${encodeURIComponent(stack)}/revisions`),
@@ -44,27 +47,49 @@ function History({ stack }: { stack: string }) {
     );
   }
   return (
-    <ul class="rows" aria-label={`Revisions of ${stack}`}>
-      {[...value].reverse().map((revision) => (
-        <li key={revision.Revision}>
-          <div class="row revision-row">
-            <span>
-              <b>{revision.Revision}</b> {revision.Description}{" "}
-              {revision.User && <span class="dim">by {revision.User} </span>}
-              <span class="tags">
-                {revision.Current && <span class="tag">current</span>}
-                <span class={revision.Status === "failed" ? "tag bad" : "tag"}>
-                  {revision.Status}
-                </span>
-              </span>
+    <Table
+      label={`Revisions of ${stack}`}
+      layout="revision-row"
+      columns={[
+        ["Revision", (revision) => revision.Revision],
+        ["Created", (revision) => Date.parse(revision.CreatedAt)],
+        ["Differences"],
+      ]}
+      of={[...value].reverse()}
+      id={(revision) => String(revision.Revision)}
+      row={(revision) => <Row stack={stack} revision={revision} />}
+    />
+  );
+}
+
+function Row({ stack, revision }: { stack: string; revision: Revision }) {
+  const status = revision.Interruption ?? revision.Status;
+  return (
+    <div class="row revision-row">
+      <span>
+        <b>{revision.Revision}</b> {revision.Description}{" "}
+        {revision.User && <span class="dim">by {revision.User} </span>}
+        <span class="tags">
+          {revision.Current && <span class="tag">current</span>}
+          <span class={status === "failed" ? "tag bad" : "tag"}>{status}</span>
+        </span>
+      </span>
+      <time class="dim" dateTime={revision.CreatedAt}>
+        {ago(Date.parse(revision.CreatedAt))}
+      </time>
+      <span>
+        {revision.Changes?.map((change) => (
+          <span key={change} class="line">
+            {change}{" "}
+            <span class="dim">
+              {revision.Services?.find(({ Name }) => change === `updated ${Name}`)?.Differences?.join(", ")}
             </span>
-            <time class="dim" dateTime={revision.CreatedAt}>
-              {ago(Date.parse(revision.CreatedAt))}
-            </time>
-            <span class="dim">{revision.Changes?.join(", ")}</span>
-          </div>
-        </li>
-      ))}
-    </ul>
+          </span>
+        ))}
+      </span>
+      {!revision.Current && mayOperate(stack) && (
+        <button onClick={() => rollBack(stack, revision)}>Roll back to {revision.Revision}</button>
+      )}
+    </div>
   );
 }

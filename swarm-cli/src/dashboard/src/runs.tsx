@@ -2,10 +2,11 @@ import { edit } from "./actions";
 import { get, post } from "./api";
 import { ask } from "./dialog";
 import { useFetched } from "./fetched";
-import { Facts, Rows, State } from "./parts";
-import { mayAct } from "./swarm";
+import { Facts, State } from "./parts";
+import { mayOperate } from "./swarm";
+import { Table } from "./table";
 import type { Service, ServiceSpec } from "./types";
-import type { Look } from "./words";
+import { ago, type Look, stackOf } from "./words";
 
 const SCHEDULE = "dev.swarm.schedule";
 const SUSPENDED = `${SCHEDULE}.suspended`;
@@ -77,18 +78,37 @@ function RunRow({ run }: { run: Run }) {
   );
 }
 
-/** A job's schedule and recent runs. Each change of a run is a new version of the service. */
-export function Runs({ service }: { service: Service }) {
-  const { value, error } = useFetched(`${service.ID} ${service.Version.Index}`, () =>
-    get<RunList>(`services/${service.ID}/runs`),
+/** Each change of a run is a new version of the service. */
+const useRuns = (service: Service) =>
+  useFetched(`${service.ID} ${service.Version.Index}`, () => get<RunList>(`services/${service.ID}/runs`));
+
+const timeOf = (run: Run): number =>
+  Date.parse(run.EndedAt ?? run.StartedAt ?? run.ScheduledAt ?? "") || Date.now();
+
+/** A scheduled job's last and next run, on one line. */
+export function RunSummary({ service }: { service: Service }) {
+  const { value, error } = useRuns(service);
+  if (!value) return <span class="dim clip">{error}</span>;
+  const last = value.Runs?.[0];
+  const past = last ? `last run ${last.State} ${ago(timeOf(last))}` : "no run yet";
+  const text = `${past}, ${value.NextAt ? `next ${local(value.NextAt)}` : "none planned"}`;
+  return (
+    <span class="clip" title={text}>
+      <State look={last ? (LOOKS[last.State] ?? "waiting") : "complete"}>{text}</State>
+    </span>
   );
+}
+
+/** A job's schedule and recent runs. */
+export function Runs({ service }: { service: Service }) {
+  const { value, error } = useRuns(service);
   const labels = service.Spec.Labels ?? {};
   const suspended = labels[SUSPENDED] === "true";
   return (
     <section>
       <header class="head">
         <h2>Runs</h2>
-        {mayAct("deployer") && (
+        {mayOperate(stackOf(labels)) && (
           <div class="buttons">
             <button onClick={() => run(service)}>Run now</button>
             <button onClick={() => suspend(service, !suspended)}>
@@ -104,8 +124,10 @@ export function Runs({ service }: { service: Service }) {
         ]}
       />
       {value?.Runs?.length ? (
-        <Rows
+        <Table
           label="Runs"
+          layout="service-row"
+          columns={[["Time", (each) => each.Number], ["State", (each) => each.State], ["Message"], ["Duration"]]}
           of={value.Runs}
           heights={[44, 62]}
           id={(each) => String(each.Number)}

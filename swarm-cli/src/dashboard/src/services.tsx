@@ -1,12 +1,13 @@
 import { useState } from "preact/hooks";
-import { force, removeService, rollback, scale, updateImage } from "./actions";
+import { force, removeService, restart, rollback, scale, updateImage } from "./actions";
 import { Logs } from "./logs";
-import { Empty, Facts, Labels, Link, Rows, Search, useClock, useSwarm } from "./parts";
+import { Empty, Facts, Labels, Link, Search, useClock, useSwarm } from "./parts";
 import { ServiceProgress } from "./progress";
-import { isScheduled, Runs } from "./runs";
+import { isScheduled, Runs, RunSummary } from "./runs";
 import { Spec } from "./spec";
-import { mayAct, nodeName, swarm } from "./swarm";
-import { TaskRow } from "./tasks";
+import { mayOperate, nodeName, swarm } from "./swarm";
+import { Table } from "./table";
+import { TaskTable } from "./tasks";
 import type { Port, Service, Task } from "./types";
 import { MissingData } from "./volumes";
 import { UpdateButtons } from "./updates";
@@ -23,6 +24,7 @@ import {
   portText,
   program,
   replicas,
+  stackOf,
   tally,
 } from "./words";
 
@@ -51,6 +53,7 @@ function Ports({ of }: { of?: Port[] }) {
 }
 
 export function Tally({ service }: { service: Service }) {
+  if (isScheduled(service.Spec)) return <span class="dim">scheduled</span>;
   const { running, wanted } = tally(service, tasksOf(service));
   const failing = running < wanted && tasksOf(service).some((task) => look(task) === "failed");
   const tone = running >= wanted ? "running" : failing ? "failed" : "waiting";
@@ -62,21 +65,43 @@ export function Tally({ service }: { service: Service }) {
   );
 }
 
-export function ServiceRow({ service }: { service: Service }) {
+function ServiceRow({ service }: { service: Service }) {
   return (
     <div class="row service-row">
       <span>
         <Link to={`services/${service.ID}`}>{service.Spec.Name}</Link>{" "}
         <span class="dim">{mode(service.Spec) === "replicated" ? "" : mode(service.Spec)}</span>
+        {service.UpdateStatus?.Canary && <span class="tag">canary</span>}
       </span>
       <Tally service={service} />
-      {isUpdating(service) || service.UpdateStatus?.Canary ? (
+      {isScheduled(service.Spec) ? (
+        <RunSummary service={service} />
+      ) : isUpdating(service) || service.UpdateStatus?.Canary ? (
         <ServiceProgress service={service} />
       ) : (
         <code class="dim clip">{program(service.Spec)}</code>
       )}
       <Ports of={service.Endpoint?.Ports} />
     </div>
+  );
+}
+
+export function ServiceTable({ of }: { of: Service[] }) {
+  return (
+    <Table
+      label="Services"
+      layout="service-row"
+      columns={[
+        ["Name", (service) => service.Spec.Name],
+        ["Running", (service) => tally(service, tasksOf(service)).running],
+        ["Image or status", (service) => program(service.Spec)],
+        ["Ports", (service) => service.Endpoint?.Ports?.[0]?.PublishedPort ?? 0],
+      ]}
+      of={of}
+      heights={[44, 62]}
+      id={(service) => service.ID}
+      row={(service) => <ServiceRow service={service} />}
+    />
   );
 }
 
@@ -101,13 +126,7 @@ export function Services() {
       ) : found.length === 0 ? (
         <Empty title="No matching services." />
       ) : (
-        <Rows
-          label="Services"
-          of={found}
-          heights={[44, 62]}
-          id={(service) => service.ID}
-          row={(service) => <ServiceRow service={service} />}
-        />
+        <ServiceTable of={found} />
       )}
     </>
   );
@@ -122,12 +141,14 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
   if (!service) return <Empty title="This service no longer exists." />;
   const spec = service.Spec;
   const status = service.UpdateStatus;
+  const operates = mayOperate(stackOf(spec.Labels));
+  const isJob = mode(spec).endsWith("job");
   return (
     <>
       <header class="head">
         <h1>{spec.Name}</h1>
         <Tally service={service} />
-        {mayAct("deployer") && (
+        {operates && (
           <div class="buttons">
             {replicas(spec) !== undefined && <button onClick={() => scale(service)}>Scale</button>}
             {!isProcess(spec) && <button onClick={() => updateImage(service)}>Update image</button>}
@@ -135,7 +156,8 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
             {service.PreviousSpec && (
               <button onClick={() => rollback(service)}>Roll back</button>
             )}
-            {!isScheduled(spec) && <button onClick={() => force(service)}>Restart</button>}
+            {!isJob && <button onClick={() => restart(service)}>Restart</button>}
+            {isJob && !isScheduled(spec) && <button onClick={() => force(service)}>Run again</button>}
             <button class="danger" onClick={() => removeService(service)}>
               Remove
             </button>
@@ -160,7 +182,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
           ["Labels", <Labels of={spec.Labels} />],
           ["Updated", ago(Date.parse(service.UpdatedAt))],
           ...(status?.State
-            ? [["Last update", `${status.State.replaceAll("_", " ")}: ${status.Message}`] as [string, string]]
+            ? [["Last update", status.Message ?? status.State] as [string, string]]
             : []),
         ]}
       />
@@ -176,8 +198,8 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
           </a>
         ))}
       </nav>
-      {tab === "logs" && !mayAct("deployer") ? (
-        <p class="dim">A viewer cannot read logs.</p>
+      {tab === "logs" && !operates ? (
+        <p class="dim">Only administrators and the stack's deployers can read these logs.</p>
       ) : tab === "logs" ? (
         <Logs service={service} />
       ) : tab === "spec" ? (
@@ -198,13 +220,5 @@ function Tasks({ of }: { of: Task[] }) {
       b.created - a.created,
   );
   if (sorted.length === 0) return <Empty title="This service has no tasks." />;
-  return (
-    <Rows
-      label="Tasks"
-      of={sorted}
-      heights={[44, 62]}
-      id={(task) => task.id}
-      row={(task) => <TaskRow task={task} of="node" />}
-    />
-  );
+  return <TaskTable tasks={sorted} of="node" />;
 }

@@ -262,9 +262,19 @@ const readCaller = (): Promise<Caller> =>
     throw failure;
   });
 
-/** Only hides controls. The managers decide, and explain a denial in a deployer's other stacks. */
+/** Only hides controls. The managers decide. */
 export const mayAct = (role: "deployer" | "admin"): boolean =>
   swarm.caller.Role === "admin" || swarm.caller.Role === role;
+
+const globPattern = (glob: string): RegExp =>
+  new RegExp(`^${glob.replace(/[^\w*?]/g, "\\$&").replace(/\*+/g, ".*").replaceAll("?", ".")}$`);
+
+/** Whether the caller may change a stack. An object outside all stacks has the stack "". */
+export const mayOperate = (stack: string): boolean =>
+  mayAct("admin") ||
+  (mayAct("deployer") &&
+    stack !== "" &&
+    (swarm.caller.Stacks ?? []).some((glob) => globPattern(glob).test(stack)));
 
 async function readEverything(): Promise<void> {
   const [info, caller, nodes, services, tasks] = await Promise.all([

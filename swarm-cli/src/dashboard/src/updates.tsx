@@ -41,3 +41,24 @@ export function UpdateButtons({ service }: { service: Service }) {
 export function PromoteStack({ stack }: { stack: string }) {
   return <button onClick={() => promote(stack, `stacks/${encodeURIComponent(stack)}`)}>Promote</button>;
 }
+
+function cancel(stack: string): void {
+  ask({
+    title: `Cancel the deploy of ${stack}?`,
+    field: {
+      label: "Services that it has changed",
+      value: "false",
+      choices: [
+        ["false", "Pause their updates"],
+        ["true", "Roll them back"],
+      ],
+    },
+    button: "Cancel the deploy",
+    destroys: true,
+    act: (rollback) => post(`stacks/${encodeURIComponent(stack)}/cancel`, { rollback }, undefined),
+  });
+}
+
+export function CancelDeploy({ stack }: { stack: string }) {
+  return <button onClick={() => cancel(stack)}>Cancel deploy</button>;
+}

@@ -3,6 +3,7 @@ import { get } from "./api";
 import { useFetched } from "./fetched";
 import { Empty, Link, State } from "./parts";
 import { mayAct, swarm } from "./swarm";
+import { Table } from "./table";
 import { cancelMove, type CopyReference, moveCopy, removeCopy, resolve } from "./volume-actions";
 import { bytes, type Look } from "./words";
 
@@ -103,13 +104,21 @@ function List({ of, measured }: { of: VolumeList; measured?: VolumeList }) {
       {of.Volumes.length === 0 ? (
         <Empty title="There are no named volumes." />
       ) : (
-        <ul class="rows" aria-label="Volumes">
-          {of.Volumes.map((copy) => (
-            <li key={keyOf(copy)}>
-              <Row copy={copy} size={sizes.get(keyOf(copy))} />
-            </li>
-          ))}
-        </ul>
+        <Table
+          label="Volumes"
+          layout="volume-row"
+          columns={[
+            ["Name", (copy) => copy.Name],
+            ["Node", (copy) => copy.NodeName],
+            ["Services", (copy) => copy.Services.join()],
+            ["Driver and size", (copy) => sizes.get(keyOf(copy)) ?? copy.Driver],
+            ["State", (copy) => copy.State],
+            ["Move"],
+          ]}
+          of={of.Volumes}
+          id={keyOf}
+          row={(copy) => <Row copy={copy} size={sizes.get(keyOf(copy))} />}
+        />
       )}
     </>
   );

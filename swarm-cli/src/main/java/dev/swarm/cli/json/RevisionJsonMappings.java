@@ -126,6 +126,7 @@ public final class RevisionJsonMappings {
                   .always("Image", "image")
                   .always("Secrets", "secrets")
                   .always("Configs", "configs")
+                  .field("Differences", "differences")
                   .build())
           .build();
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.permission;
 
+
 /**
  * The fields of responses that every user sees. Not among them are keys, tokens, the data of
  * configs, commands and arguments, registry credentials, and the options of drivers.
@@ -101,7 +102,7 @@ final class VisibleFields {
           ListRevisionsResponse: revisions previous;
           RevisionSummary: number created_at cause status restored current description changes
             services user interruption;
-          RevisionSummary.Service: name image secrets configs;
+          RevisionSummary.Service: name image secrets configs differences;
           DeployStatus: deployment progress submitted services; Progress: state message;
           Deployment: stack id state started_at start_version rollback_on_failure timeout timed_from
             done pending failures warnings baseline revision cancelled;

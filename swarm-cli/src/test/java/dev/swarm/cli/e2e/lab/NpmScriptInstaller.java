@@ -27,10 +27,16 @@ public final class NpmScriptInstaller {
    * @return the path of the script
    */
   public static Path install(TestEnvironment testEnvironment, Class<?> test, String name) {
+    return install(testEnvironment, test, name, "story.js");
+  }
+
+  /** Installs another script of the directory. */
+  public static Path install(
+      TestEnvironment testEnvironment, Class<?> test, String name, String script) {
     Path directory = testEnvironment.directory().resolve(name);
     try {
       Files.createDirectories(directory);
-      for (String file : List.of("package.json", "package-lock.json", "story.js")) {
+      for (String file : List.of("package.json", "package-lock.json", script)) {
         try (InputStream in =
             Objects.requireNonNull(test.getResourceAsStream(name + "/" + file), file)) {
           Files.copy(in, directory.resolve(file));
@@ -52,6 +58,6 @@ public final class NpmScriptInstaller {
     boolean mustWork = Boolean.parseBoolean(System.getenv("CI"));
     assumeTrue(mustWork || installed.succeeded(), () -> "npm does not work here: " + installed);
     installed.ok();
-    return directory.resolve("story.js");
+    return directory.resolve(script);
   }
 }

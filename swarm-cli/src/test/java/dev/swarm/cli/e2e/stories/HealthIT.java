@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
+import dev.swarm.cli.e2e.lab.WebhookReceiver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class HealthIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int REPLICAS = 4;
+  private static final String CREATE_CRASHER =
+      "service create -d --name crasher --restart-delay 0s --runtime process false";
 
   @TempDir Path directory;
   private final List<LoopbackNode> nodes = new ArrayList<>();
@@ -118,13 +123,65 @@ final class HealthIT {
     Poller.await("so do the figures", LIMIT, () -> first.metric("swarm_health_status") == 2);
   }
 
+  @Test
+  void receiverLearnsOfACrashLoopADeadLeaderAndALostQuorum() throws IOException {
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+    LoopbackNode first = start("a1");
+    first.swarm("init", "--advertise-addr", first.address()).ok();
+    join("a2", first, "manager");
+    join("a3", first, "manager");
+    awaitCode(first, 0);
+    try (WebhookReceiver receiver = new WebhookReceiver()) {
+      first.swarm("alert", "add", "ops", receiver.url("alerts"), "--after", "20s").ok();
+      first.swarm("alert", "add", "alive", receiver.url("heartbeat"), "--heartbeat").ok();
+      first.swarm("alert", "test", "ops").ok();
+      receiver.await("firing SwarmTest swarm");
+
+      scenarioLog.step("a crash loop");
+      first.swarm(CREATE_CRASHER.split(" ", -1)).ok();
+      receiver.await("firing SwarmServiceCrashLooping service/crasher");
+      receiver.await("heartbeat");
+      first.swarm("service", "rm", "crasher").ok();
+
+      scenarioLog.step("the leader dies, and the new leader ends the alert");
+      LoopbackNode leader = nodes.stream().filter(HealthIT::leads).findFirst().orElseThrow();
+      List<LoopbackNode> others = new ArrayList<>(nodes);
+      others.remove(leader);
+      leader.losePower();
+      JsonNode down = receiver.await("firing SwarmNodeDown node/" + leader);
+      assertTrue(
+          down.at("/annotations/effects").asText().contains("does not respond"), down::toString);
+      receiver.await("resolved SwarmServiceCrashLooping service/crasher");
+
+      scenarioLog.step("a follower reports the lost quorum");
+      LoopbackNode newLeader = others.stream().filter(HealthIT::leads).findFirst().orElseThrow();
+      others.remove(newLeader);
+      newLeader.losePower();
+      receiver.await("firing SwarmNoQuorum swarm");
+
+      scenarioLog.step("all managers restart");
+      List.of(others.getFirst(), leader, newLeader)
+          .forEach(node -> node.restartAsVersion(Map.of()));
+      receiver.await("resolved SwarmNoQuorum swarm");
+      receiver.await("resolved SwarmNodeDown node/" + leader);
+      for (LoopbackNode node : nodes) {
+        assertFalse(
+            Files.readString(scenarioLog.processLog(node.toString()))
+                .contains(WebhookReceiver.SECRET));
+      }
+    }
+  }
+
   private static void reportsACrashLoop(LoopbackNode manager) throws IOException {
-    String create = "service create -d --name crasher --restart-delay 0s --runtime process false";
-    manager.swarm(create.split(" ", -1)).ok();
+
+    manager.swarm(CREATE_CRASHER.split(" ", -1)).ok();
     Poller.await(
         "the crash loop is counted",
         LIMIT,
         () -> manager.metric("swarm_health_services_crash_looping") == 1);
+    assertEquals(
+        1,
+        manager.metric("swarm_health_problem{kind=\"ServiceCrashLooping\",severity=\"warning\"}"));
     assertFalse(manager.scrape().contains("crasher"), "service names are opt-in");
     CommandResult health = manager.swarm("health");
     assertEquals(1, health.code());

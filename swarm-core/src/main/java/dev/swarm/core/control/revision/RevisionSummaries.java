@@ -33,11 +33,12 @@ final class RevisionSummaries {
                   revision.getNumber() == revisions.getLast().getNumber()
                       && StackMembers.areSame(
                           revision.getServicesList(), StackMembers.specs(snapshot, stack)));
+      revision.getServicesList().forEach(spec -> summary.addServices(service(snapshot, spec)));
       // The changes are unknown if the preceding revision is no longer stored.
       if (before.getNumber() == revision.getNumber() - 1) {
-        summary.addAllChanges(changes(before, revision));
+        addChanges(before, revision, summary);
       }
-      revision.getServicesList().forEach(spec -> summary.addServices(service(snapshot, spec)));
+
       summaries.add(summary.build());
       before = revision;
     }
@@ -58,21 +59,22 @@ final class RevisionSummaries {
     };
   }
 
-  private static List<String> changes(StackRevision before, StackRevision after) {
+  private static void addChanges(
+      StackRevision before, StackRevision after, RevisionSummary.Builder summary) {
     Map<String, ServiceSpec> old = new TreeMap<>();
     before.getServicesList().forEach(spec -> old.put(spec.getAnnotations().getName(), spec));
-    List<String> changes = new ArrayList<>();
-    for (ServiceSpec spec : after.getServicesList()) {
+    for (int i = 0; i < after.getServicesCount(); i++) {
+      ServiceSpec spec = after.getServices(i);
       String name = spec.getAnnotations().getName();
       ServiceSpec earlier = old.remove(name);
       if (earlier == null) {
-        changes.add("added " + name);
+        summary.addChanges("added " + name);
       } else if (!StackMembers.isSame(earlier, spec)) {
-        changes.add("updated " + name);
+        summary.addChanges("updated " + name);
+        summary.getServicesBuilder(i).addAllDifferences(SpecDifferences.of(earlier, spec));
       }
     }
-    old.keySet().forEach(name -> changes.add("removed " + name));
-    return changes;
+    old.keySet().forEach(name -> summary.addChanges("removed " + name));
   }
 
   private static RevisionSummary.Service service(Snapshot snapshot, ServiceSpec spec) {

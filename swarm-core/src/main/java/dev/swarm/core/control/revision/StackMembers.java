@@ -44,7 +44,7 @@ public final class StackMembers {
     return comparable(left).equals(comparable(right));
   }
 
-  private static ServiceSpec comparable(ServiceSpec spec) {
+  static ServiceSpec comparable(ServiceSpec spec) {
     ContainerSpec container = spec.getTask().getContainer();
     if (spec.getTask().getForceUpdate() == 0 && !container.hasPullOptions()) {
       return spec;

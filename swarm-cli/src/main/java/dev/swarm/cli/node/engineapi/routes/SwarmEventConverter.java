@@ -2,6 +2,7 @@ package dev.swarm.cli.node.engineapi.routes;
 
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.store.UpdateRules;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Meta;
 import docker.swarmkit.v1.Node;
@@ -160,6 +161,11 @@ public final class SwarmEventConverter {
       putChange(attributes, "updatestate", lower(old.getUpdateStatus().getState()), state);
     } else {
       attributes.put("updatestate.new", state);
+    }
+    // Docker's states do not distinguish an intended pause from a failure.
+    if (state.endsWith("paused") && UpdateRules.isHeld(now.getUpdateStatus())) {
+      attributes.put(
+          "updatehold", now.getUpdateStatus().getPausedOnRequest() ? "request" : "canary");
     }
   }
 

@@ -47,6 +47,7 @@ async function main() {
 
   await box('worker1').getByText('web.').first().waitFor({ state: 'attached' });
   await main_.getByText('node.labels.zone==north').first().waitFor();
+  await main_.getByRole('region', { name: 'Problems' }).getByText('Remedy: Add a suitable node').waitFor();
   console.log('the overview shows nodes and tasks');
 
   await open('web');
@@ -113,7 +114,7 @@ async function main() {
   const revisions = main_.getByRole('list', { name: 'Revisions of shop' }).getByRole('listitem');
   const openRevisions = async () => {
     await go('stacks');
-    await main_.getByText('Revisions', { exact: true }).click();
+    await main_.getByRole('link', { name: 'shop', exact: true }).click();
     await revisions.first().waitFor();
   };
   await openRevisions();
