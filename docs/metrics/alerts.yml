@@ -137,3 +137,10 @@ groups:
         annotations:
           summary: "A manager has {{ $value | humanize1024 }}B left for its Raft log"
           description: A manager that cannot write stops.
+      - alert: SwarmBackupOrJobFailed
+        expr: max by (kind) (swarm_health_problem{job="swarm", kind=~"BackupOld|RunFailed|RunMissed"}) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The swarm reports {{ $labels.kind }}"
+          description: "'swarm health' gives the remedy."

@@ -46,7 +46,7 @@ class AlertSimulationTest {
   }
 
   @Test
-  void effectThatOutlastsItsNodeBecomesAnAlert() {
+  void replicaThatADrainLeavesWithoutANodeIsAnAlert() {
     assertEquals(
         List.of("TasksPending service/pinned"),
         alerts(
@@ -101,5 +101,20 @@ class AlertSimulationTest {
             .stream()
             .filter(text -> !text.startsWith("end"))
             .toList());
+  }
+
+  @Test
+  void managerHasAnAlertTimerOnlyWhileItHasAReceiver() {
+    String add = "swarm alert add ops http://receiver/ok\n";
+    int idle = timersAfter("");
+    assertEquals(idle + 1, timersAfter(add));
+    assertEquals(idle, timersAfter(add + "swarm alert rm ops"));
+  }
+
+  private static int timersAfter(String steps) {
+    Script script = Script.of("cluster --seed=1\n" + steps);
+    Simulation simulation = new Simulation(script.setup());
+    simulation.simulate(script);
+    return simulation.leader().orElseThrow().timers();
   }
 }

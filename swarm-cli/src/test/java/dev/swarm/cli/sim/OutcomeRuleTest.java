@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.Message;
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.cli.sim.outcome.Container.End;
+import dev.swarm.cli.sim.outcome.Notification;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.OutcomeRule;
@@ -156,5 +157,14 @@ class OutcomeRuleTest {
     start(image, 1, "host-1");
     first.end(end, later());
     expect(OutcomeRule.ONCE, broken);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, true", "100, false"})
+  void briefOutageMustCauseNoAlert(int seconds, boolean broken) {
+    run("swarm alert add --after=60s ops http://receiver/ok");
+    begin("fault crash host-0").end(Result.ACCEPTED, now.plusSeconds(seconds));
+    history.received(new Notification("ops", "NodeDown", "node/host-0", false, false, later()));
+    expect(OutcomeRule.ALERTS, broken);
   }
 }

@@ -3,60 +3,56 @@ package dev.swarm.core.health;
 import dev.swarm.v1.Problem;
 import dev.swarm.v1.Problem.Severity;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The kinds of problem. Their names are part of the API. */
+/** The kinds of problem. Their IDs are part of the API. */
 public enum ProblemKind {
-  NO_QUORUM("swarm", Severity.CRITICAL, 30),
-  ORCHESTRATION_PAUSED("swarm", Severity.WARNING, 900),
-  RAFT_LOG_AHEAD("swarm", Severity.WARNING, 300),
-  ROOT_CA_EXPIRING("swarm", Severity.CRITICAL, 3600),
-  RESCHEDULING_HELD("swarm", Severity.WARNING, 300),
-  BACKUP_OLD("swarm", Severity.WARNING, 300),
-  SET_ASIDE("swarm", Severity.WARNING, 0),
-  TWO_MANAGERS("swarm", Severity.INFO, 0),
-  NODES_NOT_RECONNECTED("swarm", Severity.INFO, 0),
-  IMAGE_PRUNING_OFF("swarm", Severity.INFO, 0),
-  MANAGER_DOWN("node", Severity.WARNING, 300),
-  MANAGER_FAILING("node", Severity.WARNING, 300),
-  COMMITS_SLOW("node", Severity.WARNING, 600),
-  MANAGER_DISK_FULL("node", Severity.CRITICAL, 60),
-  NODE_DOWN("node", Severity.WARNING, 300),
-  NODE_CLONED("node", Severity.WARNING, 300),
-  ENGINE_DOWN("node", Severity.WARNING, 300),
-  ENGINE_DISK_LOW("node", Severity.WARNING, 300),
-  LEGACY_NETWORK("node", Severity.WARNING, 300),
-  NODE_NETWORK_FAILED("node", Severity.CRITICAL, 60),
-  NODE_ADDRESS_GONE("node", Severity.WARNING, 300),
-  CERTIFICATE_NOT_RENEWED("node", Severity.WARNING, 3600),
-  CERTIFICATE_INVALID("node", Severity.CRITICAL, 60),
-  CLOCK_SKEW("node", Severity.WARNING, 300),
-  SERVICE_CRASH_LOOPING("service", Severity.WARNING, 120),
-  SERVICE_BELOW_REPLICAS("service", Severity.WARNING, 300),
-  TASKS_PENDING("service", Severity.WARNING, 300),
-  TASKS_WAITING("service", Severity.WARNING, 300),
-  TASK_STUCK("service", Severity.WARNING, 300),
-  UPDATE_PAUSED("service", Severity.WARNING, 60),
-  RUN_FAILED("service", Severity.WARNING, 0),
-  RUN_MISSED("service", Severity.WARNING, 0),
-  VOLUME_READER_MISPLACED("service", Severity.WARNING, 300),
-  VOLUME_DATA_MISSING("volume", Severity.CRITICAL, 0),
-  NETWORK_FULL("network", Severity.WARNING, 300),
-  SUBNET_OVERLAP("network", Severity.WARNING, 300),
-  USER_EXPIRING("user", Severity.WARNING, 300),
-  ALERT_DELIVERY_FAILED("receiver", Severity.WARNING, 300);
+  NO_QUORUM("NoQuorum", "swarm", Severity.CRITICAL, 30),
+  ORCHESTRATION_PAUSED("OrchestrationPaused", "swarm", Severity.WARNING, 900),
+  RAFT_LOG_AHEAD("RaftLogAhead", "swarm", Severity.WARNING, 300),
+  ROOT_CA_EXPIRING("RootCaExpiring", "swarm", Severity.CRITICAL, 3600),
+  RESCHEDULING_HELD("ReschedulingHeld", "swarm", Severity.WARNING, 300),
+  BACKUP_OLD("BackupOld", "swarm", Severity.WARNING, 300),
+  SET_ASIDE("SetAside", "swarm", Severity.WARNING, 0),
+  TWO_MANAGERS("TwoManagers", "swarm", Severity.INFO, 0),
+  NODES_NOT_RECONNECTED("NodesNotReconnected", "swarm", Severity.INFO, 0),
+  IMAGE_PRUNING_OFF("ImagePruningOff", "swarm", Severity.INFO, 0),
+  MANAGER_DOWN("ManagerDown", "node", Severity.WARNING, 300),
+  MANAGER_FAILING("ManagerFailing", "node", Severity.WARNING, 300),
+  COMMITS_SLOW("CommitsSlow", "node", Severity.WARNING, 600),
+  MANAGER_DISK_FULL("ManagerDiskFull", "node", Severity.CRITICAL, 60),
+  NODE_DOWN("NodeDown", "node", Severity.WARNING, 300),
+  NODE_CLONED("NodeCloned", "node", Severity.WARNING, 300),
+  ENGINE_DOWN("EngineDown", "node", Severity.WARNING, 300),
+  ENGINE_DISK_LOW("EngineDiskLow", "node", Severity.WARNING, 300),
+  LEGACY_NETWORK("LegacyNetwork", "node", Severity.WARNING, 300),
+  NODE_NETWORK_FAILED("NodeNetworkFailed", "node", Severity.CRITICAL, 60),
+  NODE_ADDRESS_GONE("NodeAddressGone", "node", Severity.WARNING, 300),
+  CERTIFICATE_NOT_RENEWED("CertificateNotRenewed", "node", Severity.WARNING, 3600),
+  CERTIFICATE_INVALID("CertificateInvalid", "node", Severity.CRITICAL, 60),
+  CLOCK_SKEW("ClockSkew", "node", Severity.WARNING, 300),
+  SERVICE_CRASH_LOOPING("ServiceCrashLooping", "service", Severity.WARNING, 120),
+  SERVICE_BELOW_REPLICAS("ServiceBelowReplicas", "service", Severity.WARNING, 300),
+  TASKS_PENDING("TasksPending", "service", Severity.WARNING, 300),
+  TASKS_WAITING("TasksWaiting", "service", Severity.WARNING, 300),
+  TASK_STUCK("TaskStuck", "service", Severity.WARNING, 300),
+  UPDATE_PAUSED("UpdatePaused", "service", Severity.WARNING, 60),
+  RUN_FAILED("RunFailed", "service", Severity.WARNING, 0),
+  RUN_MISSED("RunMissed", "service", Severity.WARNING, 0),
+  VOLUME_READER_MISPLACED("VolumeReaderMisplaced", "service", Severity.WARNING, 300),
+  VOLUME_DATA_MISSING("VolumeDataMissing", "volume", Severity.CRITICAL, 0),
+  NETWORK_FULL("NetworkFull", "network", Severity.WARNING, 300),
+  SUBNET_OVERLAP("SubnetOverlap", "network", Severity.WARNING, 300),
+  USER_EXPIRING("UserExpiring", "user", Severity.WARNING, 300),
+  ALERT_DELIVERY_FAILED("AlertDeliveryFailed", "receiver", Severity.WARNING, 300);
 
-  private final String id =
-      Stream.of(name().split("_"))
-          .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
-          .collect(Collectors.joining());
+  private final String id;
   private final String objectType;
   private final Severity severity;
   private final Duration delay;
 
-  ProblemKind(String objectType, Severity severity, int delaySeconds) {
+  ProblemKind(String id, String objectType, Severity severity, int delaySeconds) {
+    this.id = id;
     this.objectType = objectType;
     this.severity = severity;
     delay = Duration.ofSeconds(delaySeconds);

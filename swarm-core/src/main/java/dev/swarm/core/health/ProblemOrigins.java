@@ -112,6 +112,8 @@ final class ProblemOrigins {
               .map(
                   run ->
                       Durations.toJava(run.hasEndedAt() ? run.getEndedAt() : run.getScheduledAt()));
+      case UPDATE_PAUSED ->
+          state.serviceNamed(name).stream().map(service -> service.meta().updatedAt());
       case BACKUP_OLD -> LastBackup.of(state).map(at -> at.plus(LastBackup.AGE_MAX)).stream();
       default -> Stream.empty();
     };

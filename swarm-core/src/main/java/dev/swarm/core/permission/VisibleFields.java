@@ -1,6 +1,5 @@
 package dev.swarm.core.permission;
 
-
 /**
  * The fields of responses that every user sees. Not among them are keys, tokens, the data of
  * configs, commands and arguments, registry credentials, and the options of drivers.

@@ -112,4 +112,15 @@ class ProblemTrackerTest {
     assertEquals(
         "volume/n500", outbox.getAlerts(ProblemTracker.ALERTS_MAX).getProblem().getObject());
   }
+
+  @Test
+  void taskOutputIsNotSent() {
+    see(
+        130,
+        LOOP.toBuilder()
+            .setSummary("0 of 1 tasks running (the last health check exited with code 1: secret)")
+            .build());
+    String summary = outbox.getAlerts(0).getProblem().getSummary();
+    assertTrue(summary.endsWith("code 1 (hidden)"), summary);
+  }
 }

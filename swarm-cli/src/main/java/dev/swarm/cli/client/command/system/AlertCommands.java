@@ -12,7 +12,6 @@ import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.DurationParser;
-import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.v1.ReceiverSpec;
 import dev.swarm.v1.SilenceRequest;
 import java.io.IOException;
@@ -25,7 +24,7 @@ import java.util.stream.Stream;
 
 /** Implements {@code swarm alert}. */
 public final class AlertCommands {
-  private static final List<String> FORMATS = List.of("slack", "discord", "text", "json");
+
   private static final int STDIN_BYTES_MAX = 4000;
 
   private AlertCommands() {}
@@ -47,7 +46,7 @@ public final class AlertCommands {
                     "string",
                     "\"slack\", \"discord\", \"text\" or Alertmanager's \"json\" (default"
                         + " \"json\")")
-                .withChoices(FORMATS.toArray(String[]::new)),
+                .withChoices("slack", "discord", "text", "json"),
             Flag.toggle(
                 "heartbeat",
                 "Send no alerts, but call the URL every minute while the swarm has a quorum")),
@@ -156,9 +155,7 @@ public final class AlertCommands {
   }
 
   private static ReceiverSpec.Format format(String text) {
-    if (!FORMATS.contains(text)) {
-      throw new InvalidValueException("one of " + String.join(", ", FORMATS), text);
-    }
+
     return ReceiverSpec.Format.valueOf(text.toUpperCase(Locale.ROOT));
   }
 
