@@ -40,7 +40,15 @@ class ManagerFuturesTest {
   void onlyTheExpectedManagerAndAgentLinkMethodsReturnFutures() {
     assertEquals(
         Set.of(
-            "ready", "entered", "ended", "when", "admitWorker", "health", "upToDate", "keysStored"),
+            "ready",
+            "entered",
+            "ended",
+            "when",
+            "admitWorker",
+            "health",
+            "diagnose",
+            "upToDate",
+            "keysStored"),
         stages(Manager.class));
     assertEquals(
         Set.of(
@@ -78,6 +86,7 @@ class ManagerFuturesTest {
             manager.when(state -> true),
             manager.admitWorker(),
             manager.health(),
+            manager.diagnose(),
             manager.upToDate(),
             neverStored,
             manager.keysStored(0),
