@@ -17,6 +17,7 @@ import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.orchestrator.ScheduleController;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.AgentLink;
@@ -66,6 +67,7 @@ import dev.swarm.manager.image.ImageReplicasService;
 import dev.swarm.manager.image.ImageStorage;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.loop.Faults;
+import dev.swarm.manager.loop.HostTimeZones;
 import dev.swarm.manager.members.LeaderChannel;
 import dev.swarm.manager.members.LeaderGate;
 import dev.swarm.manager.members.LevelFile;
@@ -215,7 +217,13 @@ public final class Manager implements AutoCloseable {
     this.log = log;
     measured = new Measured(measures, clock);
     voters = new LogVoters(log.log(), log.isShared());
-    control = new ControlLoop(measured.log(log.log()), controlEvents, clock, ids, Controllers.ALL);
+    control =
+        new ControlLoop(
+            measured.log(log.log()),
+            controlEvents,
+            clock,
+            ids,
+            Controllers.ALL.with(new ScheduleController(new HostTimeZones())));
     control.runTurnsBy(measured.turns());
     dispatcher =
         new Dispatcher(control, dispatchEvents, clock, ids, voters::weighted, this::caughtUp);

@@ -62,6 +62,14 @@ public final class Controllers implements Rules {
     }
   }
 
+  /** Returns a copy in which {@code replacement} handles its keys. */
+  public Controllers with(Controller<?> replacement) {
+    return new Controllers(
+        list.stream()
+            .<Controller<?>>map(one -> one.keys().equals(replacement.keys()) ? replacement : one)
+            .toList());
+  }
+
   public List<Controller<?>> list() {
     return list;
   }

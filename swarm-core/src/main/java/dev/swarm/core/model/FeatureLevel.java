@@ -75,6 +75,9 @@ public final class FeatureLevel {
   /** The format version that adds the retried tasks of a scheduled job's run. */
   public static final int RUN_RETRIES = 8;
 
+  /** The format version in which a scheduled job stores the offsets of its time zone. */
+  public static final int ZONE_OFFSETS = 8;
+
   /** The format version that adds images that the managers store. */
   public static final int PUSHED_IMAGES = 8;
 

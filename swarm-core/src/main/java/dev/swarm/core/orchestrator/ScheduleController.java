@@ -13,6 +13,8 @@ import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.schedule.RunEditor;
+import dev.swarm.core.schedule.TimeZones;
+import dev.swarm.core.schedule.ZoneTables;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.Delta;
@@ -31,6 +33,19 @@ import java.util.stream.Stream;
  * create the tasks. An idle job has one timer and costs nothing else.
  */
 public final class ScheduleController implements Controller<ScheduleKey> {
+  /** How often the leader checks whether its time zone rules were updated. */
+  private static final Duration ZONE_INTERVAL = Duration.ofHours(1);
+
+  private final TimeZones zones;
+
+  public ScheduleController() {
+    this(TimeZones.BUNDLED);
+  }
+
+  public ScheduleController(TimeZones zones) {
+    this.zones = zones;
+  }
+
   /** The work queue key for one job's schedule. */
   public record ScheduleKey(ServiceId service) implements Key {
     @Override
@@ -60,7 +75,8 @@ public final class ScheduleController implements Controller<ScheduleKey> {
         wake.accept(new ScheduleKey(changed.latest().id()));
       }
     }
-    if (delta.massReceded()) {
+    // A higher feature level lets the jobs store their zones' offsets.
+    if (delta.massReceded() || !delta.clusters().isEmpty()) {
       all(now).forEach(wake);
     }
     Consumer<ServiceId> ifScheduled =
@@ -112,7 +128,13 @@ public final class ScheduleController implements Controller<ScheduleKey> {
         runs.end(State.FAILED, "the run reached its time limit");
       }
     }
-    schedule.filter(it -> !it.suspended()).ifPresent(runs::handleDue);
+    if (schedule.isPresent() && !schedule.get().suspended()) {
+      if (ZoneTables.isRegion(schedule.get().zone())) {
+        runs.offerOffsets(schedule.get(), zones.offsets(schedule.get().zone(), now));
+        plan.wakeAt(now.plus(ZONE_INTERVAL));
+      }
+      runs.handleDue(schedule.get());
+    }
     if (runs.active().filter(run -> run.getState() == State.RUNNING).isEmpty()) {
       tasks.stop(plan);
       if (runs.active().isPresent() && plan.isEmpty()) {

@@ -10,6 +10,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.JobRun;
 import dev.swarm.v1.JobRun.State;
 import dev.swarm.v1.ScheduleStatus;
+import dev.swarm.v1.ZoneOffsets;
 import docker.swarmkit.v1.JobStatus;
 import java.time.Instant;
 import java.util.Optional;
@@ -60,6 +61,14 @@ public final class RunEditor {
 
   public Optional<JobRun> active() {
     return JobRuns.active(status);
+  }
+
+  /** Stores the leader's offsets for the schedule's zone, unless the job has newer ones. */
+  public void offerOffsets(Schedule schedule, ZoneOffsets known) {
+    if (snapshot.featureLevel() >= FeatureLevel.ZONE_OFFSETS
+        && ZoneTables.replaces(known, status.getZoneOffsets(), now)) {
+      ScheduledTimes.changeOffsets(schedule, status, known);
+    }
   }
 
   /** Handles the times that are due. Only the latest one can start a run. */

@@ -5,8 +5,10 @@ import dev.swarm.core.spec.Schedule;
 import dev.swarm.v1.ScheduleStatus;
 import dev.swarm.v1.ScheduleStatus.Span;
 import dev.swarm.v1.ScheduleStatusOrBuilder;
+import dev.swarm.v1.ZoneOffsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.zone.ZoneRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,10 +24,10 @@ final class ScheduledTimes {
 
   /** Returns the first unused time after {@code after}. */
   static Instant next(Schedule schedule, ScheduleStatusOrBuilder status, Instant after) {
-    Instant next = schedule.next(after);
+    Instant next = matchAfter(schedule, status, after);
     for (Span span : status.getUsedList()) {
       if (!next.isBefore(first(span)) && !next.isAfter(last(span))) {
-        next = schedule.next(last(span));
+        next = matchAfter(schedule, status, last(span));
       }
     }
     return next;
@@ -56,6 +58,22 @@ final class ScheduledTimes {
             .count();
   }
 
+  /** Stores a zone's offsets. If they move the last used time forward, that time stays used. */
+  static void changeOffsets(Schedule schedule, ScheduleStatus.Builder status, ZoneOffsets offsets) {
+    ZoneRules before = ZoneTables.rules(schedule.zone(), status);
+    ZoneRules after = ZoneTables.rules(schedule.zone(), status.setZoneOffsets(offsets));
+    if (status.getUsedCount() > 0 && !schedule.cron().matchesEveryHour()) {
+      Instant used = last(status.getUsedList().getLast());
+      Instant moved =
+          used.atOffset(before.getOffset(used))
+              .withOffsetSameLocal(after.getOffset(used))
+              .toInstant();
+      if (moved.isAfter(used)) {
+        status.getUsedBuilder(status.getUsedCount() - 1).setLast(Durations.toWire(moved));
+      }
+    }
+  }
+
   /** Marks a time as used. Times that a clock jumped over stay unused, in case it jumps back. */
   static void use(Schedule schedule, ScheduleStatus.Builder status, Instant time) {
     List<Span> spans = new ArrayList<>(status.getUsedList());
@@ -63,7 +81,7 @@ final class ScheduledTimes {
     spans.add(
         at,
         Span.newBuilder().setFirst(Durations.toWire(time)).setLast(Durations.toWire(time)).build());
-    if (at > 0 && schedule.next(last(spans.get(at - 1))).equals(time)) {
+    if (at > 0 && matchAfter(schedule, status, last(spans.get(at - 1))).equals(time)) {
       joinWithPrevious(spans, at);
     } else if (spans.size() > SPANS_MAX) {
       // Closing the smallest gap gives up the fewest times.
@@ -75,6 +93,11 @@ final class ScheduledTimes {
           .ifPresent(i -> joinWithPrevious(spans, i));
     }
     status.clearUsed().addAllUsed(spans);
+  }
+
+  private static Instant matchAfter(
+      Schedule schedule, ScheduleStatusOrBuilder status, Instant after) {
+    return schedule.cron().next(after, ZoneTables.rules(schedule.zone(), status));
   }
 
   private static void joinWithPrevious(List<Span> spans, int at) {

@@ -137,19 +137,23 @@ public record Cron(
 
   /** Returns the first matching time after {@code after}. */
   public Instant next(Instant after, ZoneId zone) {
-    ZoneRules rules = zone.getRules();
+    return next(after, zone.getRules());
+  }
+
+  /** Like {@link #next(Instant, ZoneId)}, with other rules than those of the Java runtime. */
+  public Instant next(Instant after, ZoneRules rules) {
     // Each pass searches one period with a constant offset.
     for (Instant from = after.plusNanos(1); ; ) {
       ZoneOffset offset = rules.getOffset(from);
       LocalDateTime start = LocalDateTime.ofInstant(from, offset);
       ZoneOffsetTransition repeat = rules.getTransition(start);
-      if (repeat != null && offset.equals(repeat.getOffsetAfter()) && hours != EVERY_HOUR) {
+      if (repeat != null && offset.equals(repeat.getOffsetAfter()) && !matchesEveryHour()) {
         start = repeat.getDateTimeBefore();
       }
       LocalDateTime match = atOrAfter(start);
       ZoneOffsetTransition change = rules.nextTransition(from.minusNanos(1));
       if (change != null && change.getInstant().equals(from)) {
-        if (hours != EVERY_HOUR
+        if (!matchesEveryHour()
             && atOrAfter(change.getDateTimeBefore()).isBefore(change.getDateTimeAfter())) {
           return from;
         }
@@ -160,6 +164,10 @@ public record Cron(
       }
       from = change.getInstant();
     }
+  }
+
+  public boolean matchesEveryHour() {
+    return hours == EVERY_HOUR;
   }
 
   private LocalDateTime atOrAfter(LocalDateTime start) {

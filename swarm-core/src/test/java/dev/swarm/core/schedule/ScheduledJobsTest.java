@@ -15,6 +15,7 @@ import static dev.swarm.v1.JobRun.State.RUNNING;
 import static dev.swarm.v1.JobRun.State.SKIPPED;
 import static dev.swarm.v1.JobRun.State.SUCCEEDED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.codec.TimeRewind;
@@ -22,12 +23,15 @@ import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.service.JobControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.health.ServiceHealth;
+import dev.swarm.core.loop.Controllers;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.orchestrator.ScheduleController;
 import dev.swarm.core.orchestrator.ScheduleController.ScheduleKey;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Plan;
@@ -51,6 +55,8 @@ import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,7 +68,11 @@ class ScheduledJobsTest {
       restart(job("job", 1, 1), RestartCondition.NONE, Duration.ZERO);
   private static final ServiceSpec HOURLY = label(PLAIN, Schedule.LABEL, "@hourly");
 
-  private final ClusterFixture cluster = new ClusterFixture();
+  private TimeZones leadersZones = TimeZones.BUNDLED;
+  private final ClusterFixture cluster =
+      new ClusterFixture(
+          Controllers.ALL.with(
+              new ScheduleController((zone, now) -> leadersZones.offsets(zone, now))));
   private final NodeId node = cluster.node("n1");
   private ServiceId id = ServiceId.NONE;
 
@@ -388,5 +398,44 @@ class ScheduledJobsTest {
     cluster.state(node, Node.State.DOWN);
     cluster.advanceTime(Duration.ofMinutes(30));
     assertRuns(FAILED);
+  }
+
+  private void createAtThreeInBerlin() {
+    create(
+        label(
+            label(PLAIN, Schedule.LABEL, "0 3 * * *"), Schedule.TIME_ZONE_LABEL, "Europe/Berlin"));
+  }
+
+  private void updateLeadersZones(int offsetHours) {
+    leadersZones =
+        (zone, now) ->
+            ZoneTables.of(
+                zone, "2999a", new TreeMap<>(Map.of(Long.MIN_VALUE, offsetHours * 3600)), now);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 2026-01-02T03:00:00Z", "2, 2026-01-02T01:00:00Z"})
+  void newerZoneRulesRepeatNoRunAndOutlastALeaderWithOlderRules(int offsetHours, Instant next) {
+    createAtThreeInBerlin();
+    pass(HOUR.multipliedBy(2));
+    end(TaskState.COMPLETE);
+    updateLeadersZones(offsetHours);
+    pass(HOUR);
+    leadersZones = TimeZones.BUNDLED;
+    pass(HOUR);
+    assertEquals(1, runs().size());
+    assertEquals(next, JobRuns.next(service()).orElseThrow());
+  }
+
+  @Test
+  void zoneOffsetsAreStoredFromTheirFeatureLevelOn() {
+    cluster.cluster(FeatureLevel.ZONE_OFFSETS - 1, 5);
+    createAtThreeInBerlin();
+    assertFalse(JobRuns.of(service()).orElseThrow().hasZoneOffsets());
+    cluster.cluster(FeatureLevel.ZONE_OFFSETS, 5);
+    cluster.run();
+    assertTrue(JobRuns.of(service()).orElseThrow().hasZoneOffsets());
+    pass(Duration.ofDays(181));
+    assertEquals(Instant.parse("2026-07-01T01:00:00Z"), JobRuns.next(service()).orElseThrow());
   }
 }
