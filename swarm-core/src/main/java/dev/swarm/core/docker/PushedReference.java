@@ -1,6 +1,11 @@
 package dev.swarm.core.docker;
 
+import com.google.protobuf.ByteString;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** Names the images that the managers store: {@code pushed.swarm/NAME:TAG@DIGEST}. */
 public final class PushedReference {
@@ -10,7 +15,17 @@ public final class PushedReference {
   /** Part of the warning that a plain name resolved to a pushed image. Clients match on it. */
   public static final String CHOSEN = "uses the pushed image";
 
+  private static final Pattern ON_NODE =
+      Pattern.compile("127\\.0\\.0\\.1:\\d+/" + Pattern.quote(PREFIX) + ".*");
+
   private PushedReference() {}
+
+  /**
+   * Whether this is the name of a pushed image in a node's engine. Its digest is the manifest's.
+   */
+  public static boolean isOnNode(String reference) {
+    return ON_NODE.matcher(reference).matches();
+  }
 
   public static boolean isPushed(String reference) {
     return reference.startsWith(PREFIX);
@@ -23,5 +38,24 @@ public final class PushedReference {
     String host = given.registry().toLowerCase(Locale.ROOT).replace(':', '_');
     String name = (host.isEmpty() ? "" : host + "/") + given.path();
     return (isPushed(name) ? name : PREFIX + name) + ":" + given.tag().orElse("latest");
+  }
+
+  public static String digestOf(ByteString content) {
+    try {
+      return "sha256:"
+          + HexFormat.of()
+              .formatHex(MessageDigest.getInstance("SHA-256").digest(content.toByteArray()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("the JVM lacks SHA-256", e);
+    }
+  }
+
+  /**
+   * Returns the digest in a pushed image's reference, which every viewer sees. An engine gives
+   * content that it has to any image that names the content's digest, so the manifest's digest must
+   * stay secret.
+   */
+  public static String publicDigest(String manifestDigest) {
+    return digestOf(ByteString.copyFromUtf8(manifestDigest));
   }
 }

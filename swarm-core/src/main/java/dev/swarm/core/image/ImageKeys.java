@@ -1,6 +1,7 @@
 package dev.swarm.core.image;
 
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.v1.NodeImage;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
@@ -20,6 +21,9 @@ public final class ImageKeys {
     }
     return ImageReference.parse(reference)
         .digest()
+        .map(
+            digest ->
+                PushedReference.isOnNode(reference) ? PushedReference.publicDigest(digest) : digest)
         .orElseGet(() -> ImageReference.normalized(reference));
   }
 

@@ -198,20 +198,33 @@ public final class PushControl {
     return list.build();
   }
 
-  /** Whether a node may read a blob. As with secrets, it must have a task that needs the blob. */
-  public static boolean mayRead(Snapshot state, NodeId node, GetBlobRequest request) {
+  /**
+   * Returns the digest of the requested blob, if the node may read it. As with secrets, the node
+   * must have a task that needs the blob.
+   */
+  public static Optional<String> readableBlob(Snapshot state, NodeId node, GetBlobRequest request) {
+    boolean manifest = request.getDigest().equals(request.getImage());
     return all(state)
-            .filter(image -> image.digest().equals(request.getImage()))
-            .flatMap(image -> PushedImage.blobs(image.content()))
-            .anyMatch(blob -> blob.getDigest().equals(request.getDigest()))
-        && state
-            .tasksOnInOrder(node)
-            .filter(
-                task ->
-                    !task.isDead()
-                        && task.template().policy().plugins().contains(TaskPolicy.PUSHED_IMAGES))
-            .flatMap(task -> ImageKeys.of(task.template().spec()))
-            .anyMatch(request.getImage()::equals);
+        .filter(
+            image ->
+                manifest
+                    || PushedImage.blobs(image.content())
+                        .anyMatch(blob -> blob.getDigest().equals(request.getDigest())))
+        .filter(image -> image.digest().equals(request.getImage()))
+        .findAny()
+        .map(image -> manifest ? image.content().getManifest().getDigest() : request.getDigest())
+        .filter(_ -> needs(state, node, request.getImage()));
+  }
+
+  private static boolean needs(Snapshot state, NodeId node, String image) {
+    return state
+        .tasksOnInOrder(node)
+        .filter(
+            task ->
+                !task.isDead()
+                    && task.template().policy().plugins().contains(TaskPolicy.PUSHED_IMAGES))
+        .flatMap(task -> ImageKeys.of(task.template().spec()))
+        .anyMatch(image::equals);
   }
 
   public static Stream<PushedImage> all(Snapshot state) {

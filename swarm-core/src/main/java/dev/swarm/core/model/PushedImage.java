@@ -1,5 +1,6 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ public record PushedImage(
   }
 
   public String digest() {
-    return content.getManifest().getDigest();
+    return PushedReference.publicDigest(content.getManifest().getDigest());
   }
 
   public String reference() {

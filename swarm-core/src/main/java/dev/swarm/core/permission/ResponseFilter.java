@@ -4,11 +4,13 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.NodeImage;
 import dev.swarm.v1.ServiceProgress;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ContainerSpec;
@@ -35,6 +37,8 @@ public final class ResponseFilter {
           ServiceProgress.Replica.getDescriptor()
               .findFieldByNumber(ServiceProgress.Replica.ERROR_FIELD_NUMBER));
 
+  
+
   private static final FieldDescriptor ENV =
       ContainerSpec.getDescriptor().findFieldByNumber(ContainerSpec.ENV_FIELD_NUMBER);
   private static final FieldDescriptor CREDENTIALS =
@@ -48,7 +52,20 @@ public final class ResponseFilter {
 
   /** Shortens a message that may include a task's error to what a viewer may read. */
   public static String text(String message) {
-    return message.indexOf(' ') < 0 ? message : VisibleErrors.in(message);
+    return message.indexOf(' ') < 0 ? message : VisibleErrors.withShortDigests(VisibleErrors.in(message));
+  }
+
+  /** An image without a name may be a pushed image that the node is pulling or removing. */
+  private static NodeImage withShortDigests(NodeImage image) {
+    return image.getNamesCount() > 0
+            && image.getNamesList().stream().noneMatch(PushedReference::isOnNode)
+        ? image
+        : image.toBuilder()
+            .setId(VisibleErrors.withShortDigests(image.getId()))
+            .clearNames()
+            .addAllNames(
+                image.getNamesList().stream().map(VisibleErrors::withShortDigests).toList())
+            .build();
   }
 
   /**
@@ -105,6 +122,7 @@ public final class ResponseFilter {
 
   private Object filter(FieldDescriptor field, Object value, boolean own) {
     return switch (value) {
+      case NodeImage image -> filter(withShortDigests(image), own);
       case Message inner -> filter(inner, own);
       case String entry when !own && field.equals(ENV) ->
           entry.replaceFirst("(?s)=.*", "=" + VisibleErrors.HIDDEN);

@@ -1,6 +1,7 @@
 package dev.swarm.host.image;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.image.LoopbackHttpServer.Exchange;
 import dev.swarm.host.registry.JsonParser;
@@ -8,9 +9,6 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -160,20 +158,10 @@ final class SelectiveExport implements ExportedImage {
 
   private ByteString verified(String digest) throws IOException {
     ByteString content = blob(digest).readSmall();
-    if (!digestOf(content).equals(digest)) {
+    if (!PushedReference.digestOf(content).equals(digest)) {
       throw new IOException(digest + " is damaged");
     }
     return content;
-  }
-
-  private static String digestOf(ByteString content) throws IOException {
-    try {
-      return "sha256:"
-          + HexFormat.of()
-              .formatHex(MessageDigest.getInstance("SHA-256").digest(content.toByteArray()));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IOException(e);
-    }
   }
 
   private void handle(Exchange exchange) throws IOException {
@@ -198,7 +186,7 @@ final class SelectiveExport implements ExportedImage {
       }
       case "PUT manifests" -> {
         FilePart manifest = append(exchange, newUpload());
-        String digest = digestOf(manifest.readSmall());
+        String digest = PushedReference.digestOf(manifest.readSmall());
         received.put(name, manifest);
         received.put(digest, manifest);
         manifests.add(digest);

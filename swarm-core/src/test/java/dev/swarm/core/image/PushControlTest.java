@@ -10,7 +10,6 @@ import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.stage.ClusterFixture;
@@ -18,6 +17,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
+import dev.swarm.v1.NodeImage;
 import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -55,7 +55,10 @@ class PushControlTest {
     cluster.run();
     cluster.advanceTime(time);
     cluster.run();
-    return PushControl.all(cluster.snapshot()).map(PushedImage::digest).sorted().toList();
+    return PushControl.all(cluster.snapshot())
+        .map(image -> image.content().getManifest().getDigest())
+        .sorted()
+        .toList();
   }
 
   @Test
@@ -77,8 +80,7 @@ class PushControlTest {
   void onlyACapableNodeGetsTheTaskAndMayReadOnlyThatImage() {
     cluster.running(push(1));
     push(2);
-    GetBlobRequest.Builder read =
-        GetBlobRequest.newBuilder().setImage(digest(1)).setDigest(digest(1));
+
     assertTrue(
         cluster
             .tasks()
@@ -86,7 +88,7 @@ class PushControlTest {
             .status()
             .toString()
             .contains("pushed images are not supported on 1 node"));
-    assertFalse(PushControl.mayRead(cluster.snapshot(), node, read.build()));
+    assertEquals(Optional.empty(), read(1, digest(1)));
 
     Node old = cluster.node(node);
     cluster.apply(
@@ -96,9 +98,37 @@ class PushControlTest {
                     .setFeatureLevel(FeatureLevel.PUSHED_IMAGES)
                     .build())));
     cluster.run();
-    assertTrue(PushControl.mayRead(cluster.snapshot(), node, read.build()));
-    assertFalse(PushControl.mayRead(cluster.snapshot(), node, read.setDigest(digest(2)).build()));
-    assertFalse(PushControl.mayRead(cluster.snapshot(), node, read.setImage(digest(2)).build()));
+    assertEquals(Optional.of(digest(1)), read(1, digest(1)));
+    assertEquals(Optional.of(digest(1)), read(1, PushedReference.publicDigest(digest(1))));
+    assertEquals(Optional.empty(), read(1, digest(2)));
+    assertEquals(Optional.empty(), read(2, digest(2)));
+    assertEquals(Optional.empty(), read(2, PushedReference.publicDigest(digest(2))));
+  }
+
+  private Optional<String> read(int version, String blob) {
+    return PushControl.readableBlob(
+        cluster.snapshot(),
+        node,
+        GetBlobRequest.newBuilder()
+            .setImage(PushedReference.publicDigest(digest(version)))
+            .setDigest(blob)
+            .build());
+  }
+
+  @Test
+  void aSpecKeepsTheNodesCopyWithoutNamingItsContent() {
+    ServiceSpec spec = push(1);
+    cluster.service(spec);
+    assertFalse(spec.toString().contains(digest(1)));
+    NodeImage copy =
+        NodeImage.newBuilder().addNames("127.0.0.1:40000/pushed.swarm/web@" + digest(1)).build();
+    assertEquals(
+        "service web",
+        NeededImages.NONE
+            .in(cluster.snapshot())
+            .judge(cluster.node(node), List.of(copy))
+            .getFirst()
+            .getKeptFor());
   }
 
   @Test

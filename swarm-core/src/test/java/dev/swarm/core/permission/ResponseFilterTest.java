@@ -209,4 +209,19 @@ class ResponseFilterTest {
     assertEquals(error, VisibleErrors.ofTask(error));
     assertEquals(message, ResponseFilter.text(message));
   }
+
+  @Test
+  void theDigestsOfAPushedImagesContentAreShortened() {
+    String hidden = "sha256:" + "ab".repeat(32);
+    String shown = "sha256:" + "cd".repeat(32);
+    ImageReport.Builder report =
+        ImageReport.newBuilder().addWarnings("cannot extract layer " + hidden);
+    report.addImagesBuilder().setId(hidden).addNames("127.0.0.1:40000/pushed.swarm/web@" + hidden);
+    report.addImagesBuilder().setId(hidden);
+    report.addImagesBuilder().setId(shown).addNames("nginx:1");
+    String seen = seenBy(CI, report.build());
+    assertFalse(seen.contains("ab".repeat(7)), seen);
+    assertTrue(seen.contains("pushed.swarm/web@sha256:abababababab") && seen.contains(shown), seen);
+    assertEquals("No such image: sha256:abababababab", VisibleErrors.ofTask("No such image: " + hidden));
+  }
 }

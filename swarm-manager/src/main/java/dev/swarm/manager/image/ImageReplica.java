@@ -1,6 +1,7 @@
 package dev.swarm.manager.image;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.image.PushControl;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.port.Clock;
@@ -75,7 +76,7 @@ final class ImageReplica {
   synchronized void lease(HoldImageRequest request) {
     leases.add(
         new Lease(
-            request.getContent().getManifest().getDigest(),
+            PushedReference.publicDigest(request.getContent().getManifest().getDigest()),
             request.getIndex(),
             digests(request.getContent()).collect(Collectors.toSet()),
             clock.nanoTime()));

@@ -163,12 +163,15 @@ public final class ImageStorage implements CommitListener {
           Refuse.ifPresent(
               Checks.refuseIf(
                   !PushProtocol.isDigest(request.getDigest()), "the blob's digest is invalid"));
-          if (!PushControl.mayRead(host.requests().snapshot(), node, request)) {
-            throw new RejectedException(
-                Refuse.denied("the node has no task that needs this pushed image"));
-          }
-          Optional<BlobChunk> own = readOwn(request);
-          return own.isPresent() ? own.get() : open().peers().read(request);
+          String digest =
+              PushControl.readableBlob(host.requests().snapshot(), node, request)
+                  .orElseThrow(
+                      () ->
+                          new RejectedException(
+                              Refuse.denied("the node has no task that needs this pushed image")));
+          GetBlobRequest blob = request.toBuilder().setDigest(digest).build();
+          Optional<BlobChunk> own = readOwn(blob);
+          return own.isPresent() ? own.get() : open().peers().read(blob);
         });
   }
 

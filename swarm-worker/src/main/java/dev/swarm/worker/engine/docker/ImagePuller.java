@@ -162,7 +162,9 @@ final class ImagePuller {
       return new Image(pushed.provide(image), Optional.empty());
     }
     Image found = preferLocal ? new Image(image, Optional.empty()) : fromRegistry(request);
-    pushed.requireNotPushed(image, found.reference());
+    if (pushed.hides(found.reference())) {
+      throw new EngineException("No such image: " + image);
+    }
     return found;
   }
 
@@ -217,7 +219,9 @@ final class ImagePuller {
   private Image fallBack(String image, String reason) {
     Optional<String> digest = ImageReference.parse(image).digest();
     Optional<String> found =
-        inventory.use(image) ? Optional.of(image) : digest.flatMap(local::withDigest);
+        !pushed.hides(image) && inventory.use(image)
+            ? Optional.of(image)
+            : digest.flatMap(wanted -> local.withDigest(wanted::equals));
     if (found.isEmpty()) {
       LOG.warn("cannot pull {}: {}", image, reason);
       throw new EngineException("pull failed: " + reason + " (image " + image + ")");

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Looks up Docker Engine's local images. Calls block and throw if it is unavailable. */
 record LocalImageFinder(EngineApi api) {
@@ -10,19 +11,20 @@ record LocalImageFinder(EngineApi api) {
   }
 
   /**
-   * Returns a reference to a local image with this manifest digest. The engine finds a digest only
-   * under the repository from which it was pulled, not under a mirror's name.
+   * Returns a reference to a local image with a matching manifest digest. The engine finds a digest
+   * only under the repository from which it was pulled, not under a mirror's name.
    */
-  Optional<String> withDigest(String digest) {
+  Optional<String> withDigest(Predicate<String> wanted) {
     for (JsonNode image : api.find("/images/json").orElseGet(EngineApi.JSON::missingNode)) {
       for (JsonNode reference : image.path("RepoDigests")) {
-        if (reference.asText().endsWith("@" + digest)) {
+        if (wanted.test(reference.asText().substring(reference.asText().indexOf('@') + 1))) {
           return Optional.of(reference.asText());
         }
       }
       // The containerd image store uses the manifest digest as the id.
-      if (image.path("Id").asText().equals(digest)) {
-        return Optional.of(digest);
+      String id = image.path("Id").asText();
+      if (wanted.test(id)) {
+        return Optional.of(id);
       }
     }
     return Optional.empty();

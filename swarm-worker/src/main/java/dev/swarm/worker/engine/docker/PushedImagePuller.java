@@ -9,7 +9,6 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.host.image.LoopbackHttpServer;
 import dev.swarm.worker.engine.EngineException;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -23,8 +22,6 @@ import java.util.stream.Stream;
  */
 final class PushedImagePuller {
   private static final Pattern ID_PREFIX = Pattern.compile("(sha256:)?[0-9a-f]+");
-  private static final Pattern LOCAL_NAME =
-      Pattern.compile("127\\.0\\.0\\.1:\\d+/" + Pattern.quote(PushedReference.PREFIX) + ".*");
 
   private final EngineApi api;
   private final ImageInventory inventory;
@@ -60,7 +57,7 @@ final class PushedImagePuller {
             .digest()
             .orElseThrow(() -> failed(image, "the managers do not support pushed images"));
     return new LocalImageFinder(api)
-        .withDigest(digest)
+        .withDigest(manifest -> PushedReference.publicDigest(manifest).equals(digest))
         .filter(inventory::use)
         .orElseGet(() -> pull(image, digest));
   }
@@ -70,9 +67,13 @@ final class PushedImagePuller {
     boolean succeeded = false;
     try (ManagerBlobs blobs = new ManagerBlobs(session, digest, clock);
         LoopbackHttpServer server = new LoopbackHttpServer()) {
+      String manifest = PushedReference.digestOf(blobs.read(digest, 0).getData());
+      if (!PushedReference.publicDigest(manifest).equals(digest)) {
+        throw new IOException("the manifest does not match the image's digest");
+      }
       LoopbackRegistry registry = new LoopbackRegistry(blobs::read, UUID.randomUUID().toString());
       server.start(registry, executor);
-      String local = server.address() + "/" + ImageReference.parse(image).name() + "@" + digest;
+      String local = server.address() + "/" + ImageReference.parse(image).name() + "@" + manifest;
       Optional<PullFailure> failure =
           inventory.track(
               local, () -> downloads.pull(local, registry.credentials(server.address()).encoded()));
@@ -98,27 +99,24 @@ final class PushedImagePuller {
   }
 
   /**
-   * Rejects a pushed image that a spec reaches by its ID, digest or local name. The managers check
-   * a stack's access only for the pushed name.
-   *
-   * @param local the engine's name for the spec's {@code image}
+   * Whether a spec must not use this name or ID, because it may be a pushed image's. The managers
+   * check a stack's access only for the pushed name. An unknown ID prefix counts too, or errors
+   * would reveal a pushed image's ID digit by digit.
    */
-  void requireNotPushed(String image, String local) {
-    List<String> names =
-        !ID_PREFIX.matcher(local).matches()
-            ? List.of(local)
-            : api.find("/images/" + local + "/json").stream()
-                .flatMap(
-                    found ->
-                        Stream.concat(
-                            found.path("RepoTags").valueStream(),
-                            found.path("RepoDigests").valueStream()))
-                .map(JsonNode::asText)
-                .toList();
-    if (!names.isEmpty() && names.stream().allMatch(LOCAL_NAME.asMatchPredicate())) {
-      throw failed(
-          image, "a service must name a pushed image as " + PushedReference.PREFIX + "NAME:TAG");
+  boolean hides(String local) {
+    if (!ID_PREFIX.matcher(local).matches()) {
+      return PushedReference.isOnNode(local);
     }
+    return api.find("/images/" + local + "/json")
+        .map(
+            found ->
+                Stream.concat(
+                        found.path("RepoTags").valueStream(),
+                        found.path("RepoDigests").valueStream())
+                    .map(JsonNode::asText)
+                    .toList())
+        .map(names -> !names.isEmpty() && names.stream().allMatch(PushedReference::isOnNode))
+        .orElse(!ImageReference.isId(local));
   }
 
   private static EngineException failed(String image, String reason) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.port.Clock;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.worker.assignment.AssignmentSet;
@@ -147,8 +148,9 @@ class ImagePullerTest {
   void aPushedImageIsReachedOnlyByItsPushedName() {
     String name = "127.0.0.1:40000/pushed.swarm/app@" + DIGEST;
     String details = "{\"RepoDigests\":[\"" + name + "\"]}";
-    images = "[" + details + "]";
     registry = _ -> DENIED;
+    String ofUnknownId = rejection("abababab");
+    images = "[" + details + "]";
     docker.answer =
         request ->
             Optional.of(
@@ -157,10 +159,13 @@ class ImagePullerTest {
                         && !request.is("GET", "/images/other")
                     ? Reply.ok(details)
                     : answer(request));
-    for (String image : List.of(name, DIGEST, "abababab", "other@" + DIGEST)) {
-      assertTrue(rejection(image).contains("must name a pushed image"), image);
+    for (String image : List.of(name, DIGEST, "other@" + DIGEST)) {
+      assertEquals("No such image: " + image, rejection(image));
     }
-    prepare(task("pushed.swarm/app:1@" + DIGEST)).join();
+    assertEquals(ofUnknownId, rejection("abababab"));
+    String shown = PushedReference.publicDigest(DIGEST);
+    assertTrue(rejection("other@" + shown).startsWith("pull failed: unauthorized"));
+    prepare(task("pushed.swarm/app:1@" + shown)).join();
     assertEquals(List.of(name), created());
   }
 
