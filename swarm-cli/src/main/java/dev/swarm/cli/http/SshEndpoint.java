@@ -11,7 +11,8 @@ import java.util.Optional;
 
 /**
  * A daemon that is reached through the system's ssh. Without a tunnel, ssh runs {@code swarm system
- * dial-stdio}, so the account needs access to the daemon's socket and is an administrator.
+ * dial-stdio}, so the account needs access to the daemon's socket, or passwordless sudo, and is an
+ * administrator.
  *
  * @param program the ssh executable
  * @param socket the path of the daemon's socket on the host
@@ -21,7 +22,7 @@ public record SshEndpoint(
     String program, SshTarget target, String socket, Optional<Tunnel> tunnel, String identity)
     implements Endpoint {
   private static final String SCHEME = "ssh://";
-  private static final String SOCKET = DEFAULT.substring("unix://".length());
+  public static final String SOCKET = DEFAULT.substring("unix://".length());
 
   /** Long enough for a user to answer the prompts of ssh. */
   private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(2);
@@ -73,9 +74,11 @@ public record SshEndpoint(
     List<String> words = target.words(program, timeout, options);
     if (tunnel.isEmpty()) {
       // The socket is always named, so that the remote account's context cannot redirect it.
-      words.add("swarm --host " + ShellWords.quote("unix://" + socket) + " system dial-stdio");
+      words.add(
+          Sudo.ifDenied(socket)
+              .wrap("swarm --host " + ShellWords.quote("unix://" + socket) + " system dial-stdio"));
     }
-    SshSocket ssh = new SshSocket(words);
+    SshSocket ssh = new SshSocket(words, tunnel.isEmpty() ? "HTTP/1.1 " : "");
     try {
       // Ssh has verified the host, whose name may be an alias that no certificate contains.
       return tunnel.isEmpty()

@@ -1,5 +1,6 @@
 package dev.swarm.cli.http;
 
+import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -18,17 +19,27 @@ final class SshSocket extends Socket {
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
 
   private final Process ssh;
+  private final InputStream output;
   private final Thread listener;
   private volatile String message = "";
 
-  /** Starts ssh, which prompts on the terminal if it must. */
-  SshSocket(List<String> command) throws IOException {
+  /** Empty once it has arrived. Only the reading thread uses it. */
+  private String start;
+
+  /**
+   * Starts ssh, which prompts on the terminal if it must.
+   *
+   * @param start how the first response begins; earlier output is from the shell's start-up files
+   */
+  SshSocket(List<String> command, String start) throws IOException {
     super(Proxy.NO_PROXY);
+    this.start = start;
     try {
       ssh = new ProcessBuilder(command).start();
     } catch (IOException e) {
       throw new IOException("cannot run ssh on this machine: install openssh-client", e);
     }
+    output = new BufferedInputStream(ssh.getInputStream());
     listener = Relay.inBackground(this::keepLastMessages);
   }
 
@@ -60,11 +71,23 @@ final class SshSocket extends Socket {
     }
   }
 
+  private void skipToStart(InputStream in) throws IOException {
+    while (!start.isEmpty()) {
+      in.mark(start.length());
+      String next = new String(in.readNBytes(start.length()), StandardCharsets.ISO_8859_1);
+      in.reset();
+      if (next.equals(start) || in.read() < 0) {
+        start = "";
+      }
+    }
+  }
+
   @Override
   public InputStream getInputStream() {
-    return new FilterInputStream(ssh.getInputStream()) {
+    return new FilterInputStream(output) {
       @Override
       public int read(byte[] into, int offset, int length) throws IOException {
+        skipToStart(in);
         int count = in.read(into, offset, length);
         if (count < 0) {
           throwIfFailed();

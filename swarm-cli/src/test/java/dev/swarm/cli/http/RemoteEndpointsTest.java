@@ -54,7 +54,9 @@ class RemoteEndpointsTest {
           cat <&0 >&3 2>/dev/null &
           exec cat <&3
         fi
-        eval "exec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' dev.swarm.cli.Main ${last#swarm }"
+        printf 'Output of a start-up file\\nwithout a line feed: HTTP'
+        client="'%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' dev.swarm.cli.Main"
+        eval "${last/swarm --host/$client --host}"
         """
             .formatted(System.getProperty("java.home"), System.getProperty("java.class.path"));
     return new SshEndpoint(ssh(script), parsed.target(), parsed.socket(), Optional.empty());
@@ -90,7 +92,7 @@ class RemoteEndpointsTest {
     }
     List<String> logins = Files.readAllLines(folder.resolve("ssh.log"));
     assertEquals(1, logins.size());
-    assertTrue(logins.getFirst().contains("-l me -p 2222 -- manager swarm "), logins::toString);
+    assertTrue(logins.getFirst().contains("-l me -p 2222 -- manager exec "), logins::toString);
   }
 
   @Test

@@ -42,7 +42,9 @@ public final class DisposableDebian implements AutoCloseable {
       mount -t overlay -o "lowerdir=$1,upperdir=$2/upper,workdir=$2/work" root "$new" || exit 1
       cd "$new" && mount -t proc proc proc && mount -t sysfs sysfs sys || exit 1
       mount -t cgroup2 cgroup sys/fs/cgroup || exit 1
-      for dir in dev run; do mount -t tmpfs -o mode=755 tmpfs $dir || exit 1; done
+      for dir in dev run var/lib/docker var/lib/containerd; do
+        mkdir -p $dir && mount -t tmpfs -o mode=755 tmpfs $dir || exit 1
+      done
       mkdir dev/pts dev/shm && ln -s pts/ptmx dev/ptmx && ln -s /proc/self/fd dev/fd || exit 1
       mount -t devpts -o newinstance,ptmxmode=0666 devpts dev/pts || exit 1
       for device in null zero full random urandom; do
@@ -82,13 +84,22 @@ public final class DisposableDebian implements AutoCloseable {
 
   /** Boots a system with systemd, which starts Docker Engine and the other enabled units. */
   public static DisposableDebian boot(ScenarioLog scenarioLog) throws IOException {
+    return bootFrom(EngineRootFilesystem.DOCKER, scenarioLog);
+  }
+
+  /** Like {@link #boot}, with Buildx, an SSH server and sudo. */
+  public static DisposableDebian bootCloudImage(ScenarioLog scenarioLog) throws IOException {
+    return bootFrom(EngineRootFilesystem.CLOUD, scenarioLog);
+  }
+
+  private static DisposableDebian bootFrom(EngineRootFilesystem root, ScenarioLog scenarioLog)
+      throws IOException {
     Path place = Files.createTempDirectory("swarm-booted");
     Path groups =
         Path.of(
             ExternalCommands.run(List.of("findmnt", "-n", "-t", "cgroup2", "-o", "TARGET")).line());
     Path group = groups.resolve(place.getFileName());
-    DisposableDebian system =
-        start(scenarioLog, place, Optional.of(group), EngineRootFilesystem.DOCKER.path(), SYSTEMD);
+    DisposableDebian system = start(scenarioLog, place, Optional.of(group), root.path(), SYSTEMD);
     Poller.await(
         "all units are started",
         LIMIT,
@@ -115,6 +126,17 @@ public final class DisposableDebian implements AutoCloseable {
     }
     long first = power.toHandle().children().findFirst().orElseThrow().pid();
     return new DisposableDebian(place, group, scenarioLog, power, first);
+  }
+
+  /** Links this system and another one with a veth pair, and gives each its address. */
+  public void connect(String address, DisposableDebian other, String otherAddress) {
+    String link =
+        "nsenter -t %d --net ip link add eth0 type veth peer name eth0 netns %d"
+            .formatted(firstProcess, other.firstProcess);
+    ExternalCommands.run(List.of(link.split(" "))).ok();
+    String configure = "ip addr add $0/24 dev eth0 && ip link set eth0 up";
+    run("sh", "-c", configure, address).ok();
+    other.run("sh", "-c", configure, otherAddress).ok();
   }
 
   public CommandResult run(String... command) {

@@ -25,6 +25,9 @@ import org.junit.jupiter.api.Assumptions;
 enum EngineRootFilesystem {
   /** The newest Docker Engine, from Debian unstable. */
   DOCKER(""),
+
+  /** Like {@link #DOCKER}, with Buildx, an SSH server and sudo. */
+  CLOUD(""),
   /** Must stay unchanged: a concurrent {@link DisposableDebian} lists its files. */
   PODMAN("var/cache var/lib var/tmp");
 

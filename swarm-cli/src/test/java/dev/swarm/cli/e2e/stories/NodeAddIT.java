@@ -88,7 +88,7 @@ final class NodeAddIT {
           LIMIT,
           () -> there.changes().stream().anyMatch(file -> file.startsWith("+/run/netns/")));
       killed.descendants().toList().forEach(ProcessHandle::destroyForcibly);
-      Poller.await("the script has ended", LIMIT, () -> !runs(bare, "^sh -c eval"));
+      Poller.await("the script has ended", LIMIT, () -> !runs(bare, "^sh -c echo swarm: started"));
       assertEquals(List.of(), there.changes());
 
       testEnvironment.journal().step("it is added");

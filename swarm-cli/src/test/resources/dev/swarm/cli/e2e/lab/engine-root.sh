@@ -5,6 +5,7 @@ set -euo pipefail
 root=$1/$2
 case $2 in
   DOCKER) suite=sid packages=docker.io,docker-cli ;;
+  CLOUD) suite=sid packages=docker.io,docker-cli,docker-buildx,systemd,dbus,libpam-systemd,openssh-client,openssh-server,sudo,busybox-static ;;
   PODMAN) suite=trixie packages=podman,runc,aardvark-dns ;;
 esac
 

@@ -2,6 +2,7 @@ package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.Sudo;
 import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.Node;
 import java.io.ByteArrayOutputStream;
@@ -53,7 +54,7 @@ final class HostCommand {
    */
   static final String REMOTE_SCRIPT =
       """
-      exec sh -c 'for v in %s; do IFS= read -r "$v"; export "$v"; done; c=$(cat); \
+      sh -c 'for v in %s; do IFS= read -r "$v"; export "$v"; done; c=$(cat); \
       echo "%s$(cat /proc/sys/kernel/random/boot_id 2>/dev/null) $(uname -n)"; \
       [ -n "$c" ] || exit 0; %s'\
       """
@@ -78,15 +79,18 @@ final class HostCommand {
   record Result(Progress progress, int exitCode) {}
 
   private final Optional<SshOptions> ssh;
+  private final Sudo sudo;
   private final Map<String, String> environment;
 
   /**
    * Creates a runner.
    *
    * @param ssh empty to run commands on this machine
+   * @param sudo for remote commands
    * @param environment for local commands, as it was before the launcher script changed it
    */
-  HostCommand(Optional<SshOptions> ssh, Map<String, String> environment) {
+  HostCommand(Optional<SshOptions> ssh, Sudo sudo, Map<String, String> environment) {
+    this.sudo = sudo;
     this.environment = environment;
     this.ssh = ssh;
   }
@@ -147,10 +151,10 @@ final class HostCommand {
     return process;
   }
 
-  private static Process remote(SshOptions ssh, Node node, String command) throws IOException {
+  private Process remote(SshOptions ssh, Node node, String command) throws IOException {
     List<String> words =
         ssh.target(node.getDescription().getHostname(), node.getStatus().getAddr())
-            .command(ssh.identity(), REMOTE_SCRIPT);
+            .command(ssh.identity(), sudo.wrap(REMOTE_SCRIPT));
     Process process;
     try {
       process = new ProcessBuilder(words).redirectErrorStream(true).start();

@@ -9,6 +9,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.MaintenanceFormatter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.http.Sudo;
 import dev.swarm.cli.json.ApiTimeFormatter;
 import dev.swarm.cli.json.MaintenanceJsonMappings;
 import dev.swarm.cli.terminal.Flag;
@@ -72,6 +73,7 @@ public final class NodeMaintainCommand {
             SshFlags.PORT,
             SshFlags.USER,
             Flag.toggle("status", "Show the progress of the latest run"),
+            Flag.toggle("sudo", "Run the command as root, with passwordless sudo"),
             Flag.value("timeout", "duration", "Limit of each wait, such as for a reboot")
                 .withDefault("10m")),
         (commandContext, flags, nodes) ->
@@ -96,7 +98,11 @@ public final class NodeMaintainCommand {
     if (flags.on("skip") && !flags.on("resume")) {
       throw UsageError.conflict("--skip needs --resume");
     }
-    HostCommand host = new HostCommand(ssh(), commandContext.clientEnvironment().environment());
+    HostCommand host =
+        new HostCommand(
+            ssh(),
+            flags.on("sudo") ? Sudo.ALWAYS : Sudo.NEVER,
+            commandContext.clientEnvironment().environment());
     MaintenanceOptions options = options();
     return drive(host, flags.on("resume") ? resume(options) : start(options, nodes));
   }
@@ -172,8 +178,9 @@ public final class NodeMaintainCommand {
     if (!flags.on("local")) {
       return Optional.of(SshFlags.read(flags));
     }
-    if (SshFlags.hasAny(flags)) {
-      throw UsageError.conflict("--local cannot be combined with --identity or the --ssh-* flags");
+    if (SshFlags.hasAny(flags) || flags.on("sudo")) {
+      throw UsageError.conflict(
+          "--local cannot be combined with --identity, --sudo or the --ssh-* flags");
     }
     return Optional.empty();
   }

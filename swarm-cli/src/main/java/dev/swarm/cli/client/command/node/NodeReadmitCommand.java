@@ -7,6 +7,8 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.http.SshEndpoint;
+import dev.swarm.cli.http.Sudo;
 import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.adopt.ShellWords;
@@ -127,7 +129,7 @@ public final class NodeReadmitCommand {
             .formatted(ShellWords.quote(token), ShellWords.quote(manager));
     try {
       HostCommand.Result result =
-          new HostCommand(ssh, Map.of())
+          new HostCommand(ssh, Sudo.ifDenied(SshEndpoint.SOCKET), Map.of())
               .run(
                   node,
                   command,

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.node;
 
 import dev.swarm.cli.http.SshTarget;
+import dev.swarm.cli.http.Sudo;
 import dev.swarm.core.text.Printable;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -17,6 +18,7 @@ import java.util.List;
  */
 public final class SshSession implements Closeable {
   private static final int PIECE_BYTES = 1 << 20;
+  private static final String STARTED = "swarm: started";
   private static final String FAILED = "failed ";
   private static final String UNDONE = "undone ";
 
@@ -34,7 +36,8 @@ public final class SshSession implements Closeable {
   }
 
   /**
-   * Connects and starts {@code script}. Later writes go to the script's standard input.
+   * Connects and starts {@code script}, with sudo if the account has it. Later writes go to the
+   * script's standard input.
    *
    * @param name the machine's name for messages
    * @param identity a private key file; empty for ssh's default
@@ -43,7 +46,7 @@ public final class SshSession implements Closeable {
       throws IOException {
     Process ssh;
     try {
-      ssh = start(target.command(identity, command(script)));
+      ssh = start(target.command(identity, Sudo.IF_ALLOWED.wrap(command(script))));
     } catch (IOException e) {
       throw new IOException("cannot run ssh on this machine: install openssh-client", e);
     }
@@ -52,19 +55,33 @@ public final class SshSession implements Closeable {
 
   /** Starts {@code script} on this machine, without SSH. */
   public static SshSession local(String name, String script) throws IOException {
-    return new SshSession(name, start(List.of("sh", "-c", command(script)))).run(script);
+    return new SshSession(name, start(List.of("sh", "-c", "exec " + command(script)))).run(script);
   }
 
   private static String command(String script) {
     int length = script.getBytes(StandardCharsets.UTF_8).length;
-    return "exec sh -c 'eval \"$(head -c " + length + ")\"'";
+    return "sh -c 'echo " + STARTED + "; eval \"$(head -c " + length + ")\"'";
   }
 
   private static Process start(List<String> command) throws IOException {
     return new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
   }
 
+  /** Skips the output of the login shell's start-up files. */
+  private void awaitStart() throws IOException {
+    String last = "";
+    for (String line = from.readLine(); line != null; line = from.readLine()) {
+      if (line.endsWith(STARTED)) {
+        return;
+      }
+      last = line.isBlank() ? last : " after this output: " + Printable.of(line);
+    }
+    close();
+    throw new IOException("the connection to " + target + " was closed" + last);
+  }
+
   private SshSession run(String script) throws IOException {
+    awaitStart();
     byte[] bytes = script.getBytes(StandardCharsets.UTF_8);
     write(bytes, bytes.length);
     return this;

@@ -56,7 +56,7 @@ receive() {
 }
 
 describe() {
-  [ "$(id -u)" = 0 ] || fail "$(id -un) cannot install a service: log in as root"
+  [ "$(id -u)" = 0 ] || fail "$(id -un) cannot install a service: use root or, over SSH, an account with passwordless sudo"
   say "machine $(uname -s) $(uname -m) $(uname -r)"
   say "clock $(date +%s)"
 }

@@ -10,6 +10,7 @@ import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.Sudo;
 import dev.swarm.cli.json.NodeJsonMappings;
 import docker.swarmkit.v1.Node;
 import java.io.IOException;
@@ -221,7 +222,8 @@ final class NodeMaintainCommandTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void secondLocalCommandWaitsForTheFirst() throws Exception {
-    HostCommand host = new HostCommand(Optional.empty(), Map.of("HOME", folder.toString()));
+    HostCommand host =
+        new HostCommand(Optional.empty(), Sudo.NEVER, Map.of("HOME", folder.toString()));
     BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       Function<String, Future<HostCommand.Result>> start =
@@ -249,7 +251,8 @@ final class NodeMaintainCommandTest {
 
   /** Starts the script as the login shell of an SSH server would. */
   private Process startRemoteScript(String command) throws IOException {
-    ProcessBuilder loginShell = new ProcessBuilder("sh", "-c", HostCommand.REMOTE_SCRIPT);
+    ProcessBuilder loginShell =
+        new ProcessBuilder("sh", "-c", Sudo.NEVER.wrap(HostCommand.REMOTE_SCRIPT));
     loginShell.environment().put("HOME", folder.toString());
     Process process = loginShell.start();
     try (OutputStream in = process.getOutputStream()) {
@@ -263,7 +266,7 @@ final class NodeMaintainCommandTest {
   void hostnameThatIsNotAPlainHostIsNeverPassedToSsh(String name) {
     hostname = name;
     var ssh = new SshOptions("", Optional.empty(), "", true);
-    HostCommand host = new HostCommand(Optional.of(ssh), Map.of());
+    HostCommand host = new HostCommand(Optional.of(ssh), Sudo.NEVER, Map.of());
 
     IOException refused =
         assertThrows(IOException.class, () -> host.run(typedNode(), "true", _ -> {}, _ -> {}));
