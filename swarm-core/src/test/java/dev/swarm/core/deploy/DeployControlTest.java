@@ -11,6 +11,7 @@ import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -25,7 +26,9 @@ import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackRevision;
+import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -173,5 +176,24 @@ class DeployControlTest {
     stack.deploy(stack.request(image(WEB, "two")));
     assertEquals(State.SUPERSEDED, stack.start(first).getStatus().getDeployment().getState());
     assertEquals("two", stack.images().get("web"));
+  }
+
+  @Test
+  void anExitedServiceStartsAgainOnlyOnceAllManagersAreUpgraded() {
+    ServiceSpec once = ServiceSpecFixtures.restart(WEB, RestartCondition.NONE, Duration.ZERO);
+    stack.cluster.cluster(FeatureLevel.COMPOSE_PROJECTS - 1, 5);
+    stack.deploy(stack.request(once));
+    stack.cluster.report(stack.cluster.tasks().getFirst().id(), TaskState.COMPLETE);
+    assertEquals(1, tasksAfterStartingExited(once));
+    stack.cluster.cluster(FeatureLevel.COMPOSE_PROJECTS, 5);
+    assertEquals(2, tasksAfterStartingExited(once));
+    assertEquals(2, tasksAfterStartingExited(once), "a running task stays");
+  }
+
+  private int tasksAfterStartingExited(ServiceSpec spec) {
+    DeployRequest.Builder request = stack.request(spec);
+    request.getSpecBuilder().getServicesBuilder(0).setStartExited(true);
+    stack.deploy(request);
+    return stack.cluster.tasks().size();
   }
 }
