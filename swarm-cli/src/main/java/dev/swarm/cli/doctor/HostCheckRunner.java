@@ -1,6 +1,7 @@
 package dev.swarm.cli.doctor;
 
 import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.terminal.Deadline;
 import dev.swarm.core.doctor.ClockChecks;
 import dev.swarm.core.doctor.EngineChecks;
 import dev.swarm.core.doctor.Finding;
@@ -179,16 +180,11 @@ public final class HostCheckRunner {
   }
 
   private static Optional<ContainerEngineInfo> awaitEngine(Endpoint engine) {
-    Optional<ContainerEngineInfo> report = ContainerEngineInfo.read(engine);
-    for (int attempt = 1; report.isEmpty() && attempt < ENGINE_ATTEMPTS; attempt++) {
-      try {
-        Thread.sleep(ENGINE_RETRY);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        break;
-      }
-      report = ContainerEngineInfo.read(engine);
+    try {
+      return Deadline.afterAttempts(ENGINE_ATTEMPTS, ENGINE_RETRY, "the engine")
+          .poll(() -> ContainerEngineInfo.read(engine), Optional::isPresent);
+    } catch (IOException interrupted) {
+      return Optional.empty();
     }
-    return report;
   }
 }

@@ -5,12 +5,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Deadline;
 import dev.swarm.cli.terminal.Sleeper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Polls the cluster state through a daemon's API, so that the demo can wait for each step to
@@ -32,32 +34,40 @@ final class ClusterPoller implements AutoCloseable {
   /** A task whose actual and desired states are both running. */
   record RunningTask(String id, String node) {}
 
-  interface Condition {
-    boolean holds() throws IOException, DemoFailedException;
-  }
-
   /**
    * Polls until {@code condition} holds, and retries after I/O errors.
    *
    * @param what the start of the error message for a timeout
    */
-  void await(String what, Duration within, Condition condition)
-      throws DemoFailedException, InterruptedException {
-    long start = sleeper.nanoTime();
-    while (true) {
-      String trouble = "";
-      try {
-        if (condition.holds()) {
-          return;
-        }
-      } catch (IOException e) {
-        trouble = ": " + e.getMessage();
+  void await(String what, Duration within, Deadline.Attempt<Boolean, DemoFailedException> condition)
+      throws DemoFailedException {
+    var _ = poll(what, within, condition, held -> held);
+  }
+
+  /** Like {@link #await}, and returns the first result that is done. */
+  <T> T poll(
+      String what,
+      Duration within,
+      Deadline.Attempt<T, DemoFailedException> read,
+      Predicate<T> isDone)
+      throws DemoFailedException {
+    String late = what + " within " + within.toSeconds() + " s";
+    try {
+      T result =
+          Deadline.after(within, POLL_INTERVAL, sleeper, "the demo")
+              .repeat(
+                  () -> {
+                    node.requireAlive();
+                    return read.run();
+                  },
+                  isDone,
+                  IOException.class::isInstance);
+      if (!isDone.test(result)) {
+        throw new DemoFailedException(late);
       }
-      node.requireAlive();
-      if (sleeper.nanoTime() - start > within.toNanos()) {
-        throw new DemoFailedException(what + " within " + within.toSeconds() + " s" + trouble);
-      }
-      sleeper.sleep(POLL_INTERVAL);
+      return result;
+    } catch (IOException e) {
+      throw new DemoFailedException(late + ": " + e.getMessage(), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.demo;
 
+import dev.swarm.cli.terminal.Deadline;
 import dev.swarm.cli.terminal.Sleeper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,16 +110,15 @@ final class ContainerDemoScenario {
    * not be listening yet.
    */
   private String visit(String address) throws DemoFailedException, InterruptedException {
-    long start = sleeper.nanoTime();
-    while (true) {
-      try {
-        return namespaceMachineSimulator.visit(address, PORT);
-      } catch (IOException | DemoFailedException e) {
-        if (sleeper.nanoTime() - start > DemoClusterStarter.SETTLE_WITHIN.toNanos()) {
-          throw new DemoFailedException("the demo web page does not respond: " + e.getMessage(), e);
-        }
-        sleeper.sleep(POLL_INTERVAL);
-      }
+    try {
+      return Deadline.after(DemoClusterStarter.SETTLE_WITHIN, POLL_INTERVAL, sleeper, "the demo")
+          .retry(
+              () -> namespaceMachineSimulator.visit(address, PORT),
+              e -> e instanceof IOException || e instanceof DemoFailedException);
+    } catch (InterruptedException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new DemoFailedException("the demo web page does not respond: " + e.getMessage(), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.demo;
 
+import dev.swarm.cli.terminal.Deadline;
 import dev.swarm.cli.terminal.Sleeper;
 import java.io.IOException;
 import java.time.Duration;
@@ -90,7 +91,7 @@ final class DemoClusterStarter {
     }
   }
 
-  void awaitReady(String otherwise) throws DemoFailedException, InterruptedException {
+  void awaitReady(String otherwise) throws DemoFailedException {
     int nodes = workers.size() + 1;
     clusterPoller.await(
         otherwise,
@@ -101,20 +102,9 @@ final class DemoClusterStarter {
         });
   }
 
-  interface ClusterQuery<T> {
-    T ask() throws IOException;
-  }
-
-  <T> T queryWithRetries(ClusterQuery<T> clusterQuery)
-      throws DemoFailedException, InterruptedException {
-    List<T> answers = new ArrayList<>();
-    clusterPoller.await(
-        "the demo's manager did not respond",
-        SETTLE_WITHIN,
-        () -> {
-          answers.add(clusterQuery.ask());
-          return true;
-        });
-    return answers.getLast();
+  <T> T queryWithRetries(Deadline.Attempt<T, DemoFailedException> query)
+      throws DemoFailedException {
+    return clusterPoller.poll(
+        "the demo's manager did not respond", SETTLE_WITHIN, query, _ -> true);
   }
 }

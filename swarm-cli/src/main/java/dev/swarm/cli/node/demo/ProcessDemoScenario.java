@@ -1,6 +1,7 @@
 package dev.swarm.cli.node.demo;
 
 import dev.swarm.cli.node.demo.ClusterPoller.RunningTask;
+import dev.swarm.cli.terminal.Deadline;
 import dev.swarm.cli.terminal.Sleeper;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.TreeSet;
  * the manager. Not thread-safe.
  */
 final class ProcessDemoScenario {
+  private static final Duration VISIT_INTERVAL = Duration.ofMillis(25);
   private static final int VISITS_MAX = 40;
   private static final String SERVICE = "webserver";
   private static final int SLOT = 1;
@@ -175,10 +177,14 @@ final class ProcessDemoScenario {
         () -> servers().isEmpty() && !demoWebPageClient.answers());
   }
 
-  private String visit() throws DemoFailedException, InterruptedException {
-    // A running task may not be listening yet.
-    awaitHere("the demo web page did not respond", demoWebPageClient::answers);
-    return demoClusterStarter.queryWithRetries(demoWebPageClient::fetch);
+  /** Retries, because a running task may not be listening yet. */
+  private String visit() throws DemoFailedException {
+    try {
+      return Deadline.after(DemoClusterStarter.SETTLE_WITHIN, VISIT_INTERVAL, sleeper, "the demo")
+          .retry(demoWebPageClient::fetch, IOException.class::isInstance);
+    } catch (IOException e) {
+      throw new DemoFailedException("the demo web page did not respond: " + e.getMessage(), e);
+    }
   }
 
   private void visitBoth() throws DemoFailedException, InterruptedException {
@@ -186,26 +192,10 @@ final class ProcessDemoScenario {
     for (int visits = 0; visits < VISITS_MAX && answers.size() < workers.size(); visits++) {
       answers.add(visit());
       if (answers.size() < workers.size()) {
-        sleeper.sleep(Duration.ofMillis(25));
+        sleeper.sleep(VISIT_INTERVAL);
       }
     }
     answers.forEach(demoPrinter::line);
-  }
-
-  private void awaitHere(String what, ClusterPoller.Condition condition)
-      throws DemoFailedException, InterruptedException {
-    long start = sleeper.nanoTime();
-    try {
-      while (!condition.holds()) {
-        if (sleeper.nanoTime() - start > DemoClusterStarter.SETTLE_WITHIN.toNanos()) {
-          throw new DemoFailedException(
-              what + " within " + DemoClusterStarter.SETTLE_WITHIN.toSeconds() + " s");
-        }
-        sleeper.sleep(Duration.ofMillis(25));
-      }
-    } catch (IOException e) {
-      throw new DemoFailedException(what + ": " + e.getMessage(), e);
-    }
   }
 
   private SortedSet<Long> servers() throws DemoFailedException {

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.framework;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Deadline;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.Progress;
@@ -57,18 +58,20 @@ public final class DaemonPoller {
   /** Retries for up to {@code outageMax}, and passes each retried failure to {@code retried}. */
   public <T> T retry(Requests<T> requests, Duration outageMax, Consumer<IOException> retried)
       throws IOException {
-    long started = sleeper.nanoTime();
-    while (true) {
-      try {
-        return requests.send();
-      } catch (IOException e) {
-        if (isPermanent(e) || sleeper.nanoTime() - started > outageMax.toNanos()) {
-          throw e;
-        }
-        retried.accept(e);
-      }
-      pause();
-    }
+    return deadline(outageMax)
+        .retry(
+            requests::send,
+            failure -> {
+              if (failure instanceof IOException e && !isPermanent(e)) {
+                retried.accept(e);
+                return true;
+              }
+              return false;
+            });
+  }
+
+  public Deadline deadline(Duration limit) {
+    return Deadline.after(limit, POLL_INTERVAL, sleeper, awaited);
   }
 
   /** Returns whether repeating the request cannot succeed. */
@@ -116,11 +119,6 @@ public final class DaemonPoller {
 
   /** Waits until the next poll is due. */
   public void pause() throws InterruptedIOException {
-    try {
-      sleeper.sleep(POLL_INTERVAL);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for " + awaited);
-    }
+    sleeper.pause(POLL_INTERVAL, awaited);
   }
 }

@@ -81,7 +81,7 @@ public record OptimisticSpecUpdater<B extends Message.Builder>(
         if (tries == TRIES_MAX) {
           throw new IOException(what + " keeps being changed by other clients: try again later", e);
         }
-        backOff(commandContext, tries);
+        commandContext.clientEnvironment().sleeper().pause(RETRY_DELAY.multipliedBy(tries), what);
         VersionedSpec fresh = VersionedSpec.of(reader.read());
         if (!fresh.id().equals(object.id())) {
           throw new IOException(
@@ -117,15 +117,6 @@ public record OptimisticSpecUpdater<B extends Message.Builder>(
               + " was changed by another client at the same time ("
               + clash.get()
               + "): the update was not applied; inspect it and try again");
-    }
-  }
-
-  private static void backOff(CommandContext commandContext, int tries) throws IOException {
-    try {
-      commandContext.clientEnvironment().sleeper().sleep(RETRY_DELAY.multipliedBy(tries));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
     }
   }
 }

@@ -20,7 +20,6 @@ import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.RaftMemberStatus.Reachability;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -150,14 +149,12 @@ public final class NodeAddCommand {
 
   private void await(String what, Predicate<Node> reached) throws IOException {
     DaemonPoller poller = new DaemonPoller(commandContext, "the node to become " + what);
-    Instant deadline = poller.now().plus(TIMEOUT);
-    while (!reached.test(poller.retry(() -> ApiObjects.node(commandContext, id)))) {
-      if (poller.now().isAfter(deadline)) {
-        throw new IOException(
-            "%s joined the swarm, but was not %s within %d s"
-                .formatted(target, what, TIMEOUT.toSeconds()));
-      }
-      poller.pause();
+    if (!poller
+        .deadline(TIMEOUT)
+        .await(() -> reached.test(poller.retry(() -> ApiObjects.node(commandContext, id))))) {
+      throw new IOException(
+          "%s joined the swarm, but was not %s within %d s"
+              .formatted(target, what, TIMEOUT.toSeconds()));
     }
   }
 

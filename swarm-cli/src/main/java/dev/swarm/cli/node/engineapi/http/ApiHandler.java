@@ -1,14 +1,19 @@
 package dev.swarm.cli.node.engineapi.http;
 
+import dev.swarm.cli.terminal.Deadline;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
+import dev.swarm.manager.members.LeaderGate;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -133,11 +138,32 @@ public final class ApiHandler extends Handler.Wrapper {
     return true;
   }
 
+  /**
+   * Repeats a GET request if this manager loses the leader before the response begins. Other
+   * requests are not repeated, because the leader may have applied them.
+   */
+  private static void runWithRetries(Route route, ApiExchange exchange, Response response)
+      throws IOException {
+    // Enough for a follower to notice a failed leader; LeaderGate then holds calls.
+    var _ =
+        Deadline.afterAttempts(30, Duration.ofMillis(100), "a leader")
+            .retry(
+                () -> {
+                  route.action().run(exchange);
+                  return response;
+                },
+                failure ->
+                    failure instanceof StatusRuntimeException e
+                        && LeaderGate.isLeaderLost(e.getStatus())
+                        && HttpMethod.GET.is(exchange.request().getMethod())
+                        && !response.isCommitted());
+  }
+
   private static void runAudited(Route route, ApiExchange exchange, Response response)
       throws IOException {
     boolean succeeded = false;
     try {
-      ReadRetrier.run(route, exchange, response);
+      runWithRetries(route, exchange, response);
       succeeded = true;
     } finally {
       if (exchange.isAuditedLocally() && !exchange.proxied()) {

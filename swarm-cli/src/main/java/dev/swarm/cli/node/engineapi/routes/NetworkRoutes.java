@@ -11,6 +11,7 @@ import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.json.VerboseNetworkInspectBuilder;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
+import dev.swarm.cli.terminal.Deadline;
 import dev.swarm.core.control.network.NetworkReferences;
 import dev.swarm.core.control.network.NetworkReferences.Candidate;
 import dev.swarm.core.control.network.NetworkRequestFields;
@@ -358,24 +359,15 @@ final class NetworkRoutes {
    * Removes a swarm network. Retries for about 2 s while it is "in use by task", because a
    * container that was just removed may still hold its address.
    */
-  private void remove(RemoveNetworkRequest request) {
-    for (int tries = 1; ; tries++) {
-      try {
-        var _ = swarm.control().removeNetwork(request);
-        return;
-      } catch (StatusRuntimeException e) {
-        if (tries == REMOVE_TRIES
-            || e.getStatus().getCode() != Status.Code.FAILED_PRECONDITION
-            || !String.valueOf(e.getStatus().getDescription()).contains("in use by task")) {
-          throw e;
-        }
-      }
-      try {
-        Thread.sleep(REMOVE_PAUSE);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw ApiErrorException.unavailable("the daemon is stopping");
-      }
-    }
+  private void remove(RemoveNetworkRequest request) throws IOException {
+    var _ =
+        Deadline.afterAttempts(REMOVE_TRIES, REMOVE_PAUSE, "the network's tasks")
+            .retry(
+                () -> swarm.control().removeNetwork(request),
+                failure ->
+                    failure instanceof StatusRuntimeException e
+                        && e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
+                        && String.valueOf(e.getStatus().getDescription())
+                            .contains("in use by task"));
   }
 }

@@ -67,7 +67,7 @@ public final class ReadOnlyRoutes {
         new SystemRoutes(versions, node, client, Optional.empty(), List.of(), Optional::empty);
     var networks = new NetworkRoutes(client, node, Optional.empty());
     var services = new ServiceRoutes(client, () -> "", Optional.empty());
-    var nodes = new NodeRoutes(client, new RoleChangeWaiter(client, clock));
+    var nodes = new NodeRoutes(client, new RoleChangeWaiter(client));
     var tasks = new TaskRoutes(client);
     var containers = new ReadOnlyContainerRoutes(engine);
     return List.of(

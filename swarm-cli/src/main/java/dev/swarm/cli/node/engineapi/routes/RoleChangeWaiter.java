@@ -1,7 +1,8 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
-import dev.swarm.core.port.Clock;
+import dev.swarm.cli.terminal.Deadline;
+import dev.swarm.cli.terminal.Sleeper;
 import docker.swarmkit.v1.GetNodeRequest;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
@@ -9,6 +10,7 @@ import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.RaftMemberStatus.Reachability;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -21,11 +23,9 @@ final class RoleChangeWaiter {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final LeaderGrpcClient swarm;
-  private final Clock clock;
 
-  RoleChangeWaiter(LeaderGrpcClient swarm, Clock clock) {
+  RoleChangeWaiter(LeaderGrpcClient swarm) {
     this.swarm = swarm;
-    this.clock = clock;
   }
 
   /**
@@ -35,24 +35,15 @@ final class RoleChangeWaiter {
    *
    * @throws ApiErrorException on timeout; the role change continues in the background
    */
-  void await(Node before, NodeRole wished) {
+  void await(Node before, NodeRole wished) throws IOException {
     if (hasRole(before, wished) || before.getStatus().getState() != NodeStatus.State.READY) {
       return;
     }
-    long startNanos = clock.nanoTime();
-    while (clock.nanoTime() - startNanos < TIMEOUT.toNanos()) {
-      if (isOver(before.getId(), wished)) {
-        return;
-      }
-      try {
-        Thread.sleep(POLL_INTERVAL);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      }
+    if (!Deadline.after(TIMEOUT, POLL_INTERVAL, Sleeper.real(), "the role change")
+        .await(() -> isOver(before.getId(), wished))) {
+      throw ApiErrorException.unavailable(
+          wished == NodeRole.MANAGER ? notYetManager(before) : notYetWorker(before));
     }
-    throw ApiErrorException.unavailable(
-        wished == NodeRole.MANAGER ? notYetManager(before) : notYetWorker(before));
   }
 
   private boolean isOver(String id, NodeRole wished) {

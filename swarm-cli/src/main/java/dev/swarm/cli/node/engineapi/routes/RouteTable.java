@@ -56,7 +56,7 @@ public final class RouteTable {
     BackupRestoreRoutes recovery = new BackupRestoreRoutes(node, client);
     JoinTokenRoutes invitations = new JoinTokenRoutes(client);
     UserRoutes users = new UserRoutes(client, userPort);
-    NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client, clock));
+    NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client));
     DrainRoutes drains = new DrainRoutes(client);
     VolumeRoutes volumes = new VolumeRoutes(client);
     ImageRoutes images = new ImageRoutes(client);
