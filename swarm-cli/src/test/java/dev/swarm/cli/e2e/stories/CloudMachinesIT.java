@@ -69,6 +69,10 @@ final class CloudMachinesIT {
     one = DisposableDebian.bootCloudImage(log);
     two = DisposableDebian.bootCloudImage(log);
     one.connect("10.89.0.1", two, "10.89.0.2");
+    // Only this store keeps a build's attestations.
+    sh(one, "mkdir -p /etc/docker").ok();
+    Files.writeString(
+        one.file("/etc/docker/daemon.json"), "{\"features\":{\"containerd-snapshotter\":true}}");
     sh(one, "NAME=one\n" + SET_UP).ok();
     sh(two, "NAME=two\n" + SET_UP).ok();
     Files.copy(one.file("/root/.ssh/id_ed25519.pub"), two.file("/home/admin/.ssh/authorized_keys"));
