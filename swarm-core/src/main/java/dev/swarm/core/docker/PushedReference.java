@@ -1,9 +1,5 @@
 package dev.swarm.core.docker;
 
-import com.google.protobuf.ByteString;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -38,24 +34,5 @@ public final class PushedReference {
     String host = given.registry().toLowerCase(Locale.ROOT).replace(':', '_');
     String name = (host.isEmpty() ? "" : host + "/") + given.path();
     return (isPushed(name) ? name : PREFIX + name) + ":" + given.tag().orElse("latest");
-  }
-
-  public static String digestOf(ByteString content) {
-    try {
-      return "sha256:"
-          + HexFormat.of()
-              .formatHex(MessageDigest.getInstance("SHA-256").digest(content.toByteArray()));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the JVM lacks SHA-256", e);
-    }
-  }
-
-  /**
-   * Returns the digest in a pushed image's reference, which every viewer sees. An engine gives
-   * content that it has to any image that names the content's digest, so the manifest's digest must
-   * stay secret.
-   */
-  public static String publicDigest(String manifestDigest) {
-    return digestOf(ByteString.copyFromUtf8(manifestDigest));
   }
 }

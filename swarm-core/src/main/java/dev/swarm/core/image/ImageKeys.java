@@ -2,6 +2,7 @@ package dev.swarm.core.image;
 
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.v1.NodeImage;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
@@ -23,7 +24,7 @@ public final class ImageKeys {
         .digest()
         .map(
             digest ->
-                PushedReference.isOnNode(reference) ? PushedReference.publicDigest(digest) : digest)
+                PushedReference.isOnNode(reference) ? PushedImage.publicDigest(digest) : digest)
         .orElseGet(() -> ImageReference.normalized(reference));
   }
 

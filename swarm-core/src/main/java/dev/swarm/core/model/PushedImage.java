@@ -1,8 +1,11 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.docker.PushedReference;
+import com.google.protobuf.ByteString;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.stream.Stream;
 
 /**
@@ -25,7 +28,7 @@ public record PushedImage(
   }
 
   public String digest() {
-    return PushedReference.publicDigest(content.getManifest().getDigest());
+    return publicDigest(content.getManifest().getDigest());
   }
 
   public String reference() {
@@ -48,5 +51,24 @@ public record PushedImage(
   public static Stream<ImageBlob> blobs(ImageContent content) {
     return Stream.concat(
         content.getLayersList().stream(), Stream.of(content.getConfig(), content.getManifest()));
+  }
+
+  public static String digestOf(ByteString content) {
+    try {
+      return "sha256:"
+          + HexFormat.of()
+              .formatHex(MessageDigest.getInstance("SHA-256").digest(content.toByteArray()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("the JVM lacks SHA-256", e);
+    }
+  }
+
+  /**
+   * Returns the digest in a pushed image's reference, which every viewer sees. An engine gives
+   * content that it has to any image that names the content's digest, so the manifest's digest must
+   * stay secret.
+   */
+  public static String publicDigest(String manifestDigest) {
+    return digestOf(ByteString.copyFromUtf8(manifestDigest));
   }
 }

@@ -1,7 +1,7 @@
 package dev.swarm.host.image;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.image.LoopbackHttpServer.Exchange;
 import dev.swarm.host.registry.JsonParser;
@@ -158,7 +158,7 @@ final class SelectiveExport implements ExportedImage {
 
   private ByteString verified(String digest) throws IOException {
     ByteString content = blob(digest).readSmall();
-    if (!PushedReference.digestOf(content).equals(digest)) {
+    if (!PushedImage.digestOf(content).equals(digest)) {
       throw new IOException(digest + " is damaged");
     }
     return content;
@@ -186,7 +186,7 @@ final class SelectiveExport implements ExportedImage {
       }
       case "PUT manifests" -> {
         FilePart manifest = append(exchange, newUpload());
-        String digest = PushedReference.digestOf(manifest.readSmall());
+        String digest = PushedImage.digestOf(manifest.readSmall());
         received.put(name, manifest);
         received.put(digest, manifest);
         manifests.add(digest);

@@ -10,6 +10,7 @@ import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.stage.ClusterFixture;
@@ -99,10 +100,10 @@ class PushControlTest {
                     .build())));
     cluster.run();
     assertEquals(Optional.of(digest(1)), read(1, digest(1)));
-    assertEquals(Optional.of(digest(1)), read(1, PushedReference.publicDigest(digest(1))));
+    assertEquals(Optional.of(digest(1)), read(1, PushedImage.publicDigest(digest(1))));
     assertEquals(Optional.empty(), read(1, digest(2)));
     assertEquals(Optional.empty(), read(2, digest(2)));
-    assertEquals(Optional.empty(), read(2, PushedReference.publicDigest(digest(2))));
+    assertEquals(Optional.empty(), read(2, PushedImage.publicDigest(digest(2))));
   }
 
   private Optional<String> read(int version, String blob) {
@@ -110,7 +111,7 @@ class PushControlTest {
         cluster.snapshot(),
         node,
         GetBlobRequest.newBuilder()
-            .setImage(PushedReference.publicDigest(digest(version)))
+            .setImage(PushedImage.publicDigest(digest(version)))
             .setDigest(blob)
             .build());
   }

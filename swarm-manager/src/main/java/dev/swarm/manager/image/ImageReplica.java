@@ -1,7 +1,6 @@
 package dev.swarm.manager.image;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.image.PushControl;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.port.Clock;
@@ -76,7 +75,7 @@ final class ImageReplica {
   synchronized void lease(HoldImageRequest request) {
     leases.add(
         new Lease(
-            PushedReference.publicDigest(request.getContent().getManifest().getDigest()),
+            PushedImage.publicDigest(request.getContent().getManifest().getDigest()),
             request.getIndex(),
             digests(request.getContent()).collect(Collectors.toSet()),
             clock.nanoTime()));

@@ -1,6 +1,7 @@
 package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
@@ -62,6 +63,19 @@ final class PushedImagesIT {
         client.swarm(deploy).ok();
         awaitVersion(version, leader, old, containerd);
       }
+
+      lab.journal().step("another stack's deployer sees no digest that an engine knows");
+      ImageBuilder other = new ImageBuilder(laptop, ImageBuilder.deployer(leader, "bank"));
+      String seen =
+          other.swarm("service inspect shop_web").ok()
+              + other.swarm("image ls --pushed --format json").ok();
+      for (Host host : List.of(old, containerd)) {
+        host.docker("images", "-q", "--no-trunc")
+            .ok()
+            .lines()
+            .forEach(id -> assertFalse(seen.contains(id), id));
+      }
+      assertTrue(other.swarm("image ls").ok().contains("previous spec of service shop_web"));
 
       lab.journal().step("the same push and deploy restart nothing");
       List<String> tasks = old.engine().tasks();

@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
@@ -57,7 +58,7 @@ final class PushedImagePuller {
             .digest()
             .orElseThrow(() -> failed(image, "the managers do not support pushed images"));
     return new LocalImageFinder(api)
-        .withDigest(manifest -> PushedReference.publicDigest(manifest).equals(digest))
+        .withDigest(manifest -> PushedImage.publicDigest(manifest).equals(digest))
         .filter(inventory::use)
         .orElseGet(() -> pull(image, digest));
   }
@@ -67,8 +68,8 @@ final class PushedImagePuller {
     boolean succeeded = false;
     try (ManagerBlobs blobs = new ManagerBlobs(session, digest, clock);
         LoopbackHttpServer server = new LoopbackHttpServer()) {
-      String manifest = PushedReference.digestOf(blobs.read(digest, 0).getData());
-      if (!PushedReference.publicDigest(manifest).equals(digest)) {
+      String manifest = PushedImage.digestOf(blobs.read(digest, 0).getData());
+      if (!PushedImage.publicDigest(manifest).equals(digest)) {
         throw new IOException("the manifest does not match the image's digest");
       }
       LoopbackRegistry registry = new LoopbackRegistry(blobs::read, UUID.randomUUID().toString());

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.port.Clock;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.worker.assignment.AssignmentSet;
@@ -163,7 +163,7 @@ class ImagePullerTest {
       assertEquals("No such image: " + image, rejection(image));
     }
     assertEquals(ofUnknownId, rejection("abababab"));
-    String shown = PushedReference.publicDigest(DIGEST);
+    String shown = PushedImage.publicDigest(DIGEST);
     assertTrue(rejection("other@" + shown).startsWith("pull failed: unauthorized"));
     prepare(task("pushed.swarm/app:1@" + shown)).join();
     assertEquals(List.of(name), created());
