@@ -37,8 +37,6 @@ public final class ResponseFilter {
           ServiceProgress.Replica.getDescriptor()
               .findFieldByNumber(ServiceProgress.Replica.ERROR_FIELD_NUMBER));
 
-  
-
   private static final FieldDescriptor ENV =
       ContainerSpec.getDescriptor().findFieldByNumber(ContainerSpec.ENV_FIELD_NUMBER);
   private static final FieldDescriptor CREDENTIALS =
@@ -52,7 +50,9 @@ public final class ResponseFilter {
 
   /** Shortens a message that may include a task's error to what a viewer may read. */
   public static String text(String message) {
-    return message.indexOf(' ') < 0 ? message : VisibleErrors.withShortDigests(VisibleErrors.in(message));
+    return message.indexOf(' ') < 0
+        ? message
+        : VisibleErrors.withShortDigests(VisibleErrors.in(message));
   }
 
   /** An image without a name may be a pushed image that the node is pulling or removing. */

@@ -42,10 +42,12 @@ public final class VisibleErrors {
 
   private static final Pattern DIGEST = Pattern.compile("([0-9a-f]{12})[0-9a-f]{52}");
 
-private VisibleErrors() {}
+  private VisibleErrors() {}
 
-/** An engine would give a pushed image's content to an image that names its whole digest. */
-static String withShortDigests(String text) { return DIGEST.matcher(text).replaceAll("$1"); }
+  /** An engine would give a pushed image's content to an image that names its whole digest. */
+  static String withShortDigests(String text) {
+    return DIGEST.matcher(text).replaceAll("$1");
+  }
 
   public static String ofTask(String error) {
     return withShortDigests(cut(error, 0).orElse(error));

@@ -222,6 +222,7 @@ class ResponseFilterTest {
     String seen = seenBy(CI, report.build());
     assertFalse(seen.contains("ab".repeat(7)), seen);
     assertTrue(seen.contains("pushed.swarm/web@sha256:abababababab") && seen.contains(shown), seen);
-    assertEquals("No such image: sha256:abababababab", VisibleErrors.ofTask("No such image: " + hidden));
+    assertEquals(
+        "No such image: sha256:abababababab", VisibleErrors.ofTask("No such image: " + hidden));
   }
 }
