@@ -11,6 +11,7 @@ import dev.swarm.node.client.SwarmClient;
 import dev.swarm.v1.UserAccessSpec;
 import dev.swarm.v1.UserRole;
 import dev.swarm.v1.UserSpec;
+import dev.swarm.worker.api.SwarmException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -83,6 +84,10 @@ class RemoteUserTest {
       SwarmNode restored = nodes.start(nodes.builder("m2").listen(nodes.address("m1")));
       restored.restore(
           new ByteArrayInputStream(file.toByteArray()), backup.key(), nodes.address("m1"));
+      var early = assertThrows(SwarmException.class, () -> SwarmClient.connect(credential));
+      assertTrue(
+          String.valueOf(early.getMessage()).contains("finishes the restore"), early::toString);
+      restored.client().finishRestore();
       try (SwarmClient swarm = SwarmClient.connect(credential)) {
         assertEquals("ops", swarm.users().list().getFirst().getSpec().getName());
       }

@@ -5,6 +5,8 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.host.tls.UserCredential;
+import dev.swarm.v1.FinishRestoreRequest;
+import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
@@ -245,6 +247,19 @@ public final class SwarmClient implements AutoCloseable {
   /** Returns the operations on users. */
   public Users users() {
     return new Users(retryingManagerConnection);
+  }
+
+  /**
+   * Resumes orchestration after a restore, like {@code swarm restore --finish --force}. The
+   * backup's users can then connect again, so first check {@link Users#list}.
+   *
+   * @throws InvalidRequestException if no restore is in progress
+   */
+  public void finishRestore() {
+    var _ =
+        retryingManagerConnection.callService(
+            RecoveryGrpc::newBlockingStub,
+            recovery -> recovery.finishRestore(FinishRestoreRequest.getDefaultInstance()));
   }
 
   /** Returns the cluster object: its settings and root CA certificate, without private keys. */
