@@ -143,6 +143,9 @@ public interface AgentLink extends AutoCloseable {
     /** Whether the transport would take a message without buffering it. */
     boolean ready();
 
+    /** Asks for a call, on any thread, whenever {@link #ready} may have become true. */
+    default void whenReady(Runnable listener) {}
+
     /** Sends a log message, unless the manager has ended the call. */
     void send(PublishLogsMessage message);
 

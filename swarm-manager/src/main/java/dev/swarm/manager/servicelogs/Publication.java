@@ -23,7 +23,7 @@ public final class Publication implements AgentLink.LogPublication {
   private final EventLoop loop;
   private final SubscriptionRegistry registry;
   private final NodeId node;
-  private final Runnable changed;
+  private volatile Runnable changed;
   private final AtomicInteger underWay = new AtomicInteger();
   private volatile boolean paused;
   private volatile boolean ended;
@@ -43,6 +43,11 @@ public final class Publication implements AgentLink.LogPublication {
   @Override
   public boolean ready() {
     return !ended && !paused && underWay.get() == 0;
+  }
+
+  @Override
+  public void whenReady(Runnable listener) {
+    changed = listener;
   }
 
   @Override

@@ -18,16 +18,19 @@ import docker.swarmkit.v1.SubscriptionMessage;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * #WINDOW} messages per task are buffered. Confined to the event loop.
  */
 final class LogSubscriptionStream {
-  static final int WINDOW = 64;
-  private static final int BATCH_MESSAGES_MAX = 64;
+  static final int WINDOW = 256;
+  private static final int BATCH_MESSAGES_MAX = 256;
 
   /** The leader buffers one batch from each node while a client is slow. */
   private static final int BATCH_BYTES_MAX = 64 << 10;
@@ -49,7 +52,7 @@ final class LogSubscriptionStream {
   private final EventLoop loop;
   private final Runnable done;
   private final LinkedHashMap<String, Source> sources = new LinkedHashMap<>();
-  private final ArrayDeque<Line> queue = new ArrayDeque<>();
+  private final Queue<Line> queue = new ConcurrentLinkedQueue<>();
 
   /**
    * The tasks that had no log yet when they were first offered, so that all their lines are new.
@@ -58,7 +61,7 @@ final class LogSubscriptionStream {
 
   private boolean offered;
   private boolean over;
-  private boolean flushing;
+  private final AtomicBoolean flushing = new AtomicBoolean();
   private Cancellable timer = () -> {};
 
   private record Line(Source source, LogMessage message) {}
@@ -120,6 +123,7 @@ final class LogSubscriptionStream {
    */
   void offered() {
     offered = true;
+    publication.whenReady(this::wake);
     wake();
   }
 
@@ -145,15 +149,16 @@ final class LogSubscriptionStream {
     done.run();
   }
 
+  /** Thread-safe. */
   private void wake() {
-    if (!flushing && !over) {
-      flushing = true;
+    if (flushing.compareAndSet(false, true)) {
       loop.execute(this::flush);
     }
   }
 
   private void flush() {
-    flushing = false;
+    flushing.set(false);
+    timer.cancel();
     if (over) {
       return;
     }
@@ -161,14 +166,15 @@ final class LogSubscriptionStream {
       cancel();
       return;
     }
-    while (!queue.isEmpty() && publication.ready()) {
+    if (!queue.isEmpty() && publication.ready()) {
       publication.send(batch());
+      wake(); // one batch at a time, so that heartbeats are not delayed
+      return;
     }
     boolean allRead = sources.values().stream().allMatch(source -> source.ended);
     if (queue.isEmpty() && offered && allRead && !follows()) {
       finish();
     } else if (!queue.isEmpty()) {
-      flushing = true;
       timer = loop.schedule(NOT_READY_RETRY, this::flush);
     }
   }
@@ -177,14 +183,16 @@ final class LogSubscriptionStream {
     PublishLogsMessage.Builder batch =
         PublishLogsMessage.newBuilder().setSubscriptionId(message.getId());
     int bytes = 0;
+    Map<Source, Integer> taken = new LinkedHashMap<>();
     while (!queue.isEmpty()
         && batch.getMessagesCount() < BATCH_MESSAGES_MAX
         && bytes < BATCH_BYTES_MAX) {
-      Line line = queue.removeFirst();
+      Line line = queue.remove();
       bytes += line.message().getData().size();
       batch.addMessages(line.message());
-      line.source().taken();
+      taken.merge(line.source(), 1, Integer::sum);
     }
+    taken.forEach(Source::taken);
     return batch.build();
   }
 
@@ -237,14 +245,8 @@ final class LogSubscriptionStream {
     @Override
     public void onNext(LogMessage line) {
       newest = line.getTimestamp();
-      LogMessage full = line.toBuilder().setContext(context).build();
-      loop.execute(
-          () -> {
-            if (!over) {
-              queue.add(new Line(this, full));
-              wake();
-            }
-          });
+      queue.add(new Line(this, line.toBuilder().setContext(context).build()));
+      wake();
     }
 
     @Override
@@ -268,9 +270,9 @@ final class LogSubscriptionStream {
           });
     }
 
-    void taken() {
+    void taken(int lines) {
       if (upstream != null) {
-        upstream.request(1);
+        upstream.request(lines);
       }
     }
 

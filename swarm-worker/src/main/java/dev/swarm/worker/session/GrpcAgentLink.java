@@ -51,6 +51,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +74,15 @@ public final class GrpcAgentLink implements AgentLink {
   private static final long STATUS_TIMEOUT_MILLIS = 120_000;
   // Docker Engine managers do not limit message size, and a full assignment can exceed 4 MiB.
   private static final int INBOUND_BYTES_MAX = 256 << 20;
+
+  /**
+   * Their replies complete on the network thread, because the agent only hands them to its loop.
+   */
+  private static final Set<MethodDescriptor<?, ?>> FREQUENT =
+      Set.of(
+          DispatcherGrpc.getHeartbeatMethod(),
+          DispatcherGrpc.getUpdateTaskStatusMethod(),
+          NodeUpdatesGrpc.getAppliedMethod());
 
   private final ManagedChannel standing;
   private final Supplier<ManagedChannel> fresh;
@@ -260,7 +270,11 @@ public final class GrpcAgentLink implements AgentLink {
     CompletableFuture<R> future = new CompletableFuture<>();
     ClientCall<Q, R> call =
         channel.newCall(
-            method, CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS));
+            method,
+            (FREQUENT.contains(method)
+                    ? CallOptions.DEFAULT.withExecutor(Runnable::run)
+                    : CallOptions.DEFAULT)
+                .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS));
     ClientCalls.asyncUnaryCall(
         call,
         request,
@@ -277,10 +291,12 @@ public final class GrpcAgentLink implements AgentLink {
 
           @Override
           public void onCompleted() {
-            future.completeExceptionally(
-                Status.INTERNAL
-                    .withDescription("the manager ended this node's gRPC call without a reply")
-                    .asRuntimeException());
+            if (!future.isDone()) {
+              future.completeExceptionally(
+                  Status.INTERNAL
+                      .withDescription("the manager ended this node's gRPC call without a reply")
+                      .asRuntimeException());
+            }
           }
         });
     return future;
@@ -323,10 +339,17 @@ public final class GrpcAgentLink implements AgentLink {
       implements LogPublication, ClientResponseObserver<PublishLogsMessage, PublishLogsResponse> {
     private volatile @Nullable ClientCallStreamObserver<PublishLogsMessage> out;
     private volatile boolean ended;
+    private volatile Runnable onReady = () -> {};
+
+    @Override
+    public void whenReady(Runnable listener) {
+      onReady = listener;
+    }
 
     @Override
     public void beforeStart(ClientCallStreamObserver<PublishLogsMessage> requestStream) {
       out = requestStream;
+      requestStream.setOnReadyHandler(() -> onReady.run());
     }
 
     @Override

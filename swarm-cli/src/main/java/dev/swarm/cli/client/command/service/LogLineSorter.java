@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints log lines in the order of their timestamps. To limit memory, a large log is sorted in
@@ -15,6 +16,7 @@ final class LogLineSorter implements AutoCloseable {
   private final long bytesMax;
   private final List<Line> lines = new ArrayList<>();
   private long bytes;
+  private @Nullable PrintStream last;
 
   @SuppressWarnings("ArrayRecordComponent")
   private record Line(String timestamp, PrintStream to, byte[] text) {}
@@ -36,8 +38,11 @@ final class LogLineSorter implements AutoCloseable {
   private void flush() {
     lines.sort(Comparator.comparing(Line::timestamp));
     for (Line line : lines) {
-      line.to().writeBytes(line.text());
-      line.to().flush();
+      if (last != null && !last.equals(line.to())) {
+        last.flush(); // keeps the order of the two streams on a terminal
+      }
+      last = line.to();
+      last.writeBytes(line.text());
     }
     lines.clear();
     bytes = 0;
@@ -47,5 +52,8 @@ final class LogLineSorter implements AutoCloseable {
   @Override
   public void close() {
     flush();
+    if (last != null) {
+      last.flush();
+    }
   }
 }

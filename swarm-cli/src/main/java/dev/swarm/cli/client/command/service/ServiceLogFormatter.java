@@ -38,6 +38,8 @@ final class ServiceLogFormatter {
   private final int slotDigits;
   private final ObjectNameCache objectNameCache;
   private final Map<String, String> taskPrefixes = new HashMap<>();
+  private String lastDetails = "";
+  private byte[] prefix = {};
 
   /** Creates a formatter that pads service names and slot numbers to the given widths. */
   ServiceLogFormatter(
@@ -53,13 +55,17 @@ final class ServiceLogFormatter {
   byte[] format(byte[] line) throws IOException {
     int from = parsedFlags.on("timestamps") ? space(line, 0) + 1 : 0;
     int split = space(line, from);
-    Map<String, String> details = details(text(line, from, split));
-    ByteArrayOutputStream out = new ByteArrayOutputStream(line.length + 64);
-    out.write(line, 0, from);
-    out.writeBytes((taskPrefix(details) + "    | ").getBytes(StandardCharsets.UTF_8));
-    if (parsedFlags.on("details")) {
-      out.writeBytes(extra(details).getBytes(StandardCharsets.UTF_8));
+    String text = text(line, from, split);
+    if (prefix.length == 0 || !text.equals(lastDetails)) {
+      Map<String, String> details = details(text);
+      prefix =
+          (taskPrefix(details) + "    | " + (parsedFlags.on("details") ? extra(details) : ""))
+              .getBytes(StandardCharsets.UTF_8);
+      lastDetails = text;
     }
+    ByteArrayOutputStream out = new ByteArrayOutputStream(line.length);
+    out.write(line, 0, from);
+    out.writeBytes(prefix);
     out.write(line, split + 1, line.length - split - 1);
     return out.toByteArray();
   }

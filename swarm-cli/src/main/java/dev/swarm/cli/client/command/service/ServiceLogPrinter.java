@@ -120,7 +120,7 @@ public final class ServiceLogPrinter {
             timestamp,
             error ? commandContext.err() : commandContext.out(),
             parsedFlags.on("raw") ? line : formatter.format(line));
-        if (isOutputClosed()) {
+        if (stream.available() == 0 && isOutputClosed()) {
           return;
         }
       }

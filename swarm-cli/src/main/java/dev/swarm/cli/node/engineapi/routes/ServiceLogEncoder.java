@@ -9,6 +9,7 @@ import docker.swarmkit.v1.LogMessage;
 import java.io.ByteArrayOutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -22,14 +23,32 @@ record ServiceLogEncoder(Style style) {
    */
   record Style(boolean multiplexed, boolean timestamps, boolean details) {}
 
+  /** Encodes a batch of messages for one write. Consecutive lines mostly have the same details. */
+  byte[] frames(List<LogMessage> messages) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    LogMessage previous = null;
+    byte[] details = {};
+    for (LogMessage message : messages) {
+      if (style.details()
+          && (previous == null
+              || !previous.getContext().equals(message.getContext())
+              || !previous.getAttrsList().equals(message.getAttrsList()))) {
+        details = text(details(message) + " ");
+        previous = message;
+      }
+      out.writeBytes(frame(message, details));
+    }
+    return out.toByteArray();
+  }
+
   /**
    * Encodes a log message for the client; returns an empty array if it came from neither stdout nor
    * stderr.
    */
-  byte[] frame(LogMessage message) {
+  private byte[] frame(LogMessage message, byte[] details) {
     return switch (message.getStream()) {
-      case LOG_STREAM_STDOUT -> frame(LogFrame.Stream.OUT, line(message));
-      case LOG_STREAM_STDERR -> frame(LogFrame.Stream.ERR, line(message));
+      case LOG_STREAM_STDOUT -> frame(LogFrame.Stream.OUT, line(message, details));
+      case LOG_STREAM_STDERR -> frame(LogFrame.Stream.ERR, line(message, details));
       case LOG_STREAM_UNKNOWN, UNRECOGNIZED -> new byte[0];
     };
   }
@@ -48,14 +67,13 @@ record ServiceLogEncoder(Style style) {
     return style.multiplexed() ? new LogFrame(stream, line).encoded() : line;
   }
 
-  private byte[] line(LogMessage message) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private byte[] line(LogMessage message, byte[] details) {
+    ByteArrayOutputStream out =
+        new ByteArrayOutputStream(details.length + message.getData().size());
     if (style.timestamps()) {
       out.writeBytes(text(ApiTimeFormatter.rfc3339Padded(message.getTimestamp()) + " "));
     }
-    if (style.details()) {
-      out.writeBytes(text(details(message) + " "));
-    }
+    out.writeBytes(details);
     ByteString data = message.getData();
     out.writeBytes(data.toByteArray());
     return out.toByteArray();

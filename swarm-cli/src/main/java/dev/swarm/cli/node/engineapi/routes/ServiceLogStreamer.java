@@ -2,7 +2,6 @@ package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.ClientDisconnectDetector;
 import dev.swarm.cli.node.engineapi.http.GrpcToHttpErrorMapper;
-import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogsGrpc.LogsBlockingStub;
 import docker.swarmkit.v1.SubscribeLogsMessage;
 import docker.swarmkit.v1.SubscribeLogsRequest;
@@ -46,9 +45,7 @@ record ServiceLogStreamer(LogsBlockingStub logs, SubscribeLogsRequest request, C
     try {
       Iterator<SubscribeLogsMessage> messages = logs.subscribeLogs(request);
       while (messages.hasNext()) {
-        for (LogMessage message : messages.next().getMessagesList()) {
-          out.write(frames.frame(message));
-        }
+        out.write(frames.frames(messages.next().getMessagesList()));
       }
     } catch (StatusRuntimeException e) {
       // A followed stream has no other end than this daemon's or the client's.
