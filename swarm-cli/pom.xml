@@ -196,10 +196,12 @@
     <dependency>
       <groupId>com.github.docker-java</groupId>
       <artifactId>docker-java-transport</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.github.docker-java</groupId>
       <artifactId>docker-java-transport-zerodep</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.github.docker-java</groupId>

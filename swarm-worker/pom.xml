@@ -89,16 +89,6 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport</artifactId>
-      <optional>true</optional> <!-- an embedding with an engine of its own needs none -->
-    </dependency>
-    <dependency>
-      <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport-zerodep</artifactId>
-      <optional>true</optional> <!-- an embedding with an engine of its own needs none -->
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

@@ -36,8 +36,6 @@ open module swarm.worker {
   requires jdk.unsupported;
 
   // For Docker Engine and overlay networks
-  requires static com.github.dockerjava.transport;
-  requires static com.github.dockerjava.transport.zerodep;
   requires static org.eclipse.jetty.server;
   requires static org.eclipse.jetty.unixdomain.server;
 

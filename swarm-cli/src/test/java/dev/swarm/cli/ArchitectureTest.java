@@ -694,6 +694,7 @@ class ArchitectureTest {
                         "dev.swarm.core.text",
                         "dev.swarm.core.wire",
                         "dev.swarm.host.exec",
+                        "dev.swarm.host.http",
                         "dev.swarm.host.image",
                         "dev.swarm.host.net",
                         "dev.swarm.host.registry",

@@ -1,6 +1,7 @@
 package dev.swarm.cli.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.host.http.HttpReply;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;

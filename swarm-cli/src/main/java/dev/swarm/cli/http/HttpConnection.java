@@ -1,8 +1,8 @@
 package dev.swarm.cli.http;
 
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.http.HttpReply;
 import java.io.Closeable;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketTimeoutException;
@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * timeout, and zero means no timeout. Not thread-safe.
  */
 public final class HttpConnection implements Closeable {
-  /** The size limit for response headers, which guards against a broken or hostile server. */
-  static final int HEAD_BYTES_MAX = 64 * 1024;
 
   private static final int BUFFER_BYTES = 16 * 1024;
   private static final int CHUNK_BYTES = 128 * 1024;
@@ -82,7 +80,7 @@ public final class HttpConnection implements Closeable {
       if (reply.status() == 401 || reply.status() == 403) {
         ApiClient.check(reply);
       }
-      var _ = reply.body().readNBytes(HEAD_BYTES_MAX);
+      var _ = reply.body().readNBytes(HttpReply.HEAD_BYTES_MAX);
       if (!isReusableAfter(reply)) {
         throw new IOException("it closed the connection after status " + reply.status());
       }
@@ -109,7 +107,7 @@ public final class HttpConnection implements Closeable {
   boolean passes(RequestTarget target, Duration timeout) {
     try {
       HttpReply reply = exchange("GET", target.toString(), Map.of(), null, timeout);
-      var _ = reply.body().readNBytes(HEAD_BYTES_MAX);
+      var _ = reply.body().readNBytes(HttpReply.HEAD_BYTES_MAX);
       return reply.status() < 500 && isReusableAfter(reply);
     } catch (IOException e) {
       return false;
@@ -159,7 +157,7 @@ public final class HttpConnection implements Closeable {
         send(ByteBuffer.wrap(piece, 0, count), patience);
       }
     }
-    return HttpReply.read(this, patience);
+    return HttpReply.read(input(patience));
   }
 
   /**
@@ -204,34 +202,28 @@ public final class HttpConnection implements Closeable {
     }
   }
 
-  int read(Duration patience) throws IOException {
-    return fill(patience) ? in.get() & 0xff : -1;
-  }
-
-  /** Reads 1 to {@code length} bytes and returns the count, or -1 at the end of the stream. */
-  int read(byte[] into, int offset, int length, Duration patience) throws IOException {
-    if (!fill(patience)) {
-      return -1;
-    }
-    int count = Math.min(length, in.remaining());
-    in.get(into, offset, count);
-    return count;
-  }
-
-  /** Reads a line of at most {@code limit} bytes and returns it without its terminator. */
-  String line(int limit, Duration patience) throws IOException {
-    StringBuilder line = new StringBuilder();
-    for (int b = read(patience); b != '\n'; b = read(patience)) {
-      if (b < 0) {
-        throw new EOFException("the daemon closed the connection in the middle of a reply");
+  private InputStream input(Duration patience) {
+    return new InputStream() {
+      @Override
+      public int read() throws IOException {
+        return fill(patience) ? in.get() & 0xff : -1;
       }
-      if (line.length() >= limit) {
-        throw new IOException("the daemon's reply has headers longer than " + limit + " bytes");
+
+      @Override
+      public int read(byte[] into, int offset, int length) throws IOException {
+        if (!fill(patience)) {
+          return -1;
+        }
+        int count = Math.min(length, in.remaining());
+        in.get(into, offset, count);
+        return count;
       }
-      line.append((char) b);
-    }
-    int end = line.length();
-    return end > 0 && line.charAt(end - 1) == '\r' ? line.substring(0, end - 1) : line.toString();
+
+      @Override
+      public int available() {
+        return in.remaining();
+      }
+    };
   }
 
   private boolean fill(Duration patience) throws IOException {

@@ -1,5 +1,6 @@
 package dev.swarm.cli.http;
 
+import dev.swarm.host.http.HttpReply;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.core.net.HostPort;
+import dev.swarm.host.http.HttpReply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -119,8 +120,7 @@ class ApiClientTest {
   @Test
   void oversizedResponseHeadersAreRejected() throws IOException {
     with(
-        request ->
-            "HTTP/1.1 200 OK\r\nX: " + "x".repeat(HttpConnection.HEAD_BYTES_MAX) + "\r\n\r\n",
+        request -> "HTTP/1.1 200 OK\r\nX: " + "x".repeat(HttpReply.HEAD_BYTES_MAX) + "\r\n\r\n",
         (api, daemon) -> assertThrows(IOException.class, () -> api.get(RequestTarget.of("x"))));
   }
 

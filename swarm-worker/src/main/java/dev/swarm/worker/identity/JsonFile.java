@@ -2,34 +2,33 @@ package dev.swarm.worker.identity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import dev.swarm.host.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes a node's small JSON files. It uses Gson, which gRPC needs anyway, so that a
- * program without Docker Engine can exclude Jackson.
+ * program without Docker Engine can exclude Jackson. A {@code Gson} object would load over 100 more
+ * classes.
  */
 final class JsonFile {
-  private static final Gson GSON =
-      new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
   private JsonFile() {}
 
   static JsonObject read(Path file) throws IOException {
     try {
       String text = new String(Files.readAllBytes(file), UTF_8);
-      if (GSON.fromJson(text, JsonElement.class) instanceof JsonObject json) {
+      if (JsonParser.parseString(text) instanceof JsonObject json) {
         return json;
       }
       throw new IOException("cannot read " + file + ": it is not a JSON object");
@@ -39,7 +38,11 @@ final class JsonFile {
   }
 
   static void write(Path file, JsonObject json) throws IOException {
-    DurableFiles.replace(file, GSON.toJson(json).getBytes(UTF_8));
+    String text =
+        json.entrySet().stream()
+            .map(field -> "  " + new JsonPrimitive(field.getKey()) + ": " + field.getValue())
+            .collect(Collectors.joining(",\n", "{\n", "\n}"));
+    DurableFiles.replace(file, text.getBytes(UTF_8));
   }
 
   /** Returns a field's value as text, or an empty string if the field is absent. */

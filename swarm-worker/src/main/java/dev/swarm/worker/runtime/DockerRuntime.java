@@ -13,8 +13,7 @@ import java.util.function.UnaryOperator;
 /**
  * Configures a node to run container tasks on Docker Engine, optionally with overlay networks.
  *
- * <p>The program needs the optional dependencies {@code docker-java-transport} and {@code
- * docker-java-transport-zerodep}. Overlay networks also need {@code jetty-server} and {@code
+ * <p>Overlay networks need the optional dependencies {@code jetty-server} and {@code
  * jetty-unixdomain-server}, root privileges, and the commands {@code ip} and {@code nft}. Only one
  * node per host can provide overlay networks.
  */

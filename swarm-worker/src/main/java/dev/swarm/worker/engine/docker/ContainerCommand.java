@@ -8,6 +8,7 @@ import dev.swarm.core.retry.Backoff;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.TaskCommand;
+import dev.swarm.worker.engine.TaskCommand.Output;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -39,7 +40,7 @@ final class ContainerCommand implements TaskCommand {
   private final EngineApi api;
   private final String path;
   private final boolean tty;
-  private final HijackedConnection connection;
+  private final EngineConnection connection;
   private final Optional<ContainerProcess> process;
   private final CommandOutputReader output;
   private volatile int exitCode;
@@ -47,7 +48,7 @@ final class ContainerCommand implements TaskCommand {
   private volatile boolean closed;
 
   private ContainerCommand(
-      EngineApi api, String path, boolean tty, HijackedConnection connection, String containerId)
+      EngineApi api, String path, boolean tty, EngineConnection connection, String containerId)
       throws IOException {
     this.api = api;
     this.path = path;
@@ -83,8 +84,8 @@ final class ContainerCommand implements TaskCommand {
         "/exec/" + api.post("/containers/" + containerId + "/exec", create).path("Id").asText();
     ContainerCommand command;
     try {
-      HijackedConnection connection =
-          HijackedConnection.post(api.address(), path + "/start", options);
+      EngineConnection connection =
+          EngineConnection.hijack(api.address(), path + "/start", options);
       try {
         command = new ContainerCommand(api, path, tty, connection, containerId);
       } catch (IOException | RuntimeException e) {
@@ -205,10 +206,6 @@ final class ContainerCommand implements TaskCommand {
     if (!exited) {
       process.ifPresent(ContainerProcess::stop);
     }
-    try {
-      connection.close();
-    } catch (IOException e) {
-      LOG.debug("cannot close the connection of a command: {}", Reason.of(e));
-    }
+    connection.close();
   }
 }

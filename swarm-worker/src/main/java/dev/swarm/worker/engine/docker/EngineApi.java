@@ -4,11 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.github.dockerjava.transport.DockerHttpClient;
-import com.github.dockerjava.transport.DockerHttpClient.Request;
-import com.github.dockerjava.transport.DockerHttpClient.Response;
-import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import dev.swarm.core.port.Reason;
 import dev.swarm.host.NodeThreads;
+import dev.swarm.host.http.HttpReply;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,8 +14,6 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,27 +25,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A blocking, thread-safe JSON client for the local Docker Engine API. It bypasses docker-java's
- * typed model, which lacks fields that services need. Each call opens a new connection, so none
- * goes stale when the engine restarts.
+ * A blocking, thread-safe JSON client for the local Docker Engine API. Each call opens a new
+ * connection, so none goes stale when the engine restarts.
  */
 public final class EngineApi implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(EngineApi.class);
+
   static final ObjectMapper JSON = new ObjectMapper();
   private static final int ERROR_BYTES_MAX = 1 << 20;
   private static final int REPLY_BYTES_MAX = 64 << 20;
 
-  /** Each open stream holds one connection. */
-  private static final int CONNECTIONS_MAX = 4096;
-
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
 
-  private final DockerHttpClient client;
   private final URI address;
   private final Duration callTimeout;
   private final SocketActivationGuard activation;
@@ -63,13 +51,10 @@ public final class EngineApi implements AutoCloseable {
   }
 
   public EngineApi(URI engine, Duration callTimeout) {
-    // The client's own response timeouts have no effect on Unix sockets.
-    client =
-        new ZerodepDockerHttpClient.Builder()
-            .dockerHost(engine)
-            .maxConnections(CONNECTIONS_MAX)
-            .connectionTimeout(CONNECT_TIMEOUT)
-            .build();
+    if (!"unix".equals(engine.getScheme()) && engine.getHost() == null) {
+      throw new IllegalArgumentException(
+          "invalid engine address " + engine + ": use unix:///path or tcp://host:port");
+    }
     this.address = engine;
     this.activation = new SocketActivationGuard(engine);
     this.callTimeout = callTimeout;
@@ -80,11 +65,11 @@ public final class EngineApi implements AutoCloseable {
   }
 
   public JsonNode get(String path) {
-    return call(request("GET", path).build());
+    return get(path, Map.of());
   }
 
   public JsonNode get(String path, Map<String, String> headers) {
-    return call(request("GET", path).putAllHeaders(headers).build());
+    return call("GET", path, headers, "");
   }
 
   /** Sends a GET, and returns empty if the engine answers with an error. */
@@ -100,7 +85,7 @@ public final class EngineApi implements AutoCloseable {
   }
 
   public JsonNode post(String path) {
-    return call(request("POST", path).build());
+    return call("POST", path, Map.of(), "");
   }
 
   /** Sends a GET, and returns the response headers with lower-case names. */
@@ -109,15 +94,8 @@ public final class EngineApi implements AutoCloseable {
   }
 
   private Map<String, String> headersOf(String path) {
-    try (Response response = execute(request("GET", path).build())) {
-      if (response.getStatusCode() >= 400) {
-        throw error(response);
-      }
-      Map<String, String> headers = new HashMap<>();
-      response
-          .getHeaders()
-          .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), values.getLast()));
-      return headers;
+    try (EngineConnection response = stream("GET", path, Map.of())) {
+      return response.reply().headers();
     }
   }
 
@@ -131,51 +109,33 @@ public final class EngineApi implements AutoCloseable {
 
   /** Opens a streaming GET. The call timeout applies only until the response begins. */
   public Followed follow(String path) {
-    Response response = within(() -> stream("GET", path, Map.of()), EngineApi::closeUnwanted);
-    return new Followed(new ResponseBodyStream(response), response);
+    EngineConnection response =
+        within(() -> stream("GET", path, Map.of()), EngineConnection::close);
+    return new Followed(response.reply().body(), response);
   }
 
   public JsonNode post(String path, JsonNode body) {
-    Request request =
-        request("POST", path)
-            .putHeader("Content-Type", "application/json")
-            .bodyBytes(body.toString().getBytes(StandardCharsets.UTF_8))
-            .build();
-    return call(request);
+    return call("POST", path, Map.of(), body.toString());
   }
 
   JsonNode postWithoutTimeout(String path) {
-    return reply(request("POST", path).build());
+    return reply("POST", path, Map.of(), "");
   }
 
   public JsonNode delete(String path) {
-    return call(request("DELETE", path).build());
+    return call("DELETE", path, Map.of(), "");
   }
 
   /**
    * Sends a request without a timeout and returns the streaming response, which the caller must
    * close.
    */
-  Response stream(String method, String path, Map<String, String> headers) {
-    Request request = request(method, path).putAllHeaders(headers).build();
-    Response response = execute(request);
-    if (response.getStatusCode() >= 400) {
-      try (response) {
-        throw error(response);
-      }
-    }
-    return response;
+  EngineConnection stream(String method, String path, Map<String, String> headers) {
+    return send(method, path, headers, "");
   }
 
-  private static Request.Builder request(String method, String path) {
-    return Request.builder()
-        .method(Request.Method.valueOf(method))
-        .path(path)
-        .putHeader("Connection", "close");
-  }
-
-  private JsonNode call(Request request) {
-    return within(() -> reply(request), _ -> {});
+  private JsonNode call(String method, String path, Map<String, String> headers, String json) {
+    return within(() -> reply(method, path, headers, json), _ -> {});
   }
 
   /**
@@ -227,22 +187,9 @@ public final class EngineApi implements AutoCloseable {
     }
   }
 
-  private static void closeUnwanted(Response response) {
-    try {
-      response.close();
-    } catch (RuntimeException e) {
-      LOG.debug(
-          "cannot close a Docker Engine response that arrived after its request was abandoned", e);
-    }
-  }
-
-  private JsonNode reply(Request request) {
-    try (Response response = execute(request)) {
-      if (response.getStatusCode() >= 400) {
-        throw error(response);
-      }
-      InputStream body = response.getBody();
-      byte[] bytes = body == null ? new byte[0] : body.readNBytes(REPLY_BYTES_MAX + 1);
+  private JsonNode reply(String method, String path, Map<String, String> headers, String json) {
+    try (EngineConnection response = send(method, path, headers, json)) {
+      byte[] bytes = response.reply().body().readNBytes(REPLY_BYTES_MAX + 1);
       if (bytes.length > REPLY_BYTES_MAX) {
         throw new IOException(
             "Docker Engine's response is longer than " + REPLY_BYTES_MAX + " bytes");
@@ -254,27 +201,32 @@ public final class EngineApi implements AutoCloseable {
     }
   }
 
-  private Response execute(Request request) {
+  private EngineConnection send(
+      String method, String path, Map<String, String> headers, String json) {
     if (activation.wouldStartEngine()) {
       throw ApiException.unanswered("the engine cannot be reached", SocketActivationGuard.STOPPED);
     }
     try {
-      return client.execute(request);
-    } catch (RuntimeException e) {
-      Throwable cause = e.getCause() == null ? e : e.getCause();
-      throw ApiException.unanswered(
-          "the engine cannot be reached", String.valueOf(cause.getMessage()));
+      EngineConnection response = EngineConnection.send(address, method, path, headers, json);
+      if (response.reply().status() >= 400) {
+        try (response) {
+          throw error(response.reply());
+        }
+      }
+      return response;
+    } catch (IOException e) {
+      throw ApiException.unanswered("the engine cannot be reached", Reason.of(e));
     }
   }
 
-  private static ApiException error(Response response) {
+  private static ApiException error(HttpReply response) {
     String text;
-    try (InputStream body = response.getBody()) {
+    try (InputStream body = response.body()) {
       text = new String(body.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8).strip();
     } catch (IOException e) {
       text = "";
     }
-    return new ApiException(response.getStatusCode(), message(text, response.getStatusCode()));
+    return new ApiException(response.status(), message(text, response.status()));
   }
 
   private static String message(String text, int status) {
@@ -296,11 +248,5 @@ public final class EngineApi implements AutoCloseable {
   @Override
   public void close() {
     var _ = callers.shutdownNow();
-    try {
-      client.close();
-    } catch (IOException e) {
-      throw new ApiException(
-          0, "cannot close the HTTP client for Docker Engine: " + e.getMessage());
-    }
   }
 }

@@ -2,7 +2,6 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
-import com.github.dockerjava.transport.DockerHttpClient.Response;
 import dev.swarm.core.retry.Backoff;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +23,7 @@ final class EngineEventReader implements AutoCloseable {
   private final Runnable opened;
   private final Runnable silent;
   private final Consumer<JsonNode> event;
-  private volatile @Nullable Response stream;
+  private volatile @Nullable EngineConnection stream;
   private volatile boolean closed;
 
   /**
@@ -52,7 +51,7 @@ final class EngineEventReader implements AutoCloseable {
   private void run() {
     Duration wait = RECONNECTS.first();
     while (!closed) {
-      try (Response events = api.stream("GET", path, Map.of())) {
+      try (EngineConnection events = api.stream("GET", path, Map.of())) {
         stream = events;
         wait = RECONNECTS.first();
         opened.run();
@@ -79,9 +78,9 @@ final class EngineEventReader implements AutoCloseable {
     }
   }
 
-  private void read(Response events) throws IOException {
+  private void read(EngineConnection events) throws IOException {
     try (MappingIterator<JsonNode> iterator =
-        EngineApi.JSON.readerFor(JsonNode.class).readValues(new ResponseBodyStream(events))) {
+        EngineApi.JSON.readerFor(JsonNode.class).readValues(events.reply().body())) {
       while (!closed && iterator.hasNextValue()) {
         deliver(iterator.nextValue());
       }
@@ -100,7 +99,7 @@ final class EngineEventReader implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    Response open = stream;
+    EngineConnection open = stream;
     if (open != null) {
       open.close();
     }

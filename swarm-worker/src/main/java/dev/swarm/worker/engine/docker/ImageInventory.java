@@ -82,12 +82,15 @@ final class ImageInventory {
 
   /**
    * Runs a pull, and records its image unless the engine had that image before, under any name. The
-   * pull's own messages cannot tell: they also report a new name as a newer image.
+   * pull's own messages cannot tell: they also report a new name as a newer image. Listing all
+   * images is slow, so a name that exists is compared only with its own image.
    */
   Optional<PullFailure> track(String reference, Supplier<Optional<PullFailure>> pull) {
     Set<String> recorded = pulled.ids();
     Optional<Set<String>> before =
-        api.find("/images/json?all=1").map(all -> forgetMissing(recorded, all));
+        idOf(reference)
+            .map(Set::of)
+            .or(() -> api.find("/images/json?all=1").map(all -> forgetMissing(recorded, all)));
     Optional<PullFailure> failure = pull.get();
     if (failure.isEmpty()) {
       idOf(reference)

@@ -2,7 +2,6 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
-import com.github.dockerjava.transport.DockerHttpClient.Response;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.port.Clock;
 import dev.swarm.host.registry.Credentials;
@@ -76,9 +75,9 @@ final class ImagePullClient {
       String image, String registryAuth, PullStallDetector progress) {
     Map<String, String> headers =
         registryAuth.isEmpty() ? Map.of() : Map.of(Credentials.HEADER, registryAuth);
-    try (Response response = api.stream("POST", path(image), headers);
+    try (EngineConnection response = api.stream("POST", path(image), headers);
         MappingIterator<JsonNode> messages =
-            EngineApi.JSON.readerFor(JsonNode.class).readValues(new ResponseBodyStream(response))) {
+            EngineApi.JSON.readerFor(JsonNode.class).readValues(response.reply().body())) {
       while (messages.hasNextValue()) {
         JsonNode message = messages.nextValue();
         String error = error(message);

@@ -1,6 +1,5 @@
 package dev.swarm.worker.engine.docker;
 
-import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.docker.LogFrame;
@@ -27,11 +26,15 @@ import org.jspecify.annotations.Nullable;
 /** Reads one container's log from the engine and delivers it as messages. Blocks its thread. */
 final class LogReader {
   private static final int LINE_BYTES_MAX = 1 << 20;
+  private static final int FRACTION_START = "2026-01-01T00:00:00.".length();
+  private static final int FRACTION_END = FRACTION_START + 9;
   private final EngineApi api;
   private final Flow.Subscriber<LogMessage> subscriber;
   private final Permits permits = new Permits(this::abort);
-  private volatile @Nullable Response response;
+  private volatile @Nullable EngineConnection response;
   private boolean hasAttributes;
+  private String lastTime = "";
+  private long lastSecond;
 
   LogReader(EngineApi api, Flow.Subscriber<LogMessage> subscriber) {
     this.api = api;
@@ -48,13 +51,13 @@ final class LogReader {
    */
   void read(InspectedContainer inspectedContainer, LogOptions options) {
     boolean attributes = inspectedContainer.logsAttributes();
-    try (Response open =
+    try (EngineConnection open =
         api.stream("GET", path(inspectedContainer.id(), attributes, options), Map.of())) {
       response = open;
       if (permits.isCancelled()) {
         return;
       }
-      InputStream body = new BufferedInputStream(new ResponseBodyStream(open));
+      InputStream body = new BufferedInputStream(open.reply().body());
       hasAttributes = attributes;
       // With a TTY, the output is one raw stream without frames.
       if (inspectedContainer.hasTty()) {
@@ -190,16 +193,29 @@ final class LogReader {
     return -1;
   }
 
-  private static Optional<Instant> parse(String time) {
+  private Optional<Instant> parse(String time) {
     try {
-      return Optional.of(Instant.parse(time));
-    } catch (DateTimeParseException e) {
+      return Optional.of(parseTime(time));
+    } catch (DateTimeParseException | NumberFormatException e) {
       return Optional.empty();
     }
   }
 
+  /** Parsing takes longer than the rest of a line's work, so lines of one second share it. */
+  private Instant parseTime(String time) {
+    if (time.length() != FRACTION_END + 1 || time.charAt(FRACTION_END) != 'Z') {
+      return Instant.parse(time);
+    }
+    if (!time.regionMatches(0, lastTime, 0, FRACTION_START)) {
+      lastSecond = Instant.parse(time).getEpochSecond();
+      lastTime = time;
+    }
+    return Instant.ofEpochSecond(
+        lastSecond, Integer.parseInt(time, FRACTION_START, FRACTION_END, 10));
+  }
+
   private void abort() {
-    Response open = response;
+    EngineConnection open = response;
     if (open != null) {
       open.close();
     }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -21,6 +22,7 @@ final class SocketActivationGuard {
   static final String STOPPED = "docker.service is stopped; run 'systemctl start docker'";
 
   private static final Path SOCKET = Path.of("/run/docker.sock");
+  private static final Path PID_FILE = Path.of("/run/docker.pid");
 
   /** A burst of calls shares one query. A longer time would miss the beginning of more stops. */
   private static final Duration ANSWER_VALID = Duration.ofMillis(100);
@@ -37,6 +39,10 @@ final class SocketActivationGuard {
   private final URI engine;
   private final Clock clock = new SystemClock();
   private final ReentrantLock lock = new ReentrantLock();
+
+  /** While the engine itself listens, systemd need not be asked. */
+  private volatile Optional<EngineListener> listener = Optional.empty();
+
   // Guarded by lock:
   private long askedAt = clock.nanoTime() - ANSWER_VALID.toNanos();
   private boolean stopped;
@@ -46,7 +52,7 @@ final class SocketActivationGuard {
   }
 
   boolean wouldStartEngine() {
-    if (!usesSystemdSocket()) {
+    if (listener.filter(EngineListener::isOpen).isPresent() || !usesSystemdSocket()) {
       return false;
     }
     long calledAt = clock.nanoTime();
@@ -54,7 +60,8 @@ final class SocketActivationGuard {
     try {
       if (calledAt - askedAt >= ANSWER_VALID.toNanos()) {
         askedAt = clock.nanoTime();
-        stopped = ask();
+        listener = EngineListener.find(PID_FILE, SOCKET);
+        stopped = listener.isEmpty() && ask();
       }
       return stopped;
     } finally {
@@ -75,7 +82,7 @@ final class SocketActivationGuard {
 
   private static boolean ask() {
     try {
-      return isStopped(SYSTEMCTL.run(QUERY, "").output(), Files.exists(Path.of("/run/docker.pid")));
+      return isStopped(SYSTEMCTL.run(QUERY, "").output(), Files.exists(PID_FILE));
     } catch (IOException e) {
       return false; // starting a stopped engine does less harm than refusing a running one
     }

@@ -1,7 +1,18 @@
 package dev.swarm.worker.engine.docker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,5 +35,19 @@ final class SocketActivationGuardTest {
             .formatted(socket, service, startedAt);
 
     assertEquals(expected, SocketActivationGuard.isStopped(answer, hasPidFile));
+  }
+
+  @Test
+  void listenerIsOpenUntilItsProcessClosesIt(@TempDir Path run) throws IOException {
+    Path pidFile = Files.writeString(run.resolve("pid"), "" + ProcessHandle.current().pid());
+    Path socket = run.resolve("sock");
+    EngineListener listener;
+    try (ServerSocketChannel engine = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      engine.bind(UnixDomainSocketAddress.of(socket));
+      listener = EngineListener.find(pidFile, socket).orElseThrow();
+      assertTrue(listener.isOpen());
+    }
+    assertFalse(listener.isOpen());
+    assertEquals(Optional.empty(), EngineListener.find(pidFile, socket));
   }
 }

@@ -1,24 +1,21 @@
-package dev.swarm.cli.http;
+package dev.swarm.host.http;
 
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
 
 /** Decodes a response body in HTTP/1.1 chunked transfer encoding, and discards trailers. */
 final class ChunkedBodyInputStream extends InputStream {
   private static final int LINE_BYTES_MAX = 8 * 1024;
   private static final int TRAILERS_MAX = 100;
 
-  private final HttpConnection connection;
-  private final Duration timeout;
+  private final InputStream connection;
   private long left;
   private boolean inChunk;
   private boolean ended;
 
-  ChunkedBodyInputStream(HttpConnection connection, Duration timeout) {
+  ChunkedBodyInputStream(InputStream connection) {
     this.connection = connection;
-    this.timeout = timeout;
   }
 
   @Override
@@ -35,7 +32,7 @@ final class ChunkedBodyInputStream extends InputStream {
     if (left == 0 && !nextChunk()) {
       return -1;
     }
-    int count = connection.read(into, offset, (int) Math.min(length, left), timeout);
+    int count = connection.read(into, offset, (int) Math.min(length, left));
     if (count < 0) {
       throw new EOFException("the daemon closed the connection in the middle of a reply");
     }
@@ -47,10 +44,10 @@ final class ChunkedBodyInputStream extends InputStream {
     if (ended) {
       return false;
     }
-    if (inChunk && !connection.line(LINE_BYTES_MAX, timeout).isEmpty()) {
+    if (inChunk && !HttpReply.line(connection, LINE_BYTES_MAX).isEmpty()) {
       throw new IOException("the daemon's reply has a malformed chunk");
     }
-    String line = connection.line(LINE_BYTES_MAX, timeout);
+    String line = HttpReply.line(connection, LINE_BYTES_MAX);
     int end = line.indexOf(';');
     try {
       left = Long.parseLong((end < 0 ? line : line.substring(0, end)).strip(), 16);
@@ -70,10 +67,15 @@ final class ChunkedBodyInputStream extends InputStream {
 
   private void dropTrailers() throws IOException {
     for (int i = 0; i < TRAILERS_MAX; i++) {
-      if (connection.line(LINE_BYTES_MAX, timeout).isEmpty()) {
+      if (HttpReply.line(connection, LINE_BYTES_MAX).isEmpty()) {
         return;
       }
     }
     throw new IOException("the daemon's reply has too many trailers");
+  }
+
+  @Override
+  public int available() throws IOException {
+    return (int) Math.min(left, connection.available());
   }
 }

@@ -1,15 +1,18 @@
-package dev.swarm.cli.http;
+package dev.swarm.host.http;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** An HTTP response: its status, its headers and a stream of its body. */
 public final class HttpReply {
-  static final int SWITCHING_PROTOCOLS = 101;
+  public static final int SWITCHING_PROTOCOLS = 101;
+
+  /** The size limit for response headers, which guards against a broken or hostile server. */
+  public static final int HEAD_BYTES_MAX = 64 * 1024;
 
   private final int status;
   private final Map<String, String> headers;
@@ -23,16 +26,15 @@ public final class HttpReply {
     this.reusable = reusable;
   }
 
-  static HttpReply read(HttpConnection connection, Duration patience) throws IOException {
+  /** Reads the headers from a buffered stream. */
+  public static HttpReply read(InputStream connection) throws IOException {
     while (true) {
-      int budget = HttpConnection.HEAD_BYTES_MAX;
-      String line = connection.line(budget, patience);
+      int budget = HEAD_BYTES_MAX;
+      String line = line(connection, budget);
       budget -= line.length();
       int status = status(line);
       Map<String, String> headers = new TreeMap<>();
-      for (line = connection.line(budget, patience);
-          !line.isEmpty();
-          line = connection.line(budget, patience)) {
+      for (line = line(connection, budget); !line.isEmpty(); line = line(connection, budget)) {
         budget -= line.length() + 2;
         int colon = line.indexOf(':');
         if (colon > 0 && budget > 0) {
@@ -42,7 +44,7 @@ public final class HttpReply {
         }
       }
       if (status >= 200 || status == SWITCHING_PROTOCOLS) {
-        return of(status, headers, connection, patience);
+        return of(status, headers, connection);
       }
     }
   }
@@ -58,8 +60,7 @@ public final class HttpReply {
     throw new IOException("invalid reply: the endpoint is not an HTTP server");
   }
 
-  private static HttpReply of(
-      int status, Map<String, String> headers, HttpConnection connection, Duration patience)
+  private static HttpReply of(int status, Map<String, String> headers, InputStream connection)
       throws IOException {
     boolean keep = !headers.getOrDefault("connection", "").equalsIgnoreCase("close");
     if (status == 204 || status == 304) {
@@ -69,18 +70,17 @@ public final class HttpReply {
         .getOrDefault("transfer-encoding", "")
         .toLowerCase(Locale.ROOT)
         .contains("chunked")) {
-      return new HttpReply(status, headers, new ChunkedBodyInputStream(connection, patience), keep);
+      return new HttpReply(status, headers, new ChunkedBodyInputStream(connection), keep);
     }
     String length = headers.get("content-length");
     if (length == null) {
       return new HttpReply(
-          status, headers, new FixedLengthInputStream(connection, Long.MAX_VALUE, patience), false);
+          status, headers, new FixedLengthInputStream(connection, Long.MAX_VALUE), false);
     }
     try {
       long bytes = Long.parseLong(length);
       if (bytes >= 0) {
-        return new HttpReply(
-            status, headers, new FixedLengthInputStream(connection, bytes, patience), keep);
+        return new HttpReply(status, headers, new FixedLengthInputStream(connection, bytes), keep);
       }
     } catch (NumberFormatException e) {
       throw new IOException(
@@ -102,7 +102,28 @@ public final class HttpReply {
     return body;
   }
 
-  boolean reusable() {
+  /** Returns all headers, with lower-case names. */
+  public Map<String, String> headers() {
+    return Map.copyOf(headers);
+  }
+
+  public boolean reusable() {
     return reusable;
+  }
+
+  /** Reads a line of at most {@code limit} bytes and returns it without its terminator. */
+  static String line(InputStream connection, int limit) throws IOException {
+    StringBuilder line = new StringBuilder();
+    for (int b = connection.read(); b != '\n'; b = connection.read()) {
+      if (b < 0) {
+        throw new EOFException("the daemon closed the connection in the middle of a reply");
+      }
+      if (line.length() >= limit) {
+        throw new IOException("the daemon's reply has headers longer than " + limit + " bytes");
+      }
+      line.append((char) b);
+    }
+    int end = line.length();
+    return end > 0 && line.charAt(end - 1) == '\r' ? line.substring(0, end - 1) : line.toString();
   }
 }

@@ -1,23 +1,20 @@
-package dev.swarm.cli.http;
+package dev.swarm.host.http;
 
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
 
 /**
  * Reads an HTTP response body of known length. A length of {@link Long#MAX_VALUE} reads until the
  * connection closes.
  */
 final class FixedLengthInputStream extends InputStream {
-  private final HttpConnection connection;
-  private final Duration timeout;
+  private final InputStream connection;
   private long left;
 
-  FixedLengthInputStream(HttpConnection connection, long length, Duration timeout) {
+  FixedLengthInputStream(InputStream connection, long length) {
     this.connection = connection;
     this.left = length;
-    this.timeout = timeout;
   }
 
   @Override
@@ -34,7 +31,7 @@ final class FixedLengthInputStream extends InputStream {
     if (length == 0) {
       return 0;
     }
-    int count = connection.read(into, offset, (int) Math.min(length, left), timeout);
+    int count = connection.read(into, offset, (int) Math.min(length, left));
     if (count < 0) {
       if (left > Long.MAX_VALUE / 2) {
         left = 0;
@@ -44,5 +41,10 @@ final class FixedLengthInputStream extends InputStream {
     }
     left -= count;
     return count;
+  }
+
+  @Override
+  public int available() throws IOException {
+    return (int) Math.min(left, connection.available());
   }
 }
