@@ -9,8 +9,14 @@ import java.util.List;
  * @param lines one command each
  * @param rowsOnly whether it changes only neighbour, FDB or conntrack entries; adjacent batches of
  *     that kind may run concurrently
+ * @param commands the commands from which the lines were made, if known
  */
-public record Batch(Tool tool, String namespace, List<String> lines, boolean rowsOnly) {
+public record Batch(
+    Tool tool,
+    String namespace,
+    List<String> lines,
+    boolean rowsOnly,
+    List<KernelCommand> commands) {
   /** The external commands that change the kernel. */
   public enum Tool {
     /** {@code ip -batch}: reports a failed line and continues. */
@@ -27,6 +33,11 @@ public record Batch(Tool tool, String namespace, List<String> lines, boolean row
 
   public Batch {
     lines = List.copyOf(lines);
+    commands = List.copyOf(commands);
+  }
+
+  public Batch(Tool tool, String namespace, List<String> lines, boolean rowsOnly) {
+    this(tool, namespace, lines, rowsOnly, List.of());
   }
 
   public String text() {

@@ -18,28 +18,30 @@ public final class Batches {
 
   public static List<Batch> of(List<KernelCommand> commands) {
     List<Batch> batches = new ArrayList<>();
-    List<String> lines = new ArrayList<>();
+    List<KernelCommand> group = new ArrayList<>();
     BatchTarget open = new BatchTarget(Tool.IP, KernelState.HOST);
     boolean rowsOnly = true;
     for (KernelCommand command : commands) {
       BatchTarget batchTarget = place(command);
-      if (!batchTarget.equals(open) || (lines.size() >= LINES_MAX && open.tool != Tool.NFT)) {
-        close(open, lines, rowsOnly, batches);
+      if (!batchTarget.equals(open) || (group.size() >= LINES_MAX && open.tool != Tool.NFT)) {
+        close(open, group, rowsOnly, batches);
         open = batchTarget;
         rowsOnly = true;
       }
       rowsOnly &= isRow(command);
-      KernelCommandFormatter.write(command, lines);
+      group.add(command);
     }
-    close(open, lines, rowsOnly, batches);
+    close(open, group, rowsOnly, batches);
     return batches;
   }
 
   private static void close(
-      BatchTarget batchTarget, List<String> lines, boolean rowsOnly, List<Batch> into) {
-    if (!lines.isEmpty()) {
-      into.add(new Batch(batchTarget.tool, batchTarget.namespace, lines, rowsOnly));
-      lines.clear();
+      BatchTarget batchTarget, List<KernelCommand> group, boolean rowsOnly, List<Batch> into) {
+    if (!group.isEmpty()) {
+      List<String> lines = new ArrayList<>();
+      group.forEach(command -> KernelCommandFormatter.write(command, lines));
+      into.add(new Batch(batchTarget.tool, batchTarget.namespace, lines, rowsOnly, group));
+      group.clear();
     }
   }
 

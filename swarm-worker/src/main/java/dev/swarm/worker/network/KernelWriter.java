@@ -1,6 +1,7 @@
 package dev.swarm.worker.network;
 
 import dev.swarm.core.kernel.Batch;
+import dev.swarm.core.kernel.Batches;
 import dev.swarm.core.kernel.KernelState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,13 @@ public final class KernelWriter {
         complaints.forEach(CompletableFuture::join);
       }
       together = batch.rowsOnly();
-      complaints.add(programs.runAsync(() -> runBatch(batch)));
+      int done = programs.runsLocally() ? NetlinkWriter.apply(batch.commands()) : 0;
+      for (Batch rest :
+          done == 0
+              ? List.of(batch)
+              : Batches.of(batch.commands().subList(done, batch.commands().size()))) {
+        complaints.add(programs.runAsync(() -> runBatch(rest)));
+      }
     }
     complaints.forEach(CompletableFuture::join);
     conntrack.delete(cleanups);

@@ -29,11 +29,14 @@ final class NetlinkSocket implements AutoCloseable {
   private static final short NFT_MSG_GETGEN = 10 << 8 | 16;
   private static final short NLM_F_REQUEST = 1;
   private static final short NFTA_GEN_ID = 1;
+  private static final short NLMSG_ERROR = 2;
+  private static final int ERROR_OFFSET = 16;
+  private static final int NFTABLES_GROUP = 1 << 6;
 
   /** The size of struct nlmsghdr and struct nfgenmsg. */
   private static final int HEADER_BYTES = 20;
 
-  private static final int REPLY_BYTES_MAX = 256;
+  static final int MESSAGE_BYTES_MAX = 256;
 
   private static final MethodHandle SOCKET =
       function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
@@ -45,6 +48,8 @@ final class NetlinkSocket implements AutoCloseable {
   private static final MethodHandle POLL = function("poll", JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
   private static final MethodHandle CLOSE = function("close", JAVA_INT, JAVA_INT);
 
+  private static final MethodHandle NAME_TO_INDEX = function("if_nametoindex", JAVA_INT, ADDRESS);
+
   private final int descriptor;
 
   private NetlinkSocket(int protocol) throws IOException {
@@ -55,9 +60,42 @@ final class NetlinkSocket implements AutoCloseable {
     }
   }
 
+  static NetlinkSocket route() throws IOException {
+    return new NetlinkSocket(NETLINK_ROUTE);
+  }
+
+  /** Returns the index of a device in this thread's network namespace, or 0. */
+  static int deviceIndex(String name) {
+    return (int) call(arena -> (int) NAME_TO_INDEX.invokeExact(arena.allocateFrom(name)));
+  }
+
+  /** Sends a request that asks for an acknowledgement, and returns whether it succeeded. */
+  boolean change(ByteBuffer request) {
+    return 0
+        == call(
+            arena -> {
+              MemorySegment memory = arena.allocate(MESSAGE_BYTES_MAX, Long.BYTES);
+              long length = request.remaining();
+              ByteBuffer reply = memory.asByteBuffer().order(ByteOrder.nativeOrder()).put(request);
+              boolean answered =
+                  (long) WRITE.invokeExact(descriptor, memory, length) == length
+                      && (long) READ.invokeExact(descriptor, memory, memory.byteSize())
+                          >= HEADER_BYTES
+                      && reply.getShort(Integer.BYTES) == NLMSG_ERROR;
+              return answered ? reply.getInt(ERROR_OFFSET) : -1;
+            });
+  }
+
+  static NetlinkSocket subscribeToNftables() throws IOException {
+    return bind(new NetlinkSocket(NETLINK_NETFILTER), NFTABLES_GROUP);
+  }
+
   /** Subscribes to changes of links, addresses and the like, by a mask of {@code RTMGRP_} bits. */
   static NetlinkSocket subscribe(int groups) throws IOException {
-    NetlinkSocket socket = new NetlinkSocket(NETLINK_ROUTE);
+    return bind(route(), groups);
+  }
+
+  private static NetlinkSocket bind(NetlinkSocket socket, int groups) throws IOException {
     long result =
         call(
             arena -> {
@@ -75,13 +113,38 @@ final class NetlinkSocket implements AutoCloseable {
 
   /** Whether an event has arrived, or was lost. Does not consume it. */
   boolean hasEvents() {
+    return poll(0);
+  }
+
+  /** Waits until events arrive or are lost, and discards them. */
+  void awaitEvents() {
+    var _ = poll(-1);
+    var _ =
+        call(
+            arena -> {
+              MemorySegment memory = arena.allocate(1);
+              while ((long) READ.invokeExact(descriptor, memory, 1L) >= 0) {}
+              return 0;
+            });
+  }
+
+  /** Ends another thread's wait for nftables events, by a request that the kernel answers. */
+  void wake() {
+    var _ =
+        call(
+            arena ->
+                (long)
+                    WRITE.invokeExact(descriptor, generationRequest(arena), (long) HEADER_BYTES));
+  }
+
+  private boolean poll(int timeoutMillis) {
     return 0
         != call(
             arena -> {
               // struct pollfd, asking for POLLIN
               MemorySegment request = arena.allocateFrom(JAVA_INT, descriptor, 0);
               request.set(JAVA_SHORT, Integer.BYTES, (short) 1);
-              return (int) POLL.invokeExact(request, 1L, 0);
+              return (int) POLL.invokeExact(request, 1L, timeoutMillis);
             });
   }
 
@@ -98,10 +161,16 @@ final class NetlinkSocket implements AutoCloseable {
     }
   }
 
-  private long askGeneration(Arena arena) throws Throwable {
-    MemorySegment memory = arena.allocate(REPLY_BYTES_MAX, Long.BYTES);
+  private static MemorySegment generationRequest(Arena arena) {
+    MemorySegment memory = arena.allocate(MESSAGE_BYTES_MAX, Long.BYTES);
     ByteBuffer message = memory.asByteBuffer().order(ByteOrder.nativeOrder());
     message.putInt(HEADER_BYTES).putShort(NFT_MSG_GETGEN).putShort(NLM_F_REQUEST);
+    return memory;
+  }
+
+  private long askGeneration(Arena arena) throws Throwable {
+    MemorySegment memory = generationRequest(arena);
+    ByteBuffer message = memory.asByteBuffer().order(ByteOrder.nativeOrder());
     // The kernel queues its reply before write returns.
     boolean answered =
         (long) WRITE.invokeExact(descriptor, memory, (long) HEADER_BYTES) == HEADER_BYTES

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +56,8 @@ public final class NetworkKeeper implements AutoCloseable {
   private boolean closed;
   private boolean publishes;
   private boolean hostRulesChanged;
+  private boolean notified;
+  private final AtomicBoolean watching = new AtomicBoolean();
   private volatile String lastFailure = "";
   private Cancellable next = () -> {};
 
@@ -68,6 +71,14 @@ public final class NetworkKeeper implements AutoCloseable {
      */
     default Optional<Namespace> hostRulesIfChanged() throws KernelException {
       return Optional.empty();
+    }
+
+    /**
+     * Calls {@code changed} after each change of the host's ruleset. Returns false if the ruleset
+     * must be polled.
+     */
+    default boolean whenHostRulesChange(Runnable changed) {
+      return false;
     }
 
     /** Tests nftables without changing anything. Returns the error, or an empty string. */
@@ -120,7 +131,8 @@ public final class NetworkKeeper implements AutoCloseable {
         () -> {
           DesiredState next = new DesiredState(view, facts, inPlace);
           if (latestDesired.isEmpty()) {
-            loop.schedule(WATCH_EVERY, this::watchHostRules);
+            notified = kernel.whenHostRulesChange(this::watchSoon);
+            watchSoon();
           }
           latestDesired = Optional.of(next);
           open.add(next);
@@ -168,21 +180,31 @@ public final class NetworkKeeper implements AutoCloseable {
     }
   }
 
+  private void watchSoon() {
+    if (watching.compareAndSet(false, true)) {
+      loop.schedule(WATCH_EVERY, this::watchHostRules);
+    }
+  }
+
   /**
-   * Polls the host's nftables rules and restores them, because a firewall reload closes all
+   * Checks the host's nftables rules and restores them, because a firewall reload closes all
    * published ports.
    */
   private void watchHostRules() {
     if (closed) {
       return;
     }
-    loop.schedule(WATCH_EVERY, this::watchHostRules);
+    watching.set(false);
+    if (!notified || !known) {
+      watchSoon();
+    }
     if (!known || inPlace.orElseThrow().view().networks().isEmpty()) {
       return;
     }
     try {
       Optional<Namespace> actual = kernel.hostRulesIfChanged();
       if (actual.isPresent()) {
+        watchSoon();
         restoreHostRules(actual.get(), inPlace.orElseThrow());
       } else if (hostRulesChanged) {
         // Checks the rules in other programs' tables once, after a series of changes has ended.

@@ -16,8 +16,10 @@ import docker.swarmkit.v1.EncryptionKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -60,6 +62,13 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private Set<PublishedPort> taken = Set.of();
   private Set<String> settings;
   private boolean toldStock;
+
+  /**
+   * By own and peer address. A lookup lists all interfaces, so it lasts until the next host check
+   * or container.
+   */
+  private final Map<List<IpAddress>, Underlay> underlays = new HashMap<>();
+
   private Optional<Underlay> appliedUnderlay = Optional.empty();
   private volatile NetworkStateFile.SavedState now;
   private boolean writing;
@@ -132,6 +141,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   /** Reconfigures the kernel if its sysctls, or the host interface's address or MTU, changed. */
   private synchronized void followHost() {
+    underlays.clear();
     Set<String> before = settings;
     settings = features.sysctls();
     boolean changed =
@@ -330,7 +340,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
                 other -> other.isHost() && other.sameFamily(dataPath) && !other.equals(dataPath))
             .findFirst()
             .orElse(dataPath);
-    return Underlay.find(dataPath, peer);
+    return underlays.computeIfAbsent(List.of(dataPath, peer), _ -> Underlay.find(dataPath, peer));
   }
 
   private IpAddress dataPath() {
@@ -360,6 +370,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
         throw new KernelException(
             "this node is not attached to network " + network + ", according to the managers");
       }
+      underlays.clear(); // the container keeps its MTU
       mtu = cables.add(outlet, NodeFacts.underlayMtu(state, findUnderlay(dataPath()).mtu()));
       there = follow().toCompletableFuture();
     }

@@ -6,6 +6,7 @@ import dev.swarm.core.kernel.Namespace;
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.kernel.Settings;
 import dev.swarm.core.network.NetworkView;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
 
   private volatile Optional<KernelState> lastRead = Optional.empty();
   private Optional<KernelWatch> watch = Optional.empty();
+  private Optional<NftEvents> nftEvents = Optional.empty();
   private boolean closed;
   private final OverlayEncryption encryption;
   private boolean looked;
@@ -113,6 +115,19 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   synchronized void close() {
     closed = true;
     forget();
+    nftEvents.ifPresent(NftEvents::close);
+  }
+
+  @Override
+  public synchronized boolean whenHostRulesChange(Runnable changed) {
+    try {
+      if (programs.runsLocally() && !closed) {
+        nftEvents = Optional.of(new NftEvents(changed));
+      }
+      return nftEvents.isPresent();
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   @Override
