@@ -131,6 +131,10 @@ final class Assemble {
           "-XX:-AOTRecordTraining",
           "-XX:-AOTReplayTraining",
           "-XX:TrimNativeHeapInterval=10000",
+          // Otherwise three of the JVM's threads wake an idle daemon ten times a second.
+          "-XX:-G1UseConcRefinement",
+          "-XX:AsyncDeflationInterval=60000",
+          "-XX:ServiceThreadCleanupInterval=60000",
           // Memory-mapped counters would make each GC wait for a busy disk.
           "-XX:+PerfDisableSharedMem",
           // Saves memory: Netty's pools grow by 512 KB, not 4 MB, and it starts no flight recorder.

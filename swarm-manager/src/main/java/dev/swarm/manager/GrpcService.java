@@ -47,7 +47,7 @@ record GrpcService(
   }
 
   static GrpcService raft(BindableService service) {
-    return of(service, Access.LOG_MEMBER, Optional.empty(), Routing.RAFT);
+    return of(service, Access.LOG_MEMBER, Optional.empty(), Routing.RAFT).nonBlocking();
   }
 
   private static GrpcService of(

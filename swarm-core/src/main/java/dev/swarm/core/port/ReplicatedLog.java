@@ -2,7 +2,9 @@ package dev.swarm.core.port;
 
 import dev.swarm.core.PublicApi;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -48,6 +50,11 @@ public interface ReplicatedLog extends AutoCloseable {
    * Results for other members are meaningful only on the leader.
    */
   boolean reachable(String peerId);
+
+  /** Returns the time since a member last answered the leader, if this log measures it. */
+  default Optional<Duration> sinceReply(String peerId) {
+    return Optional.empty();
+  }
 
   /** Makes {@code peer} a voting member; it must already be listening. Leader only. */
   CompletionStage<Void> addPeer(Peer peer);

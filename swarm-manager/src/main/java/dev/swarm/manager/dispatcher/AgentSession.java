@@ -9,6 +9,7 @@ import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.SessionMessage;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ final class AgentSession {
 
   final StreamReceiver<SessionMessage> messages;
   private volatile long beats;
+  private volatile long beatNanos;
   private volatile HeartbeatTiming plan;
   private long beatsSeen;
   private long heartbeatAgeNanos;
@@ -67,6 +69,12 @@ final class AgentSession {
   /** The agent's {@code SessionRequest.machine}; empty for Docker Engine and older daemons. */
   String machine = "";
 
+  /**
+   * Whether the agent talks through its own node's manager, whose Raft replies count as its
+   * heartbeats. That manager ends the session when the leader changes.
+   */
+  volatile boolean besideManager;
+
   /** Whether the agent has closed its stream of session messages. */
   boolean streamClosed;
 
@@ -83,6 +91,7 @@ final class AgentSession {
       NodeId relay,
       boolean isNative,
       HeartbeatTiming plan,
+      long nowNanos,
       StreamReceiver<SessionMessage> messages) {
     this.node = node;
     this.id = id;
@@ -90,6 +99,7 @@ final class AgentSession {
     this.relay = relay;
     this.isNative = isNative;
     this.plan = plan;
+    beatNanos = nowNanos;
     this.messages = messages;
   }
 
@@ -97,7 +107,8 @@ final class AgentSession {
    * Counts a heartbeat and stores {@code given}, the heartbeat period and timeouts that now apply
    * to the agent. Thread-safe.
    */
-  void recordHeartbeat(HeartbeatTiming given) {
+  void recordHeartbeat(HeartbeatTiming given, long nowNanos) {
+    beatNanos = nowNanos;
     // The count comes first: a check that sees a shorter period must also see this heartbeat.
     BEATS.incrementAndGet(this);
     plan = given;
@@ -121,6 +132,13 @@ final class AgentSession {
     return beatsSeen;
   }
 
+  /** Returns the period at which the agent itself sends heartbeats. */
+  Duration period() {
+    return besideManager
+        ? Collections.max(List.of(plan.period(), HeartbeatTiming.SMALL_CLUSTER_PERIOD_MAX))
+        : plan.period();
+  }
+
   Duration timeout() {
     return isNative ? plan.timeout() : plan.dockerEngineTimeout();
   }
@@ -130,13 +148,20 @@ final class AgentSession {
         .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN));
   }
 
+  /** Returns the time since the last heartbeat or the registration, including pauses. */
+  long sinceHeartbeat(long nowNanos) {
+    return nowNanos - beatNanos;
+  }
+
   /**
-   * Adds {@code countedNanos} to the time since the last heartbeat, or zeroes it if a heartbeat
-   * arrived since the previous check. Returns the result.
+   * Adds {@code countedNanos} to the heartbeat's age, and returns the result, which is at most the
+   * time since the last heartbeat or since {@code aliveNanos} ago.
    */
-  long advanceHeartbeatAge(long countedNanos) {
+  long advanceHeartbeatAge(long countedNanos, long nowNanos, long aliveNanos) {
     long now = beats;
-    return setHeartbeatAge(now, now == beatsSeen ? heartbeatAgeNanos + countedNanos : 0);
+    long atMost = Math.max(0, Math.min(sinceHeartbeat(nowNanos), aliveNanos));
+    return setHeartbeatAge(
+        now, Math.min(atMost, countedNanos + (now == beatsSeen ? heartbeatAgeNanos : 0)));
   }
 
   long setHeartbeatAge(long nanos) {

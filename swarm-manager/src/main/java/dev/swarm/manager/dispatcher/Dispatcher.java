@@ -300,7 +300,8 @@ public final class Dispatcher implements CommitListener {
     if (!registrations.permits(node, goesOn, clock.nanoTime())) {
       if (now != null) {
         now.recordHeartbeat(
-            now.plan()); // the node is alive, and this limit keeps it from sending heartbeats
+            now.plan(),
+            clock.nanoTime()); // the node is alive, and this limit keeps it from sending heartbeats
       }
       receiver.closed("node " + node + " exceeded rate limit count of registrations");
       return;
@@ -326,7 +327,7 @@ public final class Dispatcher implements CommitListener {
   }
 
   private boolean isLive(AgentSession session) {
-    Duration due = session.plan().period().plus(LATE_HEARTBEAT);
+    Duration due = session.period().plus(LATE_HEARTBEAT);
     return !session.streamClosed
         && session.beats() > 0
         && heard.silence(session.node).filter(age -> age.compareTo(due) <= 0).isPresent();
@@ -345,7 +346,12 @@ public final class Dispatcher implements CommitListener {
     }
     boolean isOurAgent = AgentSession.isNative(request.getDescription());
     AgentSession session =
-        new AgentSession(node, ids.next(), addr, relay, isOurAgent, plan, receiver);
+        new AgentSession(
+            node, ids.next(), addr, relay, isOurAgent, plan, clock.nanoTime(), receiver);
+    session.besideManager =
+        isOurAgent
+            && control.sinceReply(node).isPresent()
+            && (relay.equals(node) || control.isLeader(node));
     sessions.open(session);
     session.advertisesPeers = !isOurAgent;
     session.machine = request.getMachine();
@@ -372,11 +378,11 @@ public final class Dispatcher implements CommitListener {
       return rejected(Rejection.Kind.INVALID, SESSION_INVALID);
     }
     HeartbeatTiming given = plan;
-    session.recordHeartbeat(given);
+    session.recordHeartbeat(given, clock.nanoTime());
     heard.heard(node, request.getSentAtMillis());
     Duration period =
-        sessions.all().size() < ALIGNED_SESSIONS_MIN
-            ? given.period()
+        sessions.all().size() < ALIGNED_SESSIONS_MIN || session.besideManager
+            ? session.period()
             : given.alignedPeriod(clock.nanoTime());
     return CompletableFuture.completedFuture(
         HeartbeatResponse.newBuilder().setPeriod(Durations.toWire(period)).build());

@@ -6,18 +6,26 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Finds the agents whose heartbeats have timed out.
  *
- * <p>If a periodic check runs late, at most two check intervals count toward the timeouts. If this
+ * <p>If a periodic check runs late, at most 0.1 s of the delay counts toward the timeouts. If this
  * manager's process was paused, every timeout restarts. Agents get extra time to register again
  * after a long pause, or if the manager that forwards their calls is unreachable.
  */
 final class HeartbeatTimeoutChecker {
   static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+  /** The interval while no timeout is near. Checks continue, because they reveal pauses. */
+  static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
+
+  /** Raft's heartbeat period exceeds the agents' by this much. */
+  private static final Duration RAFT_PERIOD_EXCESS = Duration.ofMillis(200);
 
   /** Agents reconnect to a manager within this time, which exceeds any agent's backoff (8 s). */
   static final Duration REGISTER_WITHIN = Duration.ofSeconds(12);
@@ -33,7 +41,8 @@ final class HeartbeatTimeoutChecker {
   static List<NodeId> findTimedOut(
       Collection<AgentSession> sessions,
       PauseDetector.ElapsedTime elapsedTime,
-      Predicate<NodeId> hears) {
+      Predicate<NodeId> hears,
+      Function<NodeId, Optional<Duration>> sinceReply) {
     List<NodeId> down = new ArrayList<>();
     long countedNanos = elapsedTime.counted().toNanos();
     for (AgentSession session : sessions) {
@@ -42,7 +51,10 @@ final class HeartbeatTimeoutChecker {
       long ageNanos =
           elapsedTime.paused()
               ? session.setHeartbeatAge(ageAfterPause(timeout, elapsedTime.pause()).toNanos())
-              : session.advanceHeartbeatAge(countedNanos);
+              : session.advanceHeartbeatAge(
+                  countedNanos,
+                  elapsedTime.nowNanos(),
+                  sinceRaftReply(session, elapsedTime.nowNanos(), sinceReply));
       if (ageNanos <= plan.periodNanos()) {
         // No heartbeat is due. This is true of nearly all sessions, so it allocates nothing.
         continue;
@@ -56,6 +68,30 @@ final class HeartbeatTimeoutChecker {
       }
     }
     return down;
+  }
+
+  /** A manager's replies stop counting for an agent that has missed two heartbeats of its own. */
+  private static long sinceRaftReply(
+      AgentSession session, long nowNanos, Function<NodeId, Optional<Duration>> sinceReply) {
+    return session.besideManager
+            && Duration.ofNanos(session.sinceHeartbeat(nowNanos) / 2)
+                    .compareTo(HeartbeatTiming.SMALL_CLUSTER_PERIOD_MAX)
+                <= 0
+        ? sinceReply
+            .apply(session.node)
+            .map(age -> age.minus(RAFT_PERIOD_EXCESS).toNanos())
+            .orElse(Long.MAX_VALUE)
+        : Long.MAX_VALUE;
+  }
+
+  /** Returns the wait for the next check: short in the last second before a timeout. */
+  static Duration interval(Collection<AgentSession> sessions) {
+    return sessions.stream()
+            .anyMatch(
+                session ->
+                    session.heartbeatAge().plus(IDLE_INTERVAL).compareTo(session.timeout()) > 0)
+        ? CHECK_INTERVAL
+        : IDLE_INTERVAL;
   }
 
   /** The agents that have missed two heartbeats, each with the time left until it is Down. */

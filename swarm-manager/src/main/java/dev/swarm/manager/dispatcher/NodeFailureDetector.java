@@ -81,6 +81,7 @@ final class NodeFailureDetector {
   /** The previous leader, until it registers. */
   private NodeId dueFirst = NodeId.NONE;
 
+  private Duration interval = HeartbeatTimeoutChecker.CHECK_INTERVAL;
   private boolean held;
   private boolean restoring;
   private boolean watching;
@@ -130,8 +131,8 @@ final class NodeFailureDetector {
       control.submit(NodeDecisions.unknown(some));
     }
     watching = true;
-    expectRegistrations();
     ignoreElapsedTime(); // no checks ran while this manager was a follower
+    expectRegistrations();
     tick();
   }
 
@@ -183,15 +184,31 @@ final class NodeFailureDetector {
 
   /** Counts the time since the last check neither toward timeouts nor as a pause. */
   void ignoreElapsedTime() {
-    pauses.measure(clock.nanoTime(), clock.now());
+    pauses.measure(interval, clock.nanoTime(), clock.now());
   }
 
   private void tick() {
     if (!watching) {
       return;
     }
-    ticks = events.schedule(HeartbeatTimeoutChecker.CHECK_INTERVAL, this::tick);
-    PauseDetector.ElapsedTime elapsedTime = pauses.measure(clock.nanoTime(), clock.now());
+    try {
+      check();
+    } finally {
+      interval =
+          pending.isEmpty() && !restoring
+              ? HeartbeatTimeoutChecker.interval(sessions.all())
+              : HeartbeatTimeoutChecker.CHECK_INTERVAL;
+      ticks = events.schedule(interval, this::tick);
+    }
+  }
+
+  /** Sets a deadline between two checks. */
+  private void expect(NodeId node, Duration within) {
+    pending.expect(node, within.plus(pauses.sinceCheck(clock.nanoTime())));
+  }
+
+  private void check() {
+    PauseDetector.ElapsedTime elapsedTime = pauses.measure(interval, clock.nanoTime(), clock.now());
     if (elapsedTime.paused()) {
       LOG.warn(
           "this manager's process was paused for {} ms by the host or by garbage collection:"
@@ -209,7 +226,8 @@ final class NodeFailureDetector {
       expectRegistrations(); // the end of a restore closes sessions
     }
     confirmTimeouts(
-        HeartbeatTimeoutChecker.findTimedOut(sessions.all(), elapsedTime, control::hears));
+        HeartbeatTimeoutChecker.findTimedOut(
+            sessions.all(), elapsedTime, control::hears, control::sinceReply));
     if (elapsedTime.paused()) {
       pending.restart(plan.get().registerWithin());
     }
@@ -233,7 +251,7 @@ final class NodeFailureDetector {
         continue;
       }
       if (registering.contains(id)) {
-        pending.expect(id, RECONNECT_WITHIN); // the registration may still fail
+        expect(id, RECONNECT_WITHIN); // the registration may still fail
       } else {
         String why =
             node.isOnBreak()
@@ -270,7 +288,7 @@ final class NodeFailureDetector {
   /** Starts the grace period in which a Disconnected node keeps its tasks without heartbeats. */
   void nodeDisconnected(Node node) {
     Duration passed = Duration.between(node.status().since(), clock.now());
-    pending.expect(node.id(), passed.isNegative() ? RESTART_WITHIN : RESTART_WITHIN.minus(passed));
+    expect(node.id(), passed.isNegative() ? RESTART_WITHIN : RESTART_WITHIN.minus(passed));
   }
 
   /**

@@ -2,6 +2,8 @@ package dev.swarm.manager.dispatcher;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * Detects pauses of this manager's process, caused by garbage collection, an overloaded host,
@@ -21,9 +23,9 @@ final class PauseDetector {
    * The time between two heartbeat timeout checks.
    *
    * @param counted the part that counts toward heartbeat timeouts
-   * @param pause how long this process was paused; zero for a short pause or none
+   * @param pause how long this process may have been paused; zero for a short pause or none
    */
-  record ElapsedTime(Duration counted, Duration pause) {
+  record ElapsedTime(long nowNanos, Duration counted, Duration pause) {
     boolean paused() {
       return !pause.isZero();
     }
@@ -35,15 +37,20 @@ final class PauseDetector {
     lastTime = now;
   }
 
-  ElapsedTime measure(long nowNanos, Instant now) {
-    Duration steady = Duration.ofNanos(nowNanos - lastNanos);
+  Duration sinceCheck(long nowNanos) {
+    return Duration.ofNanos(nowNanos - lastNanos);
+  }
+
+  /** Measures the time since the last check, which scheduled this one {@code planned} later. */
+  ElapsedTime measure(Duration planned, long nowNanos, Instant now) {
+    Duration steady = sinceCheck(nowNanos);
     Duration ofDay = Duration.between(lastTime, now);
     lastNanos = nowNanos;
     lastTime = now;
     // A forward clock adjustment looks like a suspend, which is harmless.
     Duration passed = ofDay.minus(steady).compareTo(LATE) > 0 ? ofDay : steady;
-    Duration late = passed.minus(every);
-    Duration counted = steady.compareTo(every.multipliedBy(2)) > 0 ? every.multipliedBy(2) : steady;
-    return new ElapsedTime(counted, late.compareTo(LATE) > 0 ? late : Duration.ZERO);
+    Duration counted = Collections.min(List.of(steady, planned.plus(every)));
+    boolean paused = passed.minus(planned).compareTo(LATE) > 0;
+    return new ElapsedTime(nowNanos, counted, paused ? passed.minus(every) : Duration.ZERO);
   }
 }

@@ -35,6 +35,10 @@ final class PendingRegistrations {
     deadlines.remove(node);
   }
 
+  boolean isEmpty() {
+    return deadlines.isEmpty();
+  }
+
   boolean has(NodeId node) {
     return deadlines.containsKey(node);
   }

@@ -29,6 +29,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -143,6 +144,15 @@ public final class ControlLoop implements Requests {
   /** Returns whether {@code manager} has recently responded to this leader. Thread-safe. */
   public boolean hears(NodeId manager) {
     return log.reachable(manager.value());
+  }
+
+  /** Returns the time since a manager's last Raft reply; zero for this manager. Thread-safe. */
+  public Optional<Duration> sinceReply(NodeId manager) {
+    return log.sinceReply(manager.value());
+  }
+
+  public boolean isLeader(NodeId node) {
+    return log.leadership().leaderId().equals(node.value());
   }
 
   @Override

@@ -2,9 +2,13 @@ package dev.swarm.manager.metrics;
 
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.port.StateMachine;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
@@ -76,5 +80,10 @@ final class TimedReplicatedLog implements ReplicatedLog {
   @Override
   public void close() {
     log.close();
+  }
+
+  @Override
+  public Optional<Duration> sinceReply(String peerId) {
+    return log.sinceReply(peerId);
   }
 }

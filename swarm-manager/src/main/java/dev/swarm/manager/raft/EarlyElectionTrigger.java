@@ -43,7 +43,7 @@ final class EarlyElectionTrigger {
   /** Margin added to the minimum election timeout, because peers reject earlier pre-votes. */
   private static final Duration BEYOND_TIMEOUT = Duration.ofMillis(100);
 
-  private static final int ESTABLISHED_AFTER_TIMEOUTS = 10;
+  private static final int ESTABLISHED_AFTER_TIMEOUTS = 5;
 
   private static final Duration CONNECT_EVERY = Duration.ofSeconds(5);
 

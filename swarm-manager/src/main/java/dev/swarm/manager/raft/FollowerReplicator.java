@@ -106,7 +106,14 @@ final class FollowerReplicator extends LogAppenderBase {
    * the commit index.
    */
   private long heartbeatDueMillis() {
-    long usual = getHeartbeatWaitTimeMs();
+    long sinceSent =
+        Math.min(
+            getFollower().getLastHeartbeatSendTime().elapsedTimeMs(),
+            getFollower().getLastRpcResponseTime().elapsedTimeMs());
+    long usual =
+        Math.min(
+            getHeartbeatWaitTimeMs(),
+            transport.heartbeatMillis(getFollowerId().toString()) - sinceSent);
     if (hasAppendEntries() || getRaftLog().getLastCommittedIndex() <= lastCommitSent) {
       return usual;
     }

@@ -71,6 +71,7 @@ final class RaftReplica {
             ratisRequestTracker,
             options.membershipTimeout(),
             options.electionTimeoutMax().multipliedBy(2));
+    RatisTimers.stop(server, division);
     new EarlyElectionTrigger(server, division, transport, options.electionTimeoutMin())
         .watch(executors.timer());
     CompletableFuture<Void> _ = state.failure().thenAccept(this::stopAfterFailure);

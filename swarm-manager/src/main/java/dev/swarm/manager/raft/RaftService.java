@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * authorized as managers of this cluster.
  */
 final class RaftService extends RaftGrpc.RaftImplBase {
-  private final String clusterId;
+  private final RaftOptions options;
   private final RaftExecutors executors;
   private final Supplier<Optional<RaftServer>> server;
   private final Supplier<Optional<Snapshots>> snapshots;
@@ -49,12 +49,12 @@ final class RaftService extends RaftGrpc.RaftImplBase {
    * leader's commit index.
    */
   RaftService(
-      String clusterId,
+      RaftOptions options,
       RaftExecutors executors,
       Supplier<Optional<RaftServer>> server,
       Supplier<Optional<Snapshots>> snapshots,
       CatchUpTracker catchUpTracker) {
-    this.clusterId = clusterId;
+    this.options = options;
     this.executors = executors;
     this.server = server;
     this.snapshots = snapshots;
@@ -173,7 +173,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   }
 
   private ReadSnapshotResponse piece(ReadSnapshotRequest request) throws IOException {
-    if (!request.getClusterId().equals(clusterId)) {
+    if (!request.getClusterId().equals(options.clusterId())) {
       throw new IOException(
           "cannot send a Raft snapshot: the requesting manager belongs to another cluster");
     }
@@ -242,9 +242,12 @@ final class RaftService extends RaftGrpc.RaftImplBase {
     return message.getPayload().toByteArray();
   }
 
-  private static RaftMessage message(MessageLite reply) {
+  private RaftMessage message(MessageLite reply) {
     ByteString payload = RaftTransport.bytes(reply);
-    return RaftMessage.newBuilder().setPayload(payload).build();
+    return RaftMessage.newBuilder()
+        .setPayload(payload)
+        .setElectionTimeoutMillis((int) options.electionTimeoutMin().toMillis())
+        .build();
   }
 
   private static RuntimeException status(Throwable failure) {

@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,6 +52,7 @@ final class RaftTransport implements RaftServerRpc {
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
 
   private static final Duration VOTE_AGAIN_AFTER = Duration.ofMillis(50);
+  private static final int OLDER_ELECTION_TIMEOUT_MILLIS = 500;
 
   /** gRPC deadlines for votes and heartbeats, and for bulk data. */
   record Deadlines(Duration control, Duration bulk) {}
@@ -63,6 +65,7 @@ final class RaftTransport implements RaftServerRpc {
   private final Runnable candidate;
   private final Runnable removed;
   private final Map<String, Timestamp> answeredAt = new ConcurrentHashMap<>();
+  private final Map<String, Integer> electionTimeouts = new ConcurrentHashMap<>();
 
   /**
    * Creates a transport.
@@ -88,9 +91,15 @@ final class RaftTransport implements RaftServerRpc {
     this.removed = removed;
   }
 
-  boolean answered(String peerId, Duration within) {
-    Timestamp at = answeredAt.get(peerId);
-    return at != null && at.elapsedTimeMs() < within.toMillis();
+  Optional<Duration> sinceReply(String peerId) {
+    return Optional.ofNullable(answeredAt.get(peerId))
+        .map(at -> Duration.ofMillis(at.elapsedTimeMs()));
+  }
+
+  /** Returns the longest heartbeat period that keeps the manager from starting an election. */
+  long heartbeatMillis(String peerId) {
+    int timeout = electionTimeouts.getOrDefault(peerId, 0);
+    return (timeout > 0 ? timeout : OLDER_ELECTION_TIMEOUT_MILLIS) / 2;
   }
 
   CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) {
@@ -162,7 +171,7 @@ final class RaftTransport implements RaftServerRpc {
         request.getServerRequest().getReplyId().toStringUtf8(),
         TrafficClass.CONTROL,
         request,
-        RaftFutureStub::requestVote,
+        (stub, message) -> stub.withExecutor(callbacks).requestVote(message),
         RequestVoteReplyProto::parseFrom);
   }
 
@@ -260,6 +269,7 @@ final class RaftTransport implements RaftServerRpc {
     return send(peerId, trafficClass, stub -> method.apply(stub, message))
         .thenApply(
             reply -> {
+              electionTimeouts.put(peerId, reply.getElectionTimeoutMillis());
               try {
                 return parser.parse(reply.getPayload().toByteArray());
               } catch (IOException e) {
@@ -278,7 +288,7 @@ final class RaftTransport implements RaftServerRpc {
           trafficClass == TrafficClass.CONTROL ? deadlines.control() : deadlines.bulk();
       RaftFutureStub stub =
           RaftGrpc.newFutureStub(connections.to(peerId, trafficClass))
-              .withExecutor(callbacks)
+              .withExecutor(Runnable::run) // only votes have callbacks that block
               .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
       ListenableFuture<R> reply = method.apply(stub);
       reply.addListener(() -> complete(peerId, result, reply), Runnable::run);

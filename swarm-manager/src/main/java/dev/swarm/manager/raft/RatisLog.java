@@ -1,6 +1,8 @@
 package dev.swarm.manager.raft;
 
 import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.port.StateMachine;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.manager.raft.storage.Sealer;
@@ -8,6 +10,7 @@ import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +62,7 @@ public final class RatisLog implements ReplicatedLog {
             state::expectEnd);
     this.service =
         new RaftService(
-            options.clusterId(),
+            options,
             executors,
             () -> replica.map(RaftReplica::server),
             () -> directory.map(RaftLogDirectory::snapshots),
@@ -173,8 +176,15 @@ public final class RatisLog implements ReplicatedLog {
 
   @Override
   public boolean reachable(String peerId) {
+    Duration within = options.electionTimeoutMax().plus(options.electionTimeoutMin().dividedBy(2));
+    return sinceReply(peerId).filter(age -> age.compareTo(within) < 0).isPresent();
+  }
+
+  @Override
+  public Optional<Duration> sinceReply(String peerId) {
     return peerId.equals(options.self().id())
-        || transport.answered(peerId, options.electionTimeoutMax().multipliedBy(2));
+        ? Optional.of(Duration.ZERO)
+        : transport.sinceReply(peerId);
   }
 
   @Override

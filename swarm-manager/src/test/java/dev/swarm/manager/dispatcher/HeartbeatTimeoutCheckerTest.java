@@ -9,6 +9,7 @@ import docker.swarmkit.v1.SessionMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -29,6 +30,7 @@ class HeartbeatTimeoutCheckerTest {
 
   private long nowMillis = 1000;
   private long suspendedMillis;
+  private long raftRepliesUntil = Long.MAX_VALUE;
 
   private boolean relayIsHeard = true;
   private PauseDetector pauses = pauses();
@@ -60,18 +62,21 @@ class HeartbeatTimeoutCheckerTest {
           @Override
           public void closed(String cause) {}
         };
-    return new AgentSession(NODE, "s", "192.0.2.1", relay, isOurAgent, PLAN, nobody);
+    return new AgentSession(NODE, "s", "192.0.2.1", relay, isOurAgent, PLAN, nanos(), nobody);
   }
 
   private boolean downAfter(AgentSession session, long millis) {
     nowMillis += millis;
     return !HeartbeatTimeoutChecker.findTimedOut(
-            List.of(session), pauses.measure(nanos(), time()), _ -> relayIsHeard)
+            List.of(session),
+            pauses.measure(HeartbeatTimeoutChecker.CHECK_INTERVAL, nanos(), time()),
+            _ -> relayIsHeard,
+            _ -> Optional.of(Duration.ofMillis(Math.max(0, nowMillis - raftRepliesUntil))))
         .isEmpty();
   }
 
   private void heard(AgentSession session) {
-    session.recordHeartbeat(PLAN);
+    session.recordHeartbeat(PLAN, nanos());
     assertEquals(false, downAfter(session, 0));
   }
 
@@ -113,8 +118,21 @@ class HeartbeatTimeoutCheckerTest {
       for (long silent = 0; silent < TIMEOUT_MILLIS; silent += LOOK_MILLIS) {
         assertEquals(false, downAfter(ours, LOOK_MILLIS));
       }
-      ours.recordHeartbeat(PLAN);
+      ours.recordHeartbeat(PLAN, nanos());
     }
+  }
+
+  @Example
+  void failedManagerIsDownATimeoutAfterItsLastRaftReply() {
+    ours.besideManager = true;
+    raftRepliesUntil = nowMillis + 1500;
+    assertEquals(1500 + 200 + TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
+  }
+
+  @Example
+  void raftRepliesDoNotHideAHungAgent() {
+    ours.besideManager = true;
+    assertEquals(2 * ours.period().toMillis() + TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
   }
 
   @Example
@@ -165,12 +183,12 @@ class HeartbeatTimeoutCheckerTest {
   @Property
   void timeoutExcludesTimeInWhichManagerWasPaused(@ForAll @Size(max = 60) List<Step> steps) {
     pauses = pauses();
-    ours.recordHeartbeat(PLAN);
+    ours.recordHeartbeat(PLAN, nanos());
     downAfter(ours, 0);
     long silentMillis = 0;
     for (Step step : steps) {
       if (step.beats) {
-        ours.recordHeartbeat(PLAN);
+        ours.recordHeartbeat(PLAN, nanos() + Duration.ofMillis(step.gapMillis).toNanos());
       }
       boolean down = downAfter(ours, step.gapMillis);
       if (step.gapMillis > TIMEOUT_MILLIS) {

@@ -3,10 +3,12 @@ package dev.swarm.manager.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.v1.RaftMessage;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -32,7 +34,11 @@ class RaftServiceTest {
     try (var executors = new RaftExecutors("follower")) {
       var service =
           new RaftService(
-              "cluster",
+              RaftOptions.of(
+                  Path.of("unused"),
+                  "cluster",
+                  new Peer("follower", "127.0.0.1:2377"),
+                  RaftOptions.Start.JOIN),
               executors,
               () -> Optional.of(slowServer),
               Optional::empty,

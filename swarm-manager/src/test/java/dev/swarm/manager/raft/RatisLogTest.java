@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.port.ReplicatedLog;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -59,6 +61,21 @@ class RatisLogTest {
     assertEquals(numbered(0, 20), one.stateMachine().entries());
     assertEquals(List.of(one.peer()), one.log().peers());
     assertEquals(1, one.stateMachine().threads().size());
+  }
+
+  @Test
+  void idleLogWaitsForCommitsWithoutPolling() throws IOException {
+    Manager one = raftTestCluster.bootstrap("one");
+    one.propose("entry");
+    assertTimeoutPreemptively(
+        ENDS_WITHIN,
+        () -> {
+          while (Thread.getAllStackTraces().values().stream()
+              .flatMap(Arrays::stream)
+              .noneMatch(frame -> frame.getClassName().startsWith(RatisTimers.class.getName()))) {
+            Thread.sleep(10);
+          }
+        });
   }
 
   @Test

@@ -1,28 +1,48 @@
 package dev.swarm.worker.report;
 
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.v1.VolumeInventory;
+import docker.swarmkit.v1.TaskState;
 import docker.swarmkit.v1.TaskStatus;
 import docker.swarmkit.v1.UpdateTaskStatusRequest;
 import docker.swarmkit.v1.UpdateTaskStatusRequest.TaskStatusUpdate;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reports each task's latest status, and the node's volumes, to the manager, with one batch in
- * flight at a time. Undelivered statuses stay pending for the next session. Confined to the event
- * loop.
+ * flight at a time. Undelivered statuses stay pending for the next session. While many tasks start
+ * together, their progress is sent once a second, and when the last has started. Confined to the
+ * event loop.
  */
 public final class StatusReporter {
   /** Statuses per batch; far below the manager's 4 MiB message limit. */
   static final int BATCH_MAX = 200;
 
+  /** This many starting tasks begin a burst, in which each batch would cost a Raft entry. */
+  private static final int BURST_TASKS_MIN = 5;
+
+  private static final Duration BURST_PAUSE = Duration.ofSeconds(1);
+
+  /** Tasks that make no progress for this long, as in a slow pull, no longer delay others. */
+  private static final int BURST_IDLE_PAUSES = 5;
+
   private final EventLoop loop;
+  private final Set<String> starting = new HashSet<>();
+  private @Nullable Cancellable burst;
+
+  /** Whether the pending statuses must be sent despite a burst. */
+  private boolean due;
+
   private final LinkedHashMap<String, TaskStatus> pending = new LinkedHashMap<>();
   private @Nullable Session session;
   private boolean sending;
@@ -51,6 +71,7 @@ public final class StatusReporter {
   public void open(AgentLink link, String sessionId, Consumer<String> failed) {
     session = new Session(link, sessionId, failed);
     volumesDue = volumes != null;
+    due = !pending.isEmpty();
     sending = false;
     send();
   }
@@ -64,7 +85,41 @@ public final class StatusReporter {
   /** Queues {@code status}, replacing any pending status of the same task. */
   public void report(String taskId, TaskStatus status) {
     pending.put(taskId, status);
+    TaskState state = status.getState();
+    due |= state.getNumber() > TaskState.RUNNING_VALUE;
+    if (state.getNumber() < TaskState.RUNNING_VALUE && state != TaskState.READY) {
+      starting.add(taskId);
+      if (burst == null && starting.size() >= BURST_TASKS_MIN) {
+        pause(0);
+      }
+    } else {
+      started(taskId);
+    }
     send();
+  }
+
+  private void started(String taskId) {
+    starting.remove(taskId);
+    if (burst != null && starting.isEmpty()) {
+      burst.cancel();
+      burst = null;
+    }
+  }
+
+  private void pause(int idlePauses) {
+    if (idlePauses == BURST_IDLE_PAUSES) {
+      starting.clear();
+      burst = null;
+      return;
+    }
+    burst =
+        loop.schedule(
+            BURST_PAUSE,
+            () -> {
+              due = !pending.isEmpty();
+              pause(due ? 0 : idlePauses + 1);
+              send();
+            });
   }
 
   /**
@@ -81,11 +136,17 @@ public final class StatusReporter {
 
   public void forget(String taskId) {
     pending.remove(taskId);
+    started(taskId);
+    send();
+  }
+
+  private boolean mustSend() {
+    return volumesDue || (!pending.isEmpty() && (burst == null || due));
   }
 
   private void send() {
     Session current = session;
-    if (current == null || sending || (pending.isEmpty() && !volumesDue)) {
+    if (current == null || sending || !mustSend()) {
       return;
     }
     sending = true;
@@ -95,6 +156,10 @@ public final class StatusReporter {
 
   private void flush(Session current) {
     if (session != current) {
+      return;
+    }
+    if (!mustSend()) {
+      sending = false;
       return;
     }
     List<TaskStatusUpdate> batch = new ArrayList<>();
@@ -108,10 +173,8 @@ public final class StatusReporter {
               .setStatus(entry.getValue())
               .build());
     }
-    if (batch.isEmpty() && !volumesDue) {
-      sending = false;
-      return;
-    }
+    due = pending.size() > BATCH_MAX;
+
     UpdateTaskStatusRequest.Builder request =
         UpdateTaskStatusRequest.newBuilder().setSessionId(current.id).addAllUpdates(batch);
     if (volumesDue && volumes != null) {

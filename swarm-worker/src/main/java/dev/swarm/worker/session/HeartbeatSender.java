@@ -210,7 +210,9 @@ final class HeartbeatSender {
     awaitBeat();
   }
 
-  /** Sends three heartbeats per {@code --on-disconnect} limit, even if the period is longer. */
+  /**
+   * Sends at least three heartbeats per {@code --on-disconnect} limit, and ten in a small cluster.
+   */
   void limit(Optional<Duration> shortest) {
     boolean changed = !shortest.equals(disconnectLimit);
     disconnectLimit = shortest;
@@ -223,8 +225,11 @@ final class HeartbeatSender {
   private void awaitBeat() {
     Duration interval =
         disconnectLimit
-            .map(limit -> limit.dividedBy(3))
-            .filter(third -> third.compareTo(period) < 0)
+            .map(
+                limit ->
+                    limit.dividedBy(
+                        period.compareTo(SessionTimeouts.FEW_NODES_PERIOD_MAX) > 0 ? 3 : 10))
+            .filter(part -> part.compareTo(period) < 0)
             .orElse(period);
     timer = loop.schedule(interval.minusNanos(clock.nanoTime() - sentAt), this::beat);
   }

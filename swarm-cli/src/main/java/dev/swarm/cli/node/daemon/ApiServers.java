@@ -34,6 +34,7 @@ import java.util.function.UnaryOperator;
 /** The daemon's HTTP servers for clients: the Engine API and the optional dashboard. */
 final class ApiServers implements AutoCloseable {
   private static final long SOCKET_CHECK_SECONDS = 1;
+  private static final long PERMISSION_CHECK_SECONDS = 5;
   private static final Duration HOLD_WHILE_LOADING = Duration.ofSeconds(20);
 
   private final EngineApiServer api;
@@ -59,12 +60,16 @@ final class ApiServers implements AutoCloseable {
             .engine()
             .filter(_ -> TaskApiSocketFile.isSupported())
             .map(engine -> mounts(options, engine));
-    mounts.ifPresent(
-        each -> {
-          var _ =
-              checks.scheduleWithFixedDelay(
-                  each::reconcile, 0, SOCKET_CHECK_SECONDS, TimeUnit.SECONDS);
-        });
+    mounts.ifPresent(each -> checks.execute(() -> check(each)));
+  }
+
+  private void check(SocketRemounter remounter) {
+    remounter.reconcile();
+    var _ =
+        checks.schedule(
+            () -> check(remounter),
+            remounter.isDone() ? PERMISSION_CHECK_SECONDS : SOCKET_CHECK_SECONDS,
+            TimeUnit.SECONDS);
   }
 
   /** Returns the engine decorator that gives tasks these servers' sockets. */

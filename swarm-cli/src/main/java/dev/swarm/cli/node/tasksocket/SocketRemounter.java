@@ -81,6 +81,11 @@ public final class SocketRemounter implements AutoCloseable {
     }
   }
 
+  /** Whether no container may still need a remount. */
+  public boolean isDone() {
+    return listed && pending.isEmpty();
+  }
+
   private void listContainers() {
     for (JsonNode container : engine.get("/containers/json?all=1")) {
       if (container.path("Mounts").valueStream().anyMatch(mount -> socketOf(mount).isPresent())) {

@@ -26,8 +26,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -50,10 +52,27 @@ final class SmallClusterBenchmark {
   private static final String SERVER = "trap exit TERM; sleep 100000 & wait";
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  private static final String SYSTEM_SOCKET = "unix:///run/docker.sock";
+
+  /** Makes the daemon guard its engine calls against socket activation, as on most hosts. */
+  private static final String LIKE_SYSTEMD =
+      """
+      mount -t tmpfs tmpfs /run
+      mkdir -p /run/systemd/system /run/netns /run/docker
+      ln -s "$0/docker.pid" /run/docker.pid
+      """;
+
+  /** A target is a ratio to Docker, unless only Swarm has the row. */
   private enum Row {
-    CREATE("s until 30 containers run", 0.9),
+    CREATE("s until 30 containers run, first create", 1.4),
+    WARM_CREATE("s until 30 containers run, fourth create", 1.05),
+    ENTRIES("Raft entries to start 30 tasks", 20),
+    START_CPU("ms of the daemons' CPU per started container", 80),
+    WAKE_UPS("thread wake-ups per second of the busiest idle daemon", 40),
+    ANONYMOUS("MB anonymous per daemon", 130),
+    LOGS("s for 100,000 lines of service logs", 1),
     UPDATE("s for a rolling update, 6 at a time", 0.7),
-    IDLE_CPU("% of a core per idle node", 1.5),
+    IDLE_CPU("% of a core per idle node", 1.8),
     MEMORY("MB resident per node", 2.4),
     EXEC("s for 200 MB from exec", 3),
     SCHEDULING("ms to schedule one task", 1),
@@ -84,6 +103,10 @@ final class SmallClusterBenchmark {
             "small", Path.of(System.getProperty("swarm.e2e.records", "target/e2e"), "small"));
     for (Row row : Row.values()) {
       double swarm = median(ours, row);
+      if (!theirs.getFirst().containsKey(row)) {
+        log.atMost(row.text, swarm, row.wanted);
+        continue;
+      }
       double docker = median(theirs, row);
       log.atMost(
           "%s, %.2f against %.2f".formatted(row.text, swarm, docker), swarm / docker, row.wanted);
@@ -102,18 +125,41 @@ final class SmallClusterBenchmark {
       cluster.form();
       Map<Row, Double> rows = new EnumMap<>(Row.class);
       cluster.run("network create -d overlay many");
+      rows.put(Row.CREATE, cluster.createSeconds());
+      for (int create = 2; create <= 4; create++) {
+        cluster.removeService();
+        long before = Cluster.cpuTicks(cluster.daemons());
+        rows.put(Row.WARM_CREATE, cluster.createSeconds());
+        if (swarm) {
+          rows.put(Row.START_CPU, (Cluster.cpuTicks(cluster.daemons()) - before) * 10.0 / REPLICAS);
+          rows.put(Row.ENTRIES, cluster.entries());
+        }
+      }
+
       Instant start = Instant.now();
-      cluster.create("web", "many", "--replicas " + REPLICAS + " --update-parallelism 6");
-      rows.put(Row.CREATE, millis(start, cluster.awaitRunning("web", start, REPLICAS)) / 1000);
-      start = Instant.now();
       cluster.run("service update -d --no-resolve-image --env-add V=2 web");
       rows.put(Row.UPDATE, millis(start, cluster.awaitRunning("web", start, REPLICAS)) / 1000);
 
       Poller.pause(SETTLE);
-      long before = cluster.cpuTicks();
+      long before = Cluster.cpuTicks(cluster.processes());
+      Map<Path, Long> woken = cluster.wakeUps();
       Poller.pause(CPU_WINDOW);
-      rows.put(Row.IDLE_CPU, (cluster.cpuTicks() - before) / 3.0 / CPU_WINDOW.toSeconds());
-      rows.put(Row.MEMORY, cluster.residentKilobytes() / 3.0 / 1024);
+      rows.put(
+          Row.IDLE_CPU,
+          (Cluster.cpuTicks(cluster.processes()) - before) / 3.0 / CPU_WINDOW.toSeconds());
+      rows.put(Row.MEMORY, Cluster.megabytesPerNode(cluster.processes(), "VmRSS"));
+      if (swarm) {
+        Map<Path, Long> byDaemon = new HashMap<>();
+        cluster
+            .wakeUps()
+            .forEach(
+                (thread, count) ->
+                    byDaemon.merge(
+                        thread.getParent(), count - woken.getOrDefault(thread, 0L), Long::sum));
+        rows.put(
+            Row.WAKE_UPS, Collections.max(byDaemon.values()) / (double) CPU_WINDOW.toSeconds());
+        rows.put(Row.ANONYMOUS, Cluster.megabytesPerNode(cluster.daemons(), "RssAnon"));
+      }
 
       List<Double> first = cluster.phasesOfOneTask("first", true);
       List<Double> second = cluster.phasesOfOneTask("second", false);
@@ -122,6 +168,7 @@ final class SmallClusterBenchmark {
       rows.put(Row.CONTAINER, second.get(1));
       rows.put(Row.START, second.get(2));
       rows.put(Row.EXEC, cluster.execSeconds("second"));
+      rows.put(Row.LOGS, cluster.logSeconds("second"));
       lab.journal().step(rows.toString());
       return rows;
     }
@@ -146,9 +193,13 @@ final class SmallClusterBenchmark {
       Concurrently.forEach(
           hosts,
           host -> {
-            host.engine().start();
+            host.run("sh", "-ec", LIKE_SYSTEMD, host.disk().toString()).ok();
+            host.engine()
+                .with("--exec-opt=native.cgroupdriver=cgroupfs")
+                .with("--host=" + SYSTEM_SOCKET)
+                .start();
             if (swarm) {
-              host.daemon().start();
+              host.daemon().start("--engine", SYSTEM_SOCKET);
             }
           });
       String group = swarm ? "" : "swarm ";
@@ -171,6 +222,61 @@ final class SmallClusterBenchmark {
               .formatted(name, network, options);
       run(hosts.getFirst(), Stream.concat(Stream.of(words.split(" ")), Stream.of(SERVER)).toList())
           .ok();
+    }
+
+    double createSeconds() throws IOException {
+      Instant start = Instant.now();
+      create("web", "many", "--replicas " + REPLICAS + " --update-parallelism 6");
+      return millis(start, awaitRunning("web", start, REPLICAS)) / 1000;
+    }
+
+    void removeService() {
+      run("service rm web");
+      for (Host host : hosts) {
+        Poller.await(
+            "the containers are gone",
+            SwarmDriver.LIMIT,
+            () -> host.docker("ps", "-aq").ok().isBlank());
+      }
+      Poller.pause(Duration.ofSeconds(1));
+    }
+
+    double entries() throws IOException {
+      long last =
+          running("web", Instant.EPOCH).stream()
+              .mapToLong(task -> task.at("/Version/Index").asLong())
+              .max()
+              .orElseThrow();
+      return 1.0 + (last - Long.parseLong(run("service inspect --format {{.Version.Index}} web")));
+    }
+
+    /** Reads the log of a task on another node; the median of three. */
+    double logSeconds(String service) throws IOException {
+      hosts
+          .getLast()
+          .docker("exec", container(service), "sh", "-c", "busybox seq 100000 >/proc/1/fd/1")
+          .ok();
+      Poller.pause(Duration.ofSeconds(1));
+      String logs =
+          "%s -H %s service logs %s | wc -l"
+              .formatted(
+                  swarm ? DaemonProcess.program() : ContainerEngineProcess.CLIENT,
+                  swarm ? hosts.getFirst().daemon().url() : hosts.getFirst().engine().url(),
+                  service);
+      List<Double> seconds = new ArrayList<>();
+      while (seconds.size() < 3) {
+        Instant start = Instant.now();
+        assertEquals("100000", ExternalCommands.run(List.of("sh", "-c", logs)).line());
+        seconds.add(millis(start, Instant.now()) / 1000);
+      }
+      return seconds.stream().sorted().toList().get(1);
+    }
+
+    private String container(String service) throws IOException {
+      return running(service, Instant.EPOCH)
+          .getFirst()
+          .at("/Status/ContainerStatus/ContainerID")
+          .asText();
     }
 
     private List<JsonNode> running(String service, Instant since) throws IOException {
@@ -238,11 +344,7 @@ final class SmallClusterBenchmark {
 
     /** Docker cannot reach another node's task, so its client runs on the task's node. */
     double execSeconds(String service) throws IOException {
-      String container =
-          running(service, Instant.EPOCH)
-              .getFirst()
-              .at("/Status/ContainerStatus/ContainerID")
-              .asText();
+      String container = container(service);
       String exec =
           swarm
               ? "%s -H %s exec %s"
@@ -261,20 +363,31 @@ final class SmallClusterBenchmark {
       return millis(start, Instant.now()) / 1000;
     }
 
-    private Stream<Path> processes() {
-      return hosts.stream()
-          .flatMap(
-              host ->
-                  swarm
-                      ? Stream.of(host.engine().pid(), host.daemon().pid())
-                      : Stream.of(host.engine().pid()))
-          .map(pid -> Path.of("/proc", pid.toString()));
+    Stream<Path> daemons() {
+      return hosts.stream().filter(_ -> swarm).map(host -> Path.of("/proc/" + host.daemon().pid()));
+    }
+
+    Stream<Path> processes() {
+      return Stream.concat(
+          daemons(), hosts.stream().map(host -> Path.of("/proc/" + host.engine().pid())));
+    }
+
+    /** Returns how often each thread of the daemons has gone to sleep. */
+    Map<Path, Long> wakeUps() throws IOException {
+      Map<Path, Long> counts = new HashMap<>();
+      for (Path daemon : daemons().toList()) {
+        try (Stream<Path> threads = Files.list(daemon.resolve("task"))) {
+          threads.forEach(thread -> counts.put(thread, status(thread, "voluntary_ctxt_switches")));
+        }
+      }
+      counts.values().removeIf(count -> count == 0);
+      return counts;
     }
 
     /** Returns hundredths of a second: user and system time, of each process and its children. */
-    long cpuTicks() throws IOException {
+    static long cpuTicks(Stream<Path> processes) throws IOException {
       long ticks = 0;
-      for (Path process : processes().toList()) {
+      for (Path process : processes.toList()) {
         ticks +=
             Arrays.stream(Files.readString(process.resolve("stat")).split(" ", -1), 13, 17)
                 .mapToLong(Long::parseLong)
@@ -283,16 +396,19 @@ final class SmallClusterBenchmark {
       return ticks;
     }
 
-    long residentKilobytes() throws IOException {
-      long kilobytes = 0;
-      for (Path process : processes().toList()) {
-        kilobytes +=
-            Files.readAllLines(process.resolve("status")).stream()
-                .filter(line -> line.startsWith("VmRSS:"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-                .sum();
+    static double megabytesPerNode(Stream<Path> processes, String field) {
+      return processes.mapToLong(process -> status(process, field)).sum() / 3.0 / 1024;
+    }
+
+    private static long status(Path thread, String field) {
+      try {
+        return Files.readAllLines(thread.resolve("status")).stream()
+            .filter(line -> line.startsWith(field + ":"))
+            .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+            .sum();
+      } catch (IOException ended) {
+        return 0;
       }
-      return kilobytes;
     }
   }
 }

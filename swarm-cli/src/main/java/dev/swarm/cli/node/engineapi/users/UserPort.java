@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class UserPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UserPort.class);
   private static final Duration CHECK_PERIOD = Duration.ofMillis(500);
-  private static final Duration NON_MANAGER_CHECK_PERIOD = Duration.ofSeconds(2);
+  private static final Duration CLOSED_CHECK_PERIOD = Duration.ofSeconds(2);
   private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(3);
 
   /** Creates a listener with the limits of the server's other TCP listeners. */
@@ -69,8 +69,12 @@ public final class UserPort implements AutoCloseable {
               do {
                 reconcile();
                 connections.prune();
-              } while (pause(users.get().isPresent() ? CHECK_PERIOD : NON_MANAGER_CHECK_PERIOD));
+              } while (pause(isOpen() ? CHECK_PERIOD : CLOSED_CHECK_PERIOD));
             });
+  }
+
+  private synchronized boolean isOpen() {
+    return !open.isEmpty();
   }
 
   /** Returns why this manager does not accept users although it should. */
