@@ -8,6 +8,11 @@ import dev.swarm.core.kernel.KernelState;
 import dev.swarm.core.kernel.Namespace;
 import dev.swarm.core.kernel.Settings;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -72,7 +77,8 @@ public final class KernelReader {
   }
 
   private boolean isEnterable(String name) throws KernelException {
-    return programs.run(NamespaceCommandBuilder.of(name, "true"), "").succeeded();
+    return (programs.runsLocally() && NamespaceSockets.isNamespace(Path.of("/run/netns", name)))
+        || programs.run(NamespaceCommandBuilder.of(name, "true"), "").succeeded();
   }
 
   private NamespaceDevices namespace(String name, Namespace.Builder into) throws KernelException {
@@ -112,6 +118,17 @@ public final class KernelReader {
 
   private void settings(String name, List<String> keys, Namespace.Builder into)
       throws KernelException {
+    if (programs.runsLocally() && !Thread.currentThread().isVirtual()) {
+      try {
+        into.settings.putAll(
+            name.equals(KernelState.HOST)
+                ? sysctls(keys)
+                : NamespaceSockets.in(Path.of("/run/netns", name), () -> sysctls(keys)));
+        return;
+      } catch (IOException e) {
+        throw new KernelException("cannot read the kernel's network settings: " + e.getMessage());
+      }
+    }
     List<String> words = new ArrayList<>(List.of("sysctl", "-e"));
     words.addAll(keys);
     ProcessResult processResult =
@@ -122,6 +139,20 @@ public final class KernelReader {
         into.settings.put(line.substring(0, equals), line.substring(equals + 3).strip());
       }
     }
+  }
+
+  /** Reads those of the sysctls that exist in this thread's network namespace. */
+  static SortedMap<String, String> sysctls(List<String> names) throws IOException {
+    SortedMap<String, String> values = new TreeMap<>();
+    for (String name : names) {
+      // A sysctl file must be read in one call.
+      try (InputStream file = Files.newInputStream(Path.of("/proc/sys", name.replace('.', '/')))) {
+        values.put(name, new String(file.readNBytes(64), StandardCharsets.US_ASCII).strip());
+      } catch (NoSuchFileException _) {
+        // Its device or kernel module is absent.
+      }
+    }
+    return values;
   }
 
   void hostTables(Namespace.Builder into) throws KernelException {

@@ -3,10 +3,7 @@ package dev.swarm.worker.network;
 import dev.swarm.core.kernel.KernelState;
 import dev.swarm.core.kernel.Settings;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,14 +79,7 @@ final class KernelWatch implements AutoCloseable {
         ""
             + NetlinkSocket.nftGeneration()
                 .orElseThrow(() -> new IOException("nftables has no generation")));
-    for (String name : Settings.read(host)) {
-      // A sysctl file must be read in one call.
-      try (InputStream file = Files.newInputStream(Path.of("/proc/sys", name.replace('.', '/')))) {
-        values.add(new String(file.readNBytes(64), StandardCharsets.US_ASCII));
-      } catch (NoSuchFileException _) {
-        values.add("");
-      }
-    }
+    values.add(KernelReader.sysctls(Settings.read(host)).toString());
     return values;
   }
 
