@@ -102,25 +102,25 @@ final class Assemble {
           "-XX:MaxGCPauseMillis=100",
           "-Xms24m",
           "-XX:G1HeapRegionSize=1m",
-          // Keeps the heap at about twice the live data. By default, G1 doubles the heap whenever
-          // pauses take 1% of the time. A heap that is a fifth smaller saves an idle manager at
-          // most 5 MB, but lengthens a large cluster's pauses by 40%.
+          // Keeps the heap at about 1.5 times the live data. By default, G1 doubles the heap
+          // whenever
+          // pauses take 1% of the time.
           "-XX:+UnlockExperimentalVMOptions",
           "-XX:G1ExpandByPercentOfAvailable=0",
           "-XX:G1MaxNewSizePercent=30",
-          "-XX:MinHeapFreeRatio=55",
-          "-XX:MaxHeapFreeRatio=65",
+          "-XX:MinHeapFreeRatio=30",
+          "-XX:MaxHeapFreeRatio=40",
           // The adaptive threshold would start one marking cycle after another in so small a heap.
           "-XX:-G1UseAdaptiveIHOP",
-          "-XX:InitiatingHeapOccupancyPercent=50",
+          "-XX:InitiatingHeapOccupancyPercent=75",
           // Returns the heap of a past burst to the system after a minute without a collection.
           "-XX:G1PeriodicGCInterval=60000",
           // C2 and its profiling use more CPU than they save in a burst of a few minutes. They also
           // slow the first API calls and add 10 MB to an idle daemon.
           "-XX:TieredStopAtLevel=1",
-          // Compiles code that runs once per request after about 30 requests instead of 250. This
-          // cuts write latency by a quarter and costs 6 MB.
-          "-XX:CompileThresholdScaling=0.125",
+          // Compiles code that runs once per request after about 60 requests instead of 250, which
+          // lowers the latency of writes.
+          "-XX:CompileThresholdScaling=0.25",
           // Otherwise loaded classes and compiled code trigger collections.
           "-XX:MetaspaceSize=128m",
           "-XX:ReservedCodeCacheSize=240m",
@@ -169,11 +169,19 @@ final class Assemble {
       return;
     }
     Instant time = Instant.parse(arguments[2]);
-    link(home.resolve("runtime"));
+    try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
+      Future<Path> linked =
+          beside.submit(
+              () -> {
+                link(home.resolve("runtime"));
+                return home;
+              });
+      NativeLibraries.unpack(home);
+      Jars.slim(home.resolve("lib/client"));
+      Jars.slim(home.resolve("lib/daemon"));
+      linked.get();
+    }
     shorten(home.resolve("runtime/conf/security/java.security"));
-    NativeLibraries.unpack(home);
-    Jars.slim(home.resolve("lib/client"));
-    Jars.slim(home.resolve("lib/daemon"));
     launcher(source.resolve("swarm"), home);
     units(source.resolve("systemd"), home.resolve("systemd"));
     Files.copy(

@@ -348,6 +348,7 @@ class ArchitectureTest {
           // adapters
           "dev.swarm.host.SystemClock",
           "dev.swarm.host.NodeThreads",
+          "dev.swarm.worker.network.NftEvents", // blocks in a system call
           "dev.swarm.host.ThreadEventLoop",
           "dev.swarm.host.image.SelectiveExport", // the IDs of uploads
           "dev.swarm.manager.raft.ApplyLoop", // the Raft log's apply thread

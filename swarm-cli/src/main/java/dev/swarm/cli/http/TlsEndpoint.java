@@ -1,6 +1,7 @@
 package dev.swarm.cli.http;
 
 import dev.swarm.core.net.HostPort;
+import dev.swarm.host.http.HttpReply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

@@ -103,6 +103,8 @@ final class NativeServerSslContext extends SslContext {
       SslContext context =
           SslContextBuilder.forServer(self.key(), self.chain())
               .sslProvider(SslProvider.OPENSSL)
+              // The store stays in memory, and the default type would spend 0.1 s on its password.
+              .keyStoreType("JKS")
               .protocols("TLSv1.3", "TLSv1.2")
               .ciphers(jdk.cipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
               .applicationProtocolConfig(ALPN)
