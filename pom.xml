@@ -36,6 +36,7 @@
     <!-- Many unit tests wait for elections and timeouts, so several JVMs share the test classes.
          A module whose tests wait more or less sets its own number. FreePorts supports four. -->
     <module.test.forks>3</module.test.forks>
+    <module.test.options/>
     <test.forks>${module.test.forks}</test.forks>
     <!-- The profile "full" overrides these. -->
     <unit.timeout.seconds>1200</unit.timeout.seconds>
@@ -601,7 +602,7 @@
             <!-- Only C1 runs, as in the daemon: C2 costs these JVMs about as much as it saves. The
                  initial sizes avoid full collections, which can outlast an election timeout.
                  FreePorts reads test.fork. -->
-            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xms1g -Xmx2g -XX:MetaspaceSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
+            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xms1g -Xmx2g -XX:MetaspaceSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${module.test.options} -Dtest.fork=${surefire.forkNumber}</argLine>
             <systemPropertyVariables>
               <tests.full>${unit.full}</tests.full>
             </systemPropertyVariables>

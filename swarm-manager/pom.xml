@@ -15,6 +15,7 @@
   <properties>
     <module.name>swarm.manager</module.name>
     <module.test.forks>4</module.test.forks>
+    <module.test.options>-Djava.security.properties=src/test/native-crypto.security</module.test.options>
     <!-- SwarmNodeTest waits 40 s for certificates to expire, so it must not come last. -->
     <test.fixed.order>reversealphabetical</test.fixed.order>
   </properties>
@@ -148,6 +149,14 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
+      <!-- On other platforms it does not load, and the tests are slower. -->
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <version>${corretto-crypto.version}</version>
+      <classifier>linux-x86_64</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope> <!-- only for dev.swarm.testkit; a program's tests bring their own -->
@@ -246,6 +255,12 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>full</id>
+      <properties>
+        <module.test.options/>
+      </properties>
     </profile>
   </profiles>
 </project>

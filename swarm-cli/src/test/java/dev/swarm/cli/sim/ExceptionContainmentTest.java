@@ -41,7 +41,7 @@ class ExceptionContainmentTest {
   @MethodSource("everywhere")
   void injectedExceptionDoesNotAffectOtherServicesOrLeader(Supplier<ExceptionInjector> planting) {
     long thrown = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = 1; seed <= SEEDS && (TestSuite.FULL || thrown <= SEEDS); seed++) {
       ExceptionInjector exceptionInjector = planting.get();
       // The services must not need the controller that fails for all of them.
       Set<Feature> features = EnumSet.of(Feature.SERVICES, Feature.NODE_UPDATES, Feature.NETWORKS);

@@ -60,12 +60,13 @@ class InjectedBugTest {
   /** Returns where the search starts. An outdated value only costs time. */
   private static int firstSeed(InjectedBug bug) {
     return switch (bug) {
-      case DOUBLE_RUN -> 5;
-      case OVERLAPPING_REPLACEMENT, VOLUME_FORGOTTEN, NO_LAST_PASS -> 6;
+      case DOUBLE_RUN, JUDGED_BY_NEW_PERIOD -> 5;
+      case OVERLAPPING_REPLACEMENT, UNEXPLAINED_MOVE -> 6;
+      case VOLUME_FORGOTTEN, NO_LAST_PASS -> 14;
       case SCHEDULE_OVERLAPS -> 8;
       case UNCONFIRMED_READ -> 9;
       case DEAD_MANAGER -> 19;
-      case DRAIN_UNPACED_AFTER_ELECTION -> 47;
+      case DRAIN_UNPACED_AFTER_ELECTION -> 98;
       case DRAIN_LOST_IN_ELECTION -> 80;
       default -> 1;
     };
