@@ -713,14 +713,14 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
-            "dev.swarm.cli.node.engineapi.proxy", "dev.swarm.cli.node.engineapi.routes")
+            "dev.swarm.cli.node.engineapi.proxy", "dev.swarm.cli.node.engineapi.routes..")
         .check(CLASSES);
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.cli.node.engineapi.proxy")
         .should()
         .dependOnClassesThat()
-        .resideInAPackage("dev.swarm.cli.node.engineapi.routes")
+        .resideInAPackage("dev.swarm.cli.node.engineapi.routes..")
         .check(CLASSES);
   }
 

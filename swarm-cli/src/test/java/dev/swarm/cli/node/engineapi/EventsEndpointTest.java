@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Timestamp;
 import dev.swarm.cli.node.engineapi.http.HttpBodyCodec;
-import dev.swarm.cli.node.engineapi.routes.SwarmEventWatcher;
+import dev.swarm.cli.node.engineapi.routes.event.SwarmEventWatcher;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.Object;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
-import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
+import dev.swarm.cli.node.engineapi.routes.backend.LocalSwarmOperations;
 import dev.swarm.cli.node.engineapi.users.ManagerUsers;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthFacts;

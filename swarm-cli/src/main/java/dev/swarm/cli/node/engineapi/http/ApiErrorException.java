@@ -1,10 +1,8 @@
 package dev.swarm.cli.node.engineapi.http;
 
-import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
-
 /**
  * Thrown to answer an API request with an HTTP error status and a message for the user. Routes and
- * {@link LocalSwarmOperations} throw it. It has no stack trace.
+ * {@code LocalSwarmOperations} throw it. It has no stack trace.
  */
 public final class ApiErrorException extends RuntimeException {
   private static final long serialVersionUID = 1L;

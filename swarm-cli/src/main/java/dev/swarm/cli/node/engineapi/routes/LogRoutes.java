@@ -4,6 +4,7 @@ import com.google.protobuf.Timestamp;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.UnixTimestampCodec;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.deploy.StackNamespace;
 import docker.swarmkit.v1.ListServicesRequest;

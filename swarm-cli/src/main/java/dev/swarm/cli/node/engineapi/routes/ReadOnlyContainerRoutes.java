@@ -9,6 +9,8 @@ import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.HttpBodyCodec;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
+import dev.swarm.cli.node.engineapi.routes.network.EngineNetworkLookup;
+import dev.swarm.cli.node.engineapi.routes.network.NetworkIdTranslator;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

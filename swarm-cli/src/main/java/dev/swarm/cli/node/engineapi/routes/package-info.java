@@ -1,6 +1,6 @@
 /**
- * The Engine API routes that the daemon handles itself, one class per object kind, and their
- * interface to the local node.
+ * The tables of the Engine API routes that the daemon handles itself, and the read-only socket's
+ * routes. Each subpackage handles one subject.
  */
 @NullMarked
 package dev.swarm.cli.node.engineapi.routes;

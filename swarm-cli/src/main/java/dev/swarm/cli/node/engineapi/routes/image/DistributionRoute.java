@@ -1,0 +1,51 @@
+package dev.swarm.cli.node.engineapi.routes.image;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
+import dev.swarm.cli.node.engineapi.routes.network.EngineNetworkLookup;
+import dev.swarm.core.access.Role;
+import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.docker.PushedReference;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Serves {@code /distribution}, through which clients look up an image's digest in its registry.
+ */
+public record DistributionRoute(Optional<LocalEngineClient> engine) {
+  private static final String REGISTRY_AUTH = "X-Registry-Auth";
+
+  public void inspect(ApiExchange exchange) throws IOException {
+    String image = exchange.variable("image");
+    if (PushedReference.isPushed(image)) {
+      // The digest depends on the service's stack. Without one, Docker's client keeps the name.
+      exchange.reply(
+          200,
+          JsonNodeFactory.instance
+              .objectNode()
+              .set("Descriptor", JsonNodeFactory.instance.objectNode().put("digest", "")));
+      return;
+    }
+    if (exchange.caller().role() == Role.ADMIN) {
+      exchange.proxyToEngine();
+      return;
+    }
+
+    // A valid reference has no characters that could select another path of the engine.
+    Optional<String> flaw = ImageReference.flaw(image);
+    if (flaw.isPresent()) {
+      throw ApiErrorException.badRequest(flaw.get());
+    }
+    if (engine.isEmpty()) {
+      throw ApiErrorException.unavailable(
+          "cannot look up an image: this manager has no container engine");
+    }
+    String escaped = EngineNetworkLookup.escaped(image).replace("%2F", "/");
+    Map<String, String> headers =
+        exchange.header(REGISTRY_AUTH).map(auth -> Map.of(REGISTRY_AUTH, auth)).orElse(Map.of());
+    exchange.reply(200, engine.get().get("/distribution/" + escaped + "/json", headers));
+  }
+}

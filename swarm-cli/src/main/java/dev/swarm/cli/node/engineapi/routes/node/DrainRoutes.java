@@ -1,0 +1,34 @@
+package dev.swarm.cli.node.engineapi.routes.node;
+
+import dev.swarm.cli.json.DrainJsonMappings;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderRoutes;
+import dev.swarm.v1.DrainNodeRequest;
+import dev.swarm.v1.DrainsGrpc;
+import dev.swarm.v1.DrainsGrpc.DrainsBlockingStub;
+import dev.swarm.v1.GetDrainStatusRequest;
+import java.io.IOException;
+
+/** Serves {@code /nodes/{id}/drain}, which starts a graceful drain and reports its progress. */
+public final class DrainRoutes extends LeaderRoutes<DrainsBlockingStub> {
+  public DrainRoutes(LeaderGrpcClient swarm) {
+    super(swarm, DrainsGrpc::newBlockingStub);
+  }
+
+  public void start(ApiExchange apiExchange) throws IOException {
+    DrainNodeRequest options = apiExchange.body(DrainJsonMappings.REQUEST, DrainNodeRequest.class);
+    DrainNodeRequest request = options.toBuilder().setNodeId(nodeId(apiExchange)).build();
+    apiExchange.reply(200, DrainJsonMappings.STATUS.write(leader().drainNode(request)));
+  }
+
+  public void status(ApiExchange apiExchange) throws IOException {
+    GetDrainStatusRequest request =
+        GetDrainStatusRequest.newBuilder().setNodeId(nodeId(apiExchange)).build();
+    apiExchange.reply(200, DrainJsonMappings.STATUS.write(leader().getDrainStatus(request)));
+  }
+
+  private String nodeId(ApiExchange apiExchange) {
+    return swarm.node(apiExchange.variable("id")).getId();
+  }
+}

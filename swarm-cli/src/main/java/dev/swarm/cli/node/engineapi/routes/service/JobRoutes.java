@@ -1,0 +1,33 @@
+package dev.swarm.cli.node.engineapi.routes.service;
+
+import dev.swarm.cli.json.JobJsonMappings;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderRoutes;
+import dev.swarm.v1.JobsGrpc;
+import dev.swarm.v1.JobsGrpc.JobsBlockingStub;
+import dev.swarm.v1.ListRunsRequest;
+import dev.swarm.v1.RunJobRequest;
+import java.io.IOException;
+
+/** The routes that start and list the runs of a scheduled job. */
+public final class JobRoutes extends LeaderRoutes<JobsBlockingStub> {
+  public JobRoutes(LeaderGrpcClient swarm) {
+    super(swarm, JobsGrpc::newBlockingStub);
+  }
+
+  public void run(ApiExchange exchange) throws IOException {
+    RunJobRequest request =
+        RunJobRequest.newBuilder()
+            .setServiceId(serviceId(exchange))
+            .setRequestId(exchange.parameter("request").orElse(""))
+            .build();
+    exchange.reply(201, JobJsonMappings.RUN.write(leader().runJob(request)));
+  }
+
+  public void list(ApiExchange exchange) throws IOException {
+    ListRunsRequest request =
+        ListRunsRequest.newBuilder().setServiceId(serviceId(exchange)).build();
+    exchange.reply(200, JobJsonMappings.RUNS.write(leader().listRuns(request)));
+  }
+}

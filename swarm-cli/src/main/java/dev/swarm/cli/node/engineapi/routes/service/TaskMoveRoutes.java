@@ -1,0 +1,56 @@
+package dev.swarm.cli.node.engineapi.routes.service;
+
+import dev.swarm.cli.json.TaskMoveJsonMappings;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderRoutes;
+import dev.swarm.v1.ListMovesRequest;
+import dev.swarm.v1.ListMovesResponse;
+import dev.swarm.v1.RebalanceRequest;
+import dev.swarm.v1.RestartServiceRequest;
+import dev.swarm.v1.TaskMovesGrpc;
+import dev.swarm.v1.TaskMovesGrpc.TaskMovesBlockingStub;
+import java.io.IOException;
+
+/** The routes that rebalance and restart services, and report the progress. */
+public final class TaskMoveRoutes extends LeaderRoutes<TaskMovesBlockingStub> {
+  public TaskMoveRoutes(LeaderGrpcClient swarm) {
+    super(swarm, TaskMovesGrpc::newBlockingStub);
+  }
+
+  public void rebalance(ApiExchange apiExchange) throws IOException {
+    RebalanceRequest.Builder request =
+        apiExchange.body(TaskMoveJsonMappings.REBALANCE, RebalanceRequest.class).toBuilder();
+    for (int i = 0; i < request.getServiceIdsCount(); i++) {
+      request.setServiceIds(i, swarm.service(request.getServiceIds(i), false).getId());
+    }
+    apiExchange.reply(200, TaskMoveJsonMappings.PLAN.write(leader().rebalance(request.build())));
+  }
+
+  public void restart(ApiExchange apiExchange) throws IOException {
+    RestartServiceRequest.Builder request =
+        RestartServiceRequest.newBuilder().setServiceId(serviceId(apiExchange));
+    apiExchange.parameter("node").ifPresent(node -> request.setNodeId(swarm.node(node).getId()));
+    apiExchange.reply(
+        200, TaskMoveJsonMappings.PLAN.write(leader().restartService(request.build())));
+  }
+
+  public void progress(ApiExchange apiExchange) throws IOException {
+    ListMovesRequest.Builder request =
+        ListMovesRequest.newBuilder().setSinceMillis(since(apiExchange));
+    String service = serviceId(apiExchange);
+    ListMovesResponse progress = leader().listMoves(request.setServiceId(service).build());
+    apiExchange.reply(200, TaskMoveJsonMappings.PROGRESS.write(progress));
+  }
+
+  private static long since(ApiExchange apiExchange) {
+    String text = apiExchange.parameter("since").orElse("0");
+    if (!text.matches("\\d{1,18}")) {
+      throw ApiErrorException.badRequest(
+          "invalid value for since: it must be the StartedAtMillis of a rebalance or restart"
+              + " response");
+    }
+    return Long.parseLong(text);
+  }
+}

@@ -1,0 +1,5 @@
+/** Routes for services, their updates and their runs. */
+@NullMarked
+package dev.swarm.cli.node.engineapi.routes.service;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,98 @@
+package dev.swarm.cli.node.engineapi.routes.stack;
+
+import dev.swarm.cli.json.DeployJsonMappings;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderRoutes;
+import dev.swarm.cli.node.engineapi.routes.network.NetworkRoutes;
+import dev.swarm.core.deploy.DeployRequests;
+import dev.swarm.node.client.StackDeploy;
+import dev.swarm.node.client.Stacks;
+import dev.swarm.node.client.SwarmClient;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeploysGrpc;
+import dev.swarm.v1.DeploysGrpc.DeploysBlockingStub;
+import dev.swarm.v1.GetDeployRequest;
+import dev.swarm.v1.ServiceProgressRequest;
+import java.io.IOException;
+import java.util.Locale;
+
+/** Routes that deploy a stack, plan a deploy, and report the progress of deploys and services. */
+public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
+  /** JSON has the data of secrets and configs in Base64. */
+  private static final int BODY_BYTES_MAX = 2 * DeployRequests.BYTES_MAX;
+
+  private final NetworkRoutes networks;
+
+  public DeployRoutes(LeaderGrpcClient swarm, NetworkRoutes networks) {
+    super(swarm, DeploysGrpc::newBlockingStub);
+    this.networks = networks;
+  }
+
+  public void deploy(ApiExchange exchange) throws IOException {
+    Stacks stacks = stacks();
+    DeployRequest request = request(exchange);
+    networks.requireNoLocal(request.getSpec().getNetworksList());
+    exchange.reply(200, DeployJsonMappings.RESPONSE.write(stacks.deploy(request).response()));
+  }
+
+  public void plan(ApiExchange exchange) throws IOException {
+    exchange.reply(200, DeployJsonMappings.PLAN.write(stacks().plan(request(exchange))));
+  }
+
+  public void cancel(ApiExchange exchange) throws IOException {
+    boolean rollback = exchange.strictFlag("rollback");
+    StackDeploy deploy = stacks().latestDeploy(stackName(exchange));
+    exchange.reply(
+        200,
+        DeployJsonMappings.STATUS.write(
+            rollback ? deploy.cancelAndRollBack().response().getStatus() : deploy.cancel()));
+  }
+
+  public void status(ApiExchange exchange) throws IOException {
+    GetDeployRequest request =
+        GetDeployRequest.newBuilder()
+            .setStack(stackName(exchange))
+            .setId(exchange.parameter("id").orElse(""))
+            .build();
+    exchange.reply(200, DeployJsonMappings.STATUS.write(leader().getDeploy(request)));
+  }
+
+  public void serviceProgress(ApiExchange exchange) throws IOException {
+    ServiceProgressRequest.Builder request =
+        ServiceProgressRequest.newBuilder()
+            .setExpectsRollback(exchange.strictFlag("rollback"))
+            .setFailsOnCrashLoop(exchange.strictFlag("crashLoop"));
+    try {
+      exchange.parameter("since").map(Long::parseUnsignedLong).ifPresent(request::setSince);
+      exchange.parameter("rollout").map(Long::parseUnsignedLong).ifPresent(request::setRollout);
+      exchange
+          .parameter("goal")
+          .map(goal -> ServiceProgressRequest.Goal.valueOf(goal.toUpperCase(Locale.ROOT)))
+          .ifPresent(request::setGoal);
+    } catch (IllegalArgumentException e) {
+      throw ApiErrorException.badRequest(
+          "since and rollout must be versions of the service, and goal must be converged, started,"
+              + " running or completed");
+    }
+    request.setServiceId(serviceId(exchange));
+    exchange.reply(
+        200,
+        DeployJsonMappings.SERVICE_PROGRESS.write(leader().getServiceProgress(request.build())));
+  }
+
+  /** The Java client streams a large request, and repeats it after a leader change. */
+  private Stacks stacks() {
+    var _ = swarm.channel(); // fails immediately unless this node is a manager
+    return SwarmClient.of(swarm.channels()).stacks();
+  }
+
+  private static DeployRequest request(ApiExchange exchange) throws IOException {
+    return DeployJsonMappings.REQUEST
+        .readAs(DeployRequest.class, exchange.largeBody(BODY_BYTES_MAX))
+        .toBuilder()
+        .setStack(stackName(exchange))
+        .build();
+  }
+}
