@@ -32,7 +32,8 @@ class ManualExamplesTest {
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
   private static final String WORD = "(?:'[^']*'|\"[^\"]*\"|[^\\s'\"|&;<>#)])++";
   private static final Pattern COMMAND =
-      Pattern.compile("(?m)(?:^ *|[$|&] |\\* root |quick/swarm/bin/|\\()swarm((?: +" + WORD + ")++)");
+      Pattern.compile(
+          "(?m)(?:^ *|[$|&] |\\* root |quick/swarm/bin/|\\()swarm((?: +" + WORD + ")++)");
   private static final Pattern COMPOSE = Pattern.compile("(?m)^services:$");
 
   /** The pages whose files are for {@code compose up}; the others' are for {@code stack deploy}. */
@@ -154,7 +155,7 @@ class ManualExamplesTest {
       CommandLineParser.parse(command.flags(), command.flagsFirst(), arguments);
       return Optional.empty();
     } catch (UsageError e) {
-      return Optional.of(e.getMessage());
+      return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
