@@ -12,6 +12,7 @@ import dev.swarm.v1.ReceiverInfo;
 import dev.swarm.v1.ReceiverName;
 import dev.swarm.v1.ReceiverSpec;
 import dev.swarm.v1.SilenceRequest;
+import dev.swarm.worker.api.InvalidRequestException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

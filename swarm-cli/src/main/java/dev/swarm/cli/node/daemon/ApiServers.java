@@ -7,7 +7,7 @@ import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles.PendingReload;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.cli.node.engineapi.proxy.UnixSocketEngineClient;
-import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
+import dev.swarm.cli.node.engineapi.routes.backend.SwarmNodeApiAdapter;
 import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.tasksocket.DockerSocketMountRedirector;
 import dev.swarm.cli.node.tasksocket.SocketRemounter;

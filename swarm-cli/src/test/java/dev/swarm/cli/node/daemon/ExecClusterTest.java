@@ -19,7 +19,7 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.http.UpgradedConnection;
 import dev.swarm.cli.node.daemon.FakeExecEngine.FakeCommand;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
-import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
+import dev.swarm.cli.node.engineapi.routes.backend.SwarmNodeApiAdapter;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.wire.ExecProtocol;
 import dev.swarm.host.SystemClock;

@@ -11,7 +11,7 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
 import dev.swarm.cli.node.engineapi.EngineApiServer.ListenAddresses;
-import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
+import dev.swarm.cli.node.engineapi.routes.backend.SwarmNodeApiAdapter;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.worker.api.LocalNodeStatus;

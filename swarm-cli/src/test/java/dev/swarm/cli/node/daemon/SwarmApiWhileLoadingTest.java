@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
-import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
+import dev.swarm.cli.node.engineapi.routes.backend.SwarmNodeApiAdapter;
 import dev.swarm.host.SystemClock;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.worker.api.LocalNodeStatus;

@@ -20,7 +20,7 @@ import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.dashboard.OneTimeLinkAuth;
 import dev.swarm.cli.node.engineapi.AuditRecorder;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
-import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
+import dev.swarm.cli.node.engineapi.routes.backend.SwarmNodeApiAdapter;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.host.SystemClock;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.manager.micrometer.ServiceGauges;
+import dev.swarm.v1.Problem;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -77,6 +78,12 @@ class NodeMetricsTest {
     }
   }
 
+  private static String scrapeProblem() {
+    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    new ServiceGauges(registry).updateProblems(List.of(Problem.getDefaultInstance()));
+    return registry.scrape();
+  }
+
   private static String scrapeServices(ServiceHealth... updates) {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     ServiceGauges gauges = new ServiceGauges(registry);
@@ -115,7 +122,8 @@ class NodeMetricsTest {
   @ValueSource(strings = {"metrics/alerts.yml", "metrics/dashboard.json", "metrics.md"})
   void metricsNamedInTheDocsExist(String file) throws IOException {
     try (NodeMetrics metrics = metrics()) {
-      Set<String> there = found(SERIES, metrics.scrape() + scrapeServices(service("web", 3)));
+      Set<String> there =
+          found(SERIES, metrics.scrape() + scrapeServices(service("web", 3)) + scrapeProblem());
       // This metric is registered only after the first request.
       there.add("swarm_api_requests_seconds_count");
       Set<String> missing = found(NAMED, Files.readString(docs().resolve(file)));

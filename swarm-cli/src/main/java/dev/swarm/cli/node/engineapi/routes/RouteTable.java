@@ -44,6 +44,7 @@ import dev.swarm.cli.node.engineapi.routes.stack.RevisionRoutes;
 import dev.swarm.cli.node.engineapi.routes.stack.SecretOperations;
 import dev.swarm.cli.node.engineapi.routes.stack.SecretOrConfigRoutes;
 import dev.swarm.cli.node.engineapi.routes.task.ExecRoute;
+import dev.swarm.cli.node.engineapi.routes.task.LogRoutes;
 import dev.swarm.cli.node.engineapi.routes.task.TaskRoutes;
 import dev.swarm.cli.node.engineapi.users.UserPort;
 import dev.swarm.core.port.Clock;

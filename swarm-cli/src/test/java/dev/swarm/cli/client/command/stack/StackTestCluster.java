@@ -14,7 +14,7 @@ import dev.swarm.cli.node.daemon.InProcessNodes;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.node.engineapi.http.HostFacts;
-import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
+import dev.swarm.cli.node.engineapi.routes.backend.SwarmNodeApiAdapter;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;

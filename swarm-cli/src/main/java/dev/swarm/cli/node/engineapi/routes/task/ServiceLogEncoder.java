@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.engineapi.routes;
+package dev.swarm.cli.node.engineapi.routes.task;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.cli.json.ApiTimeFormatter;

@@ -1,8 +1,7 @@
-package dev.swarm.cli.node.engineapi.routes;
+package dev.swarm.cli.node.engineapi.routes.backend;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.SwarmExceptionMapper;
-import dev.swarm.cli.node.engineapi.routes.backend.LocalSwarmOperations;
 import dev.swarm.cli.node.engineapi.users.ManagerUsers;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.port.Clock;

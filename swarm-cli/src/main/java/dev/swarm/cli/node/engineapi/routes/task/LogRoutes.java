@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.engineapi.routes;
+package dev.swarm.cli.node.engineapi.routes.task;
 
 import com.google.protobuf.Timestamp;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
@@ -24,19 +24,19 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** Serves the logs of services, tasks and stacks. */
-final class LogRoutes {
+public final class LogRoutes {
   private static final int MULTIPLEXED_TYPE_SINCE = 42;
   private static final Duration PERMISSION_TIMEOUT = Duration.ofMillis(500);
 
   private final LeaderGrpcClient swarm;
   private final Context serving;
 
-  LogRoutes(LeaderGrpcClient swarm, Context serving) {
+  public LogRoutes(LeaderGrpcClient swarm, Context serving) {
     this.swarm = swarm;
     this.serving = serving;
   }
 
-  void ofService(ApiExchange apiExchange) throws IOException {
+  public void ofService(ApiExchange apiExchange) throws IOException {
     var options = options(apiExchange);
     Service service = swarm.service(apiExchange.variable("id"), false);
     stream(
@@ -46,14 +46,14 @@ final class LogRoutes {
         options);
   }
 
-  void ofTask(ApiExchange apiExchange) throws IOException {
+  public void ofTask(ApiExchange apiExchange) throws IOException {
     var options = options(apiExchange);
     Task task = swarm.task(apiExchange.variable("id"));
     stream(apiExchange, task.getSpec(), LogSelector.newBuilder().addTaskIds(task.getId()), options);
   }
 
   /** Streams the logs of the stack's current services. Always multiplexed, even with a TTY. */
-  void ofStack(ApiExchange apiExchange) throws IOException {
+  public void ofStack(ApiExchange apiExchange) throws IOException {
     var options = options(apiExchange);
     String stack = apiExchange.variable("name");
     if (stack.isBlank()) {

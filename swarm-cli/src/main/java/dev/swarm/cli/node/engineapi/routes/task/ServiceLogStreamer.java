@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.engineapi.routes;
+package dev.swarm.cli.node.engineapi.routes.task;
 
 import dev.swarm.cli.node.engineapi.http.ClientDisconnectDetector;
 import dev.swarm.cli.node.engineapi.http.GrpcToHttpErrorMapper;
