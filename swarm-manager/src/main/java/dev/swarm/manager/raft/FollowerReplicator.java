@@ -143,7 +143,7 @@ final class FollowerReplicator extends LogAppenderBase {
       return;
     }
     TermIndex firstAvailable = shouldNotifyToInstallSnapshot();
-    if (firstAvailable != null) {
+    if (firstAvailable != null && !hasSnapshotJustBefore(firstAvailable)) {
       sendSnapshotNotice(firstAvailable);
       return;
     }
@@ -159,6 +159,14 @@ final class FollowerReplicator extends LogAppenderBase {
         () -> entriesUnderWay = false,
         reply -> handleEntries(request, reply, sent),
         this::failed);
+  }
+
+  /** Ratis would keep sending such a follower the notice, as the previous entry was purged. */
+  private boolean hasSnapshotJustBefore(TermIndex firstAvailable) {
+    FollowerInfo follower = getFollower();
+    return follower.hasAttemptedToInstallSnapshot()
+        && follower.getNextIndex() == firstAvailable.getIndex()
+        && follower.getSnapshotIndex() + 1 == firstAvailable.getIndex();
   }
 
   /**
@@ -229,6 +237,9 @@ final class FollowerReplicator extends LogAppenderBase {
    * resends acknowledged entries, but a follower that was restored from a disk snapshot lacks some.
    */
   private void rewind(long sent, long wanted) {
+    if (wanted == sent) {
+      pauseForSnapshot(); // it is still fetching an earlier leader's snapshot
+    }
     boolean lost = wanted <= getFollower().getMatchIndex() && wanted != sent;
     getFollower().setNextIndex(lost ? wanted : getNextIndexForInconsistency(sent, wanted));
   }

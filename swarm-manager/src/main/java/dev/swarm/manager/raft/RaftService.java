@@ -14,13 +14,11 @@ import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -40,7 +38,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   private final Supplier<Optional<RaftServer>> server;
   private final Supplier<Optional<Snapshots>> snapshots;
   private final CatchUpTracker catchUpTracker;
-  private final Semaphore snapshotNotice = new Semaphore(1);
+  private final SnapshotNotices snapshotNotices = new SnapshotNotices();
   private CompletableFuture<?> lastAppend = CompletableFuture.completedFuture(null);
   private @Nullable RaftServer lastServer;
 
@@ -121,6 +119,9 @@ final class RaftService extends RaftGrpc.RaftImplBase {
               if (failure == null && reply.getResult() == AppendResult.SUCCESS) {
                 catchUpTracker.onLeaderMessage(append.getLeaderTerm(), committed(append));
               }
+              if (failure == null && append.getEntriesCount() > 0) {
+                snapshotNotices.afterEntries(raft, append, reply.getResult());
+              }
             });
   }
 
@@ -139,25 +140,10 @@ final class RaftService extends RaftGrpc.RaftImplBase {
     reply(
         executors.control(),
         observer,
-        raft -> done(install(raft, InstallSnapshotRequestProto.parseFrom(payload(request)))));
-  }
-
-  /**
-   * Passes one InstallSnapshot request at a time to Ratis, which rewrites its voter file for each,
-   * without a lock and through one shared temporary file. Requests overlap if a slow disk makes the
-   * leader time out. An overlapping request is rejected, because waiting would block the heartbeat
-   * threads; the leader resends it.
-   */
-  private InstallSnapshotReplyProto install(RaftServer raft, InstallSnapshotRequestProto notice)
-      throws IOException {
-    if (!snapshotNotice.tryAcquire()) {
-      throw new IOException("this manager is still handling the previous Raft snapshot notice");
-    }
-    try {
-      return raft.installSnapshot(notice);
-    } finally {
-      snapshotNotice.release();
-    }
+        raft ->
+            done(
+                snapshotNotices.deliver(
+                    raft, InstallSnapshotRequestProto.parseFrom(payload(request)))));
   }
 
   @Override

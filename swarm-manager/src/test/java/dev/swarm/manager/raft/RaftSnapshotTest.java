@@ -7,10 +7,12 @@ import dev.swarm.core.port.StateMachine.SnapshotRule;
 import dev.swarm.manager.raft.RaftOptions.Start;
 import dev.swarm.manager.raft.RaftTestCluster.Manager;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -36,6 +38,64 @@ class RaftSnapshotTest {
       assertEquals(1, again.stateMachine().restores());
       assertEquals(RatisLogTest.numbered(0, 105), again.stateMachine().entries());
     }
+  }
+
+  @Test
+  void followerCatchesUpIfItsSnapshotEndsJustBeforeTheLeadersLog() throws IOException {
+    try (var cluster = new RaftTestCluster(directory, o -> o.withSnapshots(20, 1 << 30, 1, 0))) {
+      Manager one = cluster.bootstrap("one");
+      Manager two = cluster.join("two");
+      cluster.join("three");
+      RatisLogTest.numbered(0, 20).forEach(one::propose);
+      cluster.awaitSnapshot("three");
+      cluster.stop("three");
+      leadAndCompact(cluster, two);
+      cluster.start("three", Start.RESTART).stateMachine().awaitEntry("after compaction");
+    }
+  }
+
+  @Test
+  void followerCatchesUpIfTheLeaderChangesWhileItFetchesASnapshot() throws Exception {
+    try (var cluster = new RaftTestCluster(directory, o -> o.withSnapshots(20, 1 << 30, 1, 0))) {
+      Manager one = cluster.bootstrap("one");
+      one.stateMachine().setRule(new SnapshotRule(1 << 30, 0));
+      Manager two = cluster.join("two");
+      cluster.join("three");
+      cluster.stop("three");
+      RatisLogTest.numbered(0, 5).forEach(one::propose);
+      leadAndCompact(cluster, two);
+      var fetching = new CompletableFuture<Void>();
+      cluster.beforeSnapshotRead =
+          () -> {
+            fetching.complete(null);
+            one.stateMachine().awaitEntry("from the new leader");
+          };
+      Manager three = cluster.start("three", Start.RESTART);
+      RaftTestCluster.done(fetching);
+      RaftTestCluster.done(two.log().transferLeadership("one"));
+      one.stateMachine().awaitLeading();
+      one.propose("from the new leader");
+      three.stateMachine().awaitEntry("from the new leader");
+      assertEquals(one.stateMachine().entries(), three.stateMachine().entries());
+    }
+  }
+
+  /** A new term starts a new segment, so {@code next} can delete all earlier entries. */
+  private static void leadAndCompact(RaftTestCluster cluster, Manager next) {
+    RaftTestCluster.done(cluster.leader().log().transferLeadership(next.peer().id()));
+    next.stateMachine().awaitLeading();
+    eventually(
+        "a compacted log",
+        () -> {
+          next.propose("filler");
+          try (var files = Files.walk(cluster.home(next.peer().id()))) {
+            return files.noneMatch(
+                file -> file.getFileName().toString().matches("log_(0-.*|inprogress_0)"));
+          } catch (IOException | UncheckedIOException deletedMeanwhile) {
+            return false;
+          }
+        });
+    next.propose("after compaction");
   }
 
   @Test
@@ -148,7 +208,7 @@ class RaftSnapshotTest {
         sum += file.toFile().length();
       }
       return sum;
-    } catch (IOException | java.io.UncheckedIOException e) {
+    } catch (IOException | UncheckedIOException e) {
       return Long.MAX_VALUE; // A file was deleted during the scan.
     }
   }

@@ -5,7 +5,11 @@ import dev.swarm.manager.raft.RaftOptions.Start;
 import dev.swarm.manager.raft.storage.DataKeys;
 import dev.swarm.manager.raft.storage.Sealer;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
@@ -47,6 +51,20 @@ final class RaftTestCluster implements AutoCloseable {
     }
   }
 
+  /** Runs before a manager sends a piece of its snapshot. */
+  volatile Runnable beforeSnapshotRead = () -> {};
+
+  private final class CallObserver implements ServerInterceptor {
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      if (call.getMethodDescriptor().getFullMethodName().endsWith("/ReadSnapshot")) {
+        beforeSnapshotRead.run();
+      }
+      return next.startCall(call, headers);
+    }
+  }
+
   Path home(String id) {
     return directory.resolve(id);
   }
@@ -78,6 +96,7 @@ final class RaftTestCluster implements AutoCloseable {
     Server port =
         InProcessServerBuilder.forName(peer(id).address())
             .addService(log.service())
+            .intercept(new CallObserver())
             .build()
             .start();
     var manager = new Manager(peer(id), log, new RecordingStateMachine(), port);
