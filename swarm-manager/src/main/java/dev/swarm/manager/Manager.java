@@ -84,6 +84,7 @@ import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.manager.servicelogs.LogBrokerService;
 import dev.swarm.manager.tls.Authority;
 import dev.swarm.manager.tls.Caller;
+import dev.swarm.manager.tls.CallerAddress;
 import dev.swarm.manager.tls.LocalCallers;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
@@ -585,7 +586,9 @@ public final class Manager implements AutoCloseable {
   /** Opens another channel like {@link #localChannel}, which the caller must shut down. */
   @PublicApi.Excluded
   public ManagedChannel openLocalChannel() {
-    return InProcessChannelBuilder.forName(localName).build();
+    return InProcessChannelBuilder.forName(localName)
+        .intercept(CallerAddress.ofThisMachine())
+        .build();
   }
 
   /** Returns what a server outside the library needs to authenticate this swarm's users. */

@@ -212,20 +212,11 @@ final class LocalManagerRunner implements ManagerRole {
     return running().filter(Manager::leads).map(own -> own.link(nodeId()));
   }
 
-  /**
-   * Whether this node's manager can forward calls to a leader on another node. False while it is
-   * being demoted.
-   */
-  @Override
-  public boolean forwardsToLeader() {
-    return running()
-        .filter(own -> own.otherLeader().isPresent() && !isBeingDemoted(own))
-        .isPresent();
-  }
-
   @Override
   public Optional<ManagedChannel> openChannelIfFollower() {
-    return running().filter(_ -> forwardsToLeader()).map(Manager::openLocalChannel);
+    return running()
+        .filter(own -> own.otherLeader().isPresent() && !isBeingDemoted(own))
+        .map(Manager::openLocalChannel);
   }
 
   private boolean isBeingDemoted(Manager own) {

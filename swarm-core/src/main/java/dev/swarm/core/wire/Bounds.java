@@ -1,20 +1,19 @@
 package dev.swarm.core.wire;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Size limits for received protobuf messages: the bytes and element count of each field, and the
  * total size of unknown fields. Map entries have a size limit only if {@code special} sets one.
  * Timestamps and durations must also be valid. These checks run before a message is used; semantic
  * validation follows later.
- *
- * @param textBytesMax the default limit for a string or bytes field
- * @param elementsMax the default limit for a list or map
- * @param special per-field overrides, by full field name
  */
-public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> special) {
+public final class Bounds {
   private static final String V1 = "docker.swarmkit.v1.";
 
   /** The limits of one field: bytes per string or message, and elements per list. */
@@ -73,6 +72,24 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
    * object's own validation also applies.
    */
   public static final Bounds OF_PEOPLE = new Bounds(2 << 20, 20_000, Map.of());
+
+  /** The default limit for a string or bytes field. */
+  final int textBytesMax;
+
+  /** The default limit for a list or map. */
+  final int elementsMax;
+
+  /** Overrides, by full field name. */
+  final Map<String, Limit> special;
+
+  /** By message type and tag. Threads may race to store the same rule. */
+  final Map<Descriptor, BoundsCheck.@Nullable Rule[]> rules = new ConcurrentHashMap<>();
+
+  public Bounds(int textBytesMax, int elementsMax, Map<String, Limit> special) {
+    this.textBytesMax = textBytesMax;
+    this.elementsMax = elementsMax;
+    this.special = special;
+  }
 
   private static Map.Entry<String, Limit> text(String field, int bytesMax) {
     return Map.entry(V1 + field, new Limit(bytesMax, 1));

@@ -21,9 +21,20 @@ import org.jspecify.annotations.Nullable;
 final class BoundsCheck {
   private static final int UNKNOWN_BYTES_MAX = 16 << 10;
 
+  /** Tags below this one fit one byte, which schemas give to their frequent fields. */
+  private static final int FREQUENT_TAGS = 128;
+
   private final Bounds bounds;
   private final byte[] bytes;
   private final CodedInputStream in;
+
+  /** What applies to a field. Asking its descriptor for each value would double the time. */
+  record Rule(
+      FieldDescriptor field,
+      boolean packed,
+      @Nullable Descriptor nested,
+      int bytesMax,
+      int elementsMax) {}
 
   private BoundsCheck(Bounds bounds, byte[] bytes) {
     this.bounds = bounds;
@@ -42,34 +53,59 @@ final class BoundsCheck {
 
   private Optional<String> fields(Descriptor type) throws IOException {
     int start = in.getTotalBytesRead();
+    @Nullable Rule[] seen = bounds.rules.computeIfAbsent(type, _ -> new Rule[FREQUENT_TAGS]);
     for (int tag = in.readTag(); tag != 0; ) {
-      FieldDescriptor field = known(type, tag);
-      if (field == null) {
+      Rule rule = rule(type, tag, seen);
+      if (rule == null) {
         return unknownFields(tag, start);
       }
-      Bounds.Limit limit = bounds.special().get(field.getFullName());
-      int bytesMax = limit == null ? usualBytesMax(field) : limit.bytesMax();
+      FieldDescriptor field = rule.field();
       int elements = 0;
       for (int first = tag; tag == first; tag = in.readTag()) {
-        if (field.isPackable() && isDelimited(tag)) {
+        if (rule.packed()) {
           elements += packedElements(field);
         } else {
           elements++;
-          Optional<String> problem = value(field, tag, bytesMax);
+          Optional<String> problem = value(rule, tag);
           if (problem.isPresent()) {
             return problem;
           }
         }
         start = in.getTotalBytesRead();
       }
-      int elementsMax = limit == null ? bounds.elementsMax() : limit.elementsMax();
-      if (field.isRepeated() && elements > elementsMax) {
+      if (elements > rule.elementsMax() && field.isRepeated()) {
         return Optional.of(
             "%s has %d elements: at most %d are allowed"
-                .formatted(name(field), elements, elementsMax));
+                .formatted(name(field), elements, rule.elementsMax()));
       }
     }
     return Optional.empty();
+  }
+
+  private @Nullable Rule rule(Descriptor type, int tag, @Nullable Rule[] seen) {
+    if (tag < 0 || tag >= seen.length) {
+      return rule(type, tag);
+    }
+    if (seen[tag] == null) {
+      seen[tag] = rule(type, tag);
+    }
+    return seen[tag];
+  }
+
+  private @Nullable Rule rule(Descriptor type, int tag) {
+    FieldDescriptor field = known(type, tag);
+    if (field == null) {
+      return null;
+    }
+    Bounds.Limit limit = bounds.special.get(field.getFullName());
+    // Map keys and values are not checked separately. An entry has a size limit only if its map
+    // field has an override in Bounds.
+    return new Rule(
+        field,
+        field.isPackable() && isDelimited(tag),
+        isMessage(field) && !field.isMapField() ? field.getMessageType() : null,
+        limit == null ? usualBytesMax(field) : limit.bytesMax(),
+        limit == null ? bounds.elementsMax : limit.elementsMax());
   }
 
   /** Returns null for an unknown field, which includes a known number with the wrong wire type. */
@@ -88,7 +124,7 @@ final class BoundsCheck {
 
   /** A nested message has no default size limit; its fields do. */
   private int usualBytesMax(FieldDescriptor field) {
-    return isMessage(field) ? Integer.MAX_VALUE : bounds.textBytesMax();
+    return isMessage(field) ? Integer.MAX_VALUE : bounds.textBytesMax;
   }
 
   private static boolean isMessage(FieldDescriptor field) {
@@ -130,23 +166,23 @@ final class BoundsCheck {
     return elements;
   }
 
-  private Optional<String> value(FieldDescriptor field, int tag, int bytesMax) throws IOException {
+  private Optional<String> value(Rule rule, int tag) throws IOException {
+    FieldDescriptor field = rule.field();
     if (!isDelimited(tag)) {
       in.skipField(tag);
       return Optional.empty();
     }
     int size = in.readRawVarint32();
-    if (size > bytesMax) {
+    if (size > rule.bytesMax()) {
       return Optional.of(
-          "%s has %d bytes: at most %d are allowed".formatted(name(field), size, bytesMax));
+          "%s has %d bytes: at most %d are allowed".formatted(name(field), size, rule.bytesMax()));
     }
-    // Map keys and values are not checked separately. An entry has a size limit only if its map
-    // field has an override in Bounds.
-    if (!isMessage(field) || field.isMapField()) {
+    Descriptor type = rule.nested();
+    if (type == null) {
       in.skipRawBytes(size);
       return Optional.empty();
     }
-    Descriptor type = field.getMessageType();
+
     int at = in.getTotalBytesRead();
     if (type == Timestamp.getDescriptor()
         && !Durations.isValid(Timestamp.parser().parseFrom(bytes, at, size))) {

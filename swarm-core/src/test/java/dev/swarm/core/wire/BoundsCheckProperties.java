@@ -120,8 +120,8 @@ class BoundsCheckProperties {
   private static boolean isWithinLimits(FieldDescriptor field, Object value) {
     boolean nested = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
     Bounds.Limit usual =
-        new Bounds.Limit(nested ? Integer.MAX_VALUE : BOUNDS.textBytesMax(), BOUNDS.elementsMax());
-    Bounds.Limit limit = BOUNDS.special().getOrDefault(field.getFullName(), usual);
+        new Bounds.Limit(nested ? Integer.MAX_VALUE : BOUNDS.textBytesMax, BOUNDS.elementsMax);
+    Bounds.Limit limit = BOUNDS.special.getOrDefault(field.getFullName(), usual);
     return switch (value) {
       case List<?> list ->
           list.size() <= limit.elementsMax()

@@ -7,9 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.server.RaftServer;
@@ -50,6 +53,7 @@ final class FollowerReplicator extends LogAppenderBase {
   private final Semaphore signals = new Semaphore(0);
   private volatile boolean entriesUnderWay;
   private volatile boolean filling;
+  private final AtomicBoolean heartbeatWanted = new AtomicBoolean(true);
   private boolean snapshotUnderWay;
   private int heartbeatsUnderWay;
   private int failures;
@@ -57,6 +61,7 @@ final class FollowerReplicator extends LogAppenderBase {
   private long lastCommitSent = RaftLog.INVALID_LOG_INDEX;
   private Timestamp pausedSince = Timestamp.currentTime();
   private long pauseMillis;
+  private Timestamp entriesAnswered = Timestamp.currentTime();
 
   FollowerReplicator(
       RaftServer.Division server,
@@ -94,6 +99,13 @@ final class FollowerReplicator extends LogAppenderBase {
     signals.release();
   }
 
+  /** Ratis asks for a heartbeat to confirm its leadership before a read. */
+  @Override
+  public void triggerHeartbeat() {
+    heartbeatWanted.set(true);
+    notifyLogAppender();
+  }
+
   private long waitMillis() {
     long heartbeat = heartbeatsUnderWay < HEARTBEATS_MAX ? heartbeatDueMillis() : 100;
     long pause = pauseLeftMillis();
@@ -109,11 +121,11 @@ final class FollowerReplicator extends LogAppenderBase {
     long sinceSent =
         Math.min(
             getFollower().getLastHeartbeatSendTime().elapsedTimeMs(),
-            getFollower().getLastRpcResponseTime().elapsedTimeMs());
+            entriesAnswered.elapsedTimeMs());
     long usual =
-        Math.min(
-            getHeartbeatWaitTimeMs(),
-            transport.heartbeatMillis(getFollowerId().toString()) - sinceSent);
+        heartbeatWanted.get()
+            ? 0
+            : transport.heartbeatMillis(getFollowerId().toString()) - sinceSent;
     if (hasAppendEntries() || getRaftLog().getLastCommittedIndex() <= lastCommitSent) {
       return usual;
     }
@@ -122,8 +134,8 @@ final class FollowerReplicator extends LogAppenderBase {
   }
 
   private void sendHeartbeat() throws RaftLogIOException {
+    boolean awaited = heartbeatWanted.getAndSet(false);
     AppendEntriesRequestProto request = newAppendEntriesRequest(callIds.getAndIncrement(), true);
-    resetHeartbeatTrigger();
     if (!hasAppendEntries()) {
       lastCommitSent = request.getLeaderCommit();
     }
@@ -132,6 +144,10 @@ final class FollowerReplicator extends LogAppenderBase {
     Timestamp sent = Timestamp.currentTime();
     onReply(
         transport.heartbeat(request),
+        reply ->
+            awaited
+                || reply.getResult() != AppendResult.SUCCESS
+                || reply.getFollowerCommit() > getFollower().getCommitIndex(),
         () -> heartbeatsUnderWay--,
         reply -> handleHeartbeat(reply, sent),
         failure ->
@@ -156,6 +172,7 @@ final class FollowerReplicator extends LogAppenderBase {
     Timestamp sent = Timestamp.currentTime();
     onReply(
         transport.append(request),
+        _ -> true,
         () -> entriesUnderWay = false,
         reply -> handleEntries(request, reply, sent),
         this::failed);
@@ -187,6 +204,7 @@ final class FollowerReplicator extends LogAppenderBase {
     getFollower().updateLastRpcSendTime(false);
     onReply(
         transport.install(newInstallSnapshotNotificationRequest(firstAvailable)),
+        _ -> true,
         () -> snapshotUnderWay = false,
         this::handleSnapshotNotice,
         this::failed);
@@ -215,6 +233,7 @@ final class FollowerReplicator extends LogAppenderBase {
   private void handleEntries(
       AppendEntriesRequestProto request, AppendEntriesReplyProto reply, Timestamp sent) {
     failures = 0;
+    entriesAnswered = sent;
     getFollower().updateLastRespondedAppendEntriesSendTime(sent);
     switch (reply.getResult()) {
       case SUCCESS -> {
@@ -301,9 +320,15 @@ final class FollowerReplicator extends LogAppenderBase {
   /**
    * When {@code future} completes, has the replication thread run {@code first}, then {@code
    * handle} or {@code fail}. Records a reply's arrival time immediately.
+   *
+   * @param urgent whether a reply is worth waking the thread for
    */
   private <R> void onReply(
-      CompletableFuture<R> future, Runnable first, Consumer<R> handle, Consumer<Throwable> fail) {
+      CompletableFuture<R> future,
+      Predicate<R> urgent,
+      Runnable first,
+      Consumer<R> handle,
+      Consumer<Throwable> fail) {
     CompletableFuture<R> _ =
         future.whenComplete(
             (reply, failure) -> {
@@ -319,7 +344,9 @@ final class FollowerReplicator extends LogAppenderBase {
                       fail.accept(failure);
                     }
                   });
-              notifyLogAppender();
+              if (failure != null || urgent.test(reply)) {
+                notifyLogAppender();
+              }
             });
   }
 

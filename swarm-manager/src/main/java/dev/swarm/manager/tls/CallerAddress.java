@@ -1,5 +1,6 @@
 package dev.swarm.manager.tls;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
@@ -7,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.stub.MetadataUtils;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Optional;
@@ -29,6 +31,13 @@ public final class CallerAddress implements ServerInterceptor {
   /** Creates an interceptor for a manager that advertises the host {@code own}. */
   public CallerAddress(String own) {
     this.own = own;
+  }
+
+  /** Gives the calls of an in-process channel this manager's advertised host as their address. */
+  public static ClientInterceptor ofThisMachine() {
+    Metadata headers = new Metadata();
+    headers.put(HEADER, "");
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
   public static String current() {

@@ -76,11 +76,10 @@ public interface ManagerRole extends AutoCloseable {
    */
   Optional<AgentLink> linkIfLeader();
 
-  boolean forwardsToLeader();
-
   /**
    * Opens an in-process channel to the local manager, which saves a TLS connection to this node's
-   * own port. Empty unless {@link #forwardsToLeader}. The caller must shut the channel down.
+   * own port. Empty unless that manager knows another leader and is not being demoted. The caller
+   * must shut the channel down.
    */
   Optional<ManagedChannel> openChannelIfFollower();
 

@@ -260,12 +260,13 @@ public final class Membership implements AutoCloseable {
     if (local.isPresent()) {
       return local.get();
     }
-    // The local manager learns of a new leader first, and then ends the calls that it forwards.
-    HostPort to =
-        HostPort.manager(manager.forwardsToLeader() ? state.advertise() : preferRemote(address));
+    HostPort to = HostPort.manager(preferRemote(address));
     return new GrpcAgentLink(
         () -> {
-          ManagedChannel standing = channels.open(to, identity);
+          // The local manager learns of a new leader first, and then ends the calls that it
+          // forwards.
+          ManagedChannel standing =
+              manager.openChannelIfFollower().orElseGet(() -> channels.open(to, identity));
           agentChannel = Optional.of(standing);
           return standing;
         },

@@ -67,11 +67,6 @@ public record NoManager(ManagerRole.Context context) implements ManagerRole {
   }
 
   @Override
-  public boolean forwardsToLeader() {
-    return false;
-  }
-
-  @Override
   public Optional<ManagedChannel> openChannelIfFollower() {
     return Optional.empty();
   }
