@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.host.http.HttpReply;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -14,6 +15,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
 final class EngineConnection implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineConnection.class);
   private static final int CONNECT_MILLIS = 5_000;
+  private static final long COALESCE_NANOS = 1_000_000;
   private static final int DEFAULT_PORT = 2375;
   private static final int BUFFER_BYTES = 8 << 10;
   private static final int UPGRADED_BUFFER_BYTES = 32 << 10;
@@ -31,11 +34,12 @@ final class EngineConnection implements Closeable {
   private final SocketChannel channel;
   private final InputStream input;
   private final HttpReply reply;
+  private boolean coalesces;
 
   private EngineConnection(SocketChannel channel, byte[] request, int bufferBytes)
       throws IOException {
     this.channel = channel;
-    input = new BufferedInputStream(Channels.newInputStream(channel), bufferBytes);
+    input = new BufferedInputStream(new SocketInput(), bufferBytes);
     write(ByteBuffer.wrap(request));
     reply = HttpReply.read(input);
   }
@@ -95,6 +99,29 @@ final class EngineConnection implements Closeable {
       throw new IOException("Docker Engine did not start the command: HTTP status " + status);
     }
     return connection;
+  }
+
+  /** Lets data collect between reads. The engine writes each log line separately. */
+  void coalesceReads() {
+    coalesces = true;
+  }
+
+  private final class SocketInput extends FilterInputStream {
+    private boolean drained;
+
+    SocketInput() {
+      super(Channels.newInputStream(channel));
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      if (coalesces && drained) {
+        LockSupport.parkNanos(COALESCE_NANOS);
+      }
+      int count = super.read(into, offset, length);
+      drained = count < length;
+      return count;
+    }
   }
 
   HttpReply reply() {

@@ -57,6 +57,7 @@ final class LogReader {
       if (permits.isCancelled()) {
         return;
       }
+      open.coalesceReads();
       InputStream body = new BufferedInputStream(open.reply().body());
       hasAttributes = attributes;
       // With a TTY, the output is one raw stream without frames.
