@@ -127,7 +127,7 @@ final class GrpcServers implements AutoCloseable {
           switch (service.routing()) {
             case LEADER -> List.of(new RequestIds(), roles, calls, gate, program, address);
             case ANY_MANAGER -> List.of(roles, calls, program, address);
-            case RAFT -> List.of(roles);
+            case RAFT -> List.of(roles, calls);
           };
       server.addService(
           edge.guard(

@@ -8,6 +8,7 @@ import dev.swarm.core.plan.Requests;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.api.HealthService;
@@ -43,6 +44,8 @@ final class LeadershipHandler implements CommitListener {
   private volatile boolean serves;
   private boolean leads; // guarded by this
   private volatile boolean closed;
+  private volatile Runnable onFollowing = () -> {};
+  private Optional<String> followed = Optional.empty(); // on the event loop
 
   /**
    * Creates a handler.
@@ -121,7 +124,16 @@ final class LeadershipHandler implements CommitListener {
       leader.dropFormer();
       gate.retryPending();
       readyIfFollowing();
+      Optional<String> other = leader.leader().map(Peer::id);
+      if (other.isPresent() && !other.equals(followed)) {
+        onFollowing.run();
+      }
+      followed = other;
     }
+  }
+
+  void onFollowing(Runnable listener) {
+    onFollowing = listener;
   }
 
   @Override

@@ -583,6 +583,12 @@ public final class Manager implements AutoCloseable {
     return LocalCallers.withCallingUser(localChannel);
   }
 
+  /** Sets a listener for when this manager begins to follow a leader. It must not block. */
+  @PublicApi.Excluded
+  public void onFollowing(Runnable listener) {
+    leadershipHandler.onFollowing(listener);
+  }
+
   /** Opens another channel like {@link #localChannel}, which the caller must shut down. */
   @PublicApi.Excluded
   public ManagedChannel openLocalChannel() {

@@ -106,6 +106,12 @@ final class LocalManagerRunner implements ManagerRole {
     return running().map(own -> ClientInterceptors.intercept(own.localChannel(), demotion));
   }
 
+  private Manager startManager(ManagerOptions options) throws IOException {
+    Manager started = Manager.start(options, settings.measures());
+    started.onFollowing(node.followsLeader());
+    return started;
+  }
+
   private NodeId nodeId() {
     return new NodeId(node.identity().current().nodeId());
   }
@@ -141,7 +147,7 @@ final class LocalManagerRunner implements ManagerRole {
   }
 
   private Manager startFirst() throws IOException {
-    Manager started = Manager.start(firstStart.apply(options()), settings.measures());
+    Manager started = startManager(firstStart.apply(options()));
     componentSupervisor.adopt(started);
     return started;
   }
@@ -275,7 +281,7 @@ final class LocalManagerRunner implements ManagerRole {
     public Manager start(boolean again) throws IOException {
       ManagerOptions options = again ? options().comingBack() : options();
       try {
-        Manager started = Manager.start(options, settings.measures());
+        Manager started = startManager(options);
         LOG.info("this node is now a manager");
         return started;
       } catch (IOException e) {

@@ -95,7 +95,7 @@ class GrpcAuthorizationTest {
           """
           Health/Check ManagerCheckup/CheckManager ManagerCheckup/TellFeatureLevel
           Raft/RequestVote Raft/StartLeaderElection Raft/Heartbeat Raft/AppendEntries
-          Raft/InstallSnapshot Raft/ReadSnapshot
+          Raft/Heartbeats Raft/InstallSnapshot Raft/ReadSnapshot
           ImageReplicas/GetStoredBlob ImageReplicas/HoldImage ImageReplicas/ListStoredImages
           """);
 

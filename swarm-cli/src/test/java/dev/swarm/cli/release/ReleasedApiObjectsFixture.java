@@ -54,6 +54,10 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
     kinds.get("nodes").values().stream()
         .filter(node -> node.has("ManagerStatus"))
         .forEach(node -> ((ObjectNode) node).remove("Description"));
+    // Feature level 8 adds the rules of a schedule's time zone to its service.
+    kinds.get("services").values().stream()
+        .filter(service -> service.at("/Spec/Labels").has("dev.swarm.schedule.time-zone"))
+        .forEach(service -> ((ObjectNode) service).remove(List.of("Version", "UpdatedAt")));
     for (JsonNode task : kinds.get("tasks").values()) {
       if (REWORDED.containsKey(task.path("Reason").asText())) {
         ((ObjectNode) task).put("Reason", REWORDED.get(task.path("Reason").asText()));

@@ -48,6 +48,7 @@ final class FollowerReplicator extends LogAppenderBase {
   private static final long COMMIT_NOTIFY_DELAY_MILLIS = 15;
 
   private final RaftTransport transport;
+  private final HeartbeatStream heartbeats = new HeartbeatStream();
   private final AtomicLong callIds = new AtomicLong();
   private final Queue<Runnable> replies = new ConcurrentLinkedQueue<>();
   private final Semaphore signals = new Semaphore(0);
@@ -74,6 +75,12 @@ final class FollowerReplicator extends LogAppenderBase {
 
   @Override
   public void run() throws InterruptedException, RaftLogIOException {
+    try (heartbeats) {
+      replicate();
+    }
+  }
+
+  private void replicate() throws InterruptedException, RaftLogIOException {
     while (isRunning()) {
       for (Runnable reply = replies.poll(); reply != null; reply = replies.poll()) {
         reply.run();
@@ -143,7 +150,7 @@ final class FollowerReplicator extends LogAppenderBase {
     getFollower().updateLastRpcSendTime(true);
     Timestamp sent = Timestamp.currentTime();
     onReply(
-        transport.heartbeat(request),
+        transport.heartbeat(request, heartbeats),
         reply ->
             awaited
                 || reply.getResult() != AppendResult.SUCCESS

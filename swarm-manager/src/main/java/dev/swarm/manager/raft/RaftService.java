@@ -84,6 +84,24 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   }
 
   @Override
+  public StreamObserver<RaftMessage> heartbeats(StreamObserver<RaftMessage> replies) {
+    return new StreamObserver<>() {
+      @Override
+      public void onNext(RaftMessage request) {
+        reply(executors.control(), replies, raft -> append(raft, request), () -> {});
+      }
+
+      @Override
+      public void onError(Throwable cancelled) {}
+
+      @Override
+      public void onCompleted() {
+        replies.onCompleted();
+      }
+    };
+  }
+
+  @Override
   public void appendEntries(RaftMessage request, StreamObserver<RaftMessage> observer) {
     reply(Runnable::run, observer, raft -> appendInTurn(raft, request));
   }
@@ -183,6 +201,11 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   }
 
   private void reply(Executor executor, StreamObserver<RaftMessage> observer, Call call) {
+    reply(executor, observer, call, observer::onCompleted);
+  }
+
+  private void reply(
+      Executor executor, StreamObserver<RaftMessage> observer, Call call, Runnable afterReply) {
     run(
         executor,
         observer,
@@ -203,7 +226,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
                           observer.onError(status(failure));
                         } else {
                           observer.onNext(message(result));
-                          observer.onCompleted();
+                          afterReply.run();
                         }
                       });
         });

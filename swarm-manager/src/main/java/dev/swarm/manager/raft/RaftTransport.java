@@ -102,13 +102,23 @@ final class RaftTransport implements RaftServerRpc {
     return (timeout > 0 ? timeout : OLDER_ELECTION_TIMEOUT_MILLIS) / 2;
   }
 
-  CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) {
-    return call(
-        request.getServerRequest().getReplyId().toStringUtf8(),
-        TrafficClass.CONTROL,
-        request,
-        RaftFutureStub::heartbeat,
-        AppendEntriesReplyProto::parseFrom);
+  CompletableFuture<AppendEntriesReplyProto> heartbeat(
+      AppendEntriesRequestProto request, HeartbeatStream stream) {
+    String peerId = request.getServerRequest().getReplyId().toStringUtf8();
+    RaftMessage message = message(request);
+    try {
+      Optional<CompletableFuture<RaftMessage>> streamed =
+          electionTimeouts.getOrDefault(peerId, 0) > 0
+              ? stream.send(connections.to(peerId, TrafficClass.CONTROL), message)
+              : Optional.empty();
+      return parsed(
+          peerId,
+          streamed.orElseGet(
+              () -> send(peerId, TrafficClass.CONTROL, stub -> stub.heartbeat(message))),
+          AppendEntriesReplyProto::parseFrom);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
@@ -265,10 +275,25 @@ final class RaftTransport implements RaftServerRpc {
       MessageLite request,
       BiFunction<RaftFutureStub, RaftMessage, ListenableFuture<RaftMessage>> method,
       Parser<R> parser) {
-    RaftMessage message = RaftMessage.newBuilder().setPayload(bytes(request)).build();
-    return send(peerId, trafficClass, stub -> method.apply(stub, message))
+    return parsed(
+        peerId, send(peerId, trafficClass, stub -> method.apply(stub, message(request))), parser);
+  }
+
+  private static RaftMessage message(MessageLite request) {
+    return RaftMessage.newBuilder().setPayload(bytes(request)).build();
+  }
+
+  private <R> CompletableFuture<R> parsed(
+      String peerId, CompletableFuture<RaftMessage> sent, Parser<R> parser) {
+    return sent.whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                electionTimeouts.remove(peerId); // it may come back with an older release
+              }
+            })
         .thenApply(
             reply -> {
+              answeredAt.put(peerId, Timestamp.currentTime());
               electionTimeouts.put(peerId, reply.getElectionTimeoutMillis());
               try {
                 return parser.parse(reply.getPayload().toByteArray());
@@ -291,19 +316,16 @@ final class RaftTransport implements RaftServerRpc {
               .withExecutor(Runnable::run) // only votes have callbacks that block
               .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
       ListenableFuture<R> reply = method.apply(stub);
-      reply.addListener(() -> complete(peerId, result, reply), Runnable::run);
+      reply.addListener(() -> complete(result, reply), Runnable::run);
     } catch (IOException e) {
       result.completeExceptionally(e);
     }
     return result;
   }
 
-  private <R> void complete(String peerId, CompletableFuture<R> result, ListenableFuture<R> reply) {
+  private static <R> void complete(CompletableFuture<R> result, ListenableFuture<R> reply) {
     switch (reply.state()) {
-      case SUCCESS -> {
-        answeredAt.put(peerId, Timestamp.currentTime());
-        result.complete(reply.resultNow());
-      }
+      case SUCCESS -> result.complete(reply.resultNow());
       case FAILED -> result.completeExceptionally(reply.exceptionNow());
       case CANCELLED, RUNNING -> result.completeExceptionally(new IOException("cancelled"));
     }

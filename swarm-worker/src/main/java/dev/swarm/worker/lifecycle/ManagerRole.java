@@ -37,6 +37,7 @@ public interface ManagerRole extends AutoCloseable {
    *
    * @param blocking runs work that may block
    * @param reconnectAgent must be called after the manager has started or stopped
+   * @param followsLeader must be called when the manager begins to follow a leader
    * @param renewCertificate requests a new certificate, which shows the node's current role
    */
   record Context(
@@ -47,6 +48,7 @@ public interface ManagerRole extends AutoCloseable {
       EventLoop loop,
       Executor blocking,
       Runnable reconnectAgent,
+      Runnable followsLeader,
       Runnable renewCertificate) {
     public boolean hasManagerCertificate() {
       return identity.current().role() == NodeRole.MANAGER;

@@ -99,6 +99,7 @@ public final class Membership implements AutoCloseable {
   private final AtomicBoolean following = new AtomicBoolean();
   private volatile NodeDirectory.State state;
   private volatile String problem = "";
+  private volatile boolean connectsRemotely;
   private volatile Optional<Channel> agentChannel = Optional.empty();
   private volatile boolean closed;
 
@@ -131,6 +132,7 @@ public final class Membership implements AutoCloseable {
             () ->
                 reconnectAgent(
                     "the manager on this node started or stopped, so the agent must reconnect"),
+            this::connectThroughLocalManager,
             this::renewCertificate);
     manager = startup.manager().create(context);
     certificate =
@@ -251,12 +253,20 @@ public final class Membership implements AutoCloseable {
     worker.reconnect(reason);
   }
 
+  /** Only then do the manager's Raft replies replace most of the agent's heartbeats. */
+  private void connectThroughLocalManager() {
+    if (connectsRemotely) {
+      reconnectAgent("the manager on this node has found the leader");
+    }
+  }
+
   private void renewCertificate() {
     certificate.schedule().renewNow();
   }
 
   private AgentLink connect(String address) {
     Optional<AgentLink> local = manager.linkIfLeader();
+    connectsRemotely = local.isEmpty();
     if (local.isPresent()) {
       return local.get();
     }
@@ -265,8 +275,9 @@ public final class Membership implements AutoCloseable {
         () -> {
           // The local manager learns of a new leader first, and then ends the calls that it
           // forwards.
-          ManagedChannel standing =
-              manager.openChannelIfFollower().orElseGet(() -> channels.open(to, identity));
+          Optional<ManagedChannel> own = manager.openChannelIfFollower();
+          connectsRemotely = own.isEmpty();
+          ManagedChannel standing = own.orElseGet(() -> channels.open(to, identity));
           agentChannel = Optional.of(standing);
           return standing;
         },

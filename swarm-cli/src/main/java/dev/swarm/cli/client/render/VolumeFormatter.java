@@ -62,6 +62,9 @@ public final class VolumeFormatter {
 
   /** Returns at most 100, although a volume that changes during the copy sends more than once. */
   public static int percentSent(VolumeMove move) {
+    if (move.getState() != VolumeMove.State.COPYING && MoveProgress.isRunning(move)) {
+      return 100; // data that the destination already had is not sent
+    }
     return (int) Math.min(100, 100.0 * move.getSentBytes() / Math.max(1, move.getTotalBytes()));
   }
 
