@@ -110,6 +110,9 @@ class StreamRevocationTest {
       Machine manager = managers.getFirst();
       Machine relaying = managers.getLast();
 
+      // The leader's Raft heartbeats.
+      LoopbackCluster.until(() -> manager.running().streamsOf(leader.id()) == 1);
+
       List<ObservedStream<?>> ofTheManager =
           List.of(
               watch(swarm, manager.identity, leader),

@@ -157,16 +157,19 @@ final class NodeFailureDetector {
             && soon.compareTo(REGISTER_WITHIN) <= 0
             && clock.nanoTime() - leaderLostNanos.orElseGet(clock::nanoTime) < soon.toNanos();
     for (Node node : control.snapshot().nodes().values()) {
-      if (node.isOnBreak()) {
-        nodeDisconnected(node);
-      } else if (!node.isDown() && hasRegisteredBefore(node)) {
+      if (node.isOnBreak() || (!node.isDown() && hasRegisteredBefore(node))) {
         Duration shorter =
             node.id().equals(previousLeader) ? timing.timeout().minus(ELECTION_TIMEOUT) : soon;
-        pending.expect(
-            node.id(),
+        Duration within =
             prompt && AgentSession.isNative(node.description())
                 ? shorter
-                : timing.registerWithin().plus(former));
+                : timing.registerWithin().plus(former);
+        // A daemon that restarted in time could not register while there was no leader.
+        pending.expect(
+            node.id(),
+            node.isOnBreak() && restartTimeLeft(node).compareTo(within) > 0
+                ? restartTimeLeft(node)
+                : within);
       }
     }
     dueFirst = prompt ? previousLeader : NodeId.NONE;
@@ -287,8 +290,12 @@ final class NodeFailureDetector {
 
   /** Starts the grace period in which a Disconnected node keeps its tasks without heartbeats. */
   void nodeDisconnected(Node node) {
+    expect(node.id(), restartTimeLeft(node));
+  }
+
+  private Duration restartTimeLeft(Node node) {
     Duration passed = Duration.between(node.status().since(), clock.now());
-    expect(node.id(), passed.isNegative() ? RESTART_WITHIN : RESTART_WITHIN.minus(passed));
+    return passed.isNegative() ? RESTART_WITHIN : RESTART_WITHIN.minus(passed);
   }
 
   /**

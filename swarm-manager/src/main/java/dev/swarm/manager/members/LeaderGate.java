@@ -91,7 +91,8 @@ public final class LeaderGate implements ServerInterceptor {
     boolean registers = REGISTRATION.equals(call.getMethodDescriptor().getFullMethodName());
     Set<PendingCall<?, ?>> held = registers ? heldRegistrations : heldCalls;
     // Forward only once: two managers that each take the other for the leader would loop.
-    if (ForwardedCaller.isForwarded(headers)
+    // Followers know a new leader before it is ready, so their agents' registrations wait for that.
+    if ((ForwardedCaller.isForwarded(headers) && (!registers || leader.get().isPresent()))
         || held.size() >= (registers ? REGISTRATIONS_HELD_MAX : HELD_MAX)) {
       return refuse(call);
     }

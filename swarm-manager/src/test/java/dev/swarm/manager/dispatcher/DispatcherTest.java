@@ -670,6 +670,18 @@ class DispatcherTest {
   }
 
   @Test
+  void newLeaderWaitsForANodeWhoseMinutePassedWithoutALeader() {
+    takeBreak(NODE);
+    dispatcher.leading(false);
+    time.pass(Duration.ofMinutes(2));
+    dispatcher.leading(true);
+    time.pass(Duration.ofSeconds(10));
+    assertTrue(isOnBreak(NODE));
+    time.pass(Duration.ofSeconds(10));
+    assertTrue(isDown(NODE));
+  }
+
+  @Test
   void disconnectedNodeIsReadyAfterRegisteringAgain() {
 
     takeBreak(NODE);

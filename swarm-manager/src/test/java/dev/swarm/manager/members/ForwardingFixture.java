@@ -149,10 +149,15 @@ final class ForwardingFixture implements AutoCloseable {
   }
 
   ResponseRecorder say(String word, Metadata headers, CallOptions options) {
+    return call(EchoService.SAY, word, headers, options);
+  }
+
+  ResponseRecorder call(
+      MethodDescriptor<String, String> method, String word, Metadata headers, CallOptions options) {
     ResponseRecorder responseRecorder = new ResponseRecorder();
     var call =
         ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers))
-            .newCall(EchoService.SAY, options);
+            .newCall(method, options);
     ClientCalls.asyncUnaryCall(call, word, responseRecorder);
     return responseRecorder;
   }

@@ -303,6 +303,10 @@ class LeaderGateTest {
         held.add(cluster.call(register, "agent"));
         cluster.arrived(1);
       }
+      Metadata forwarded = new Metadata();
+      forwarded.put(FORWARDED_FOR, "swarm-worker/ours/w");
+      held.add(cluster.call(register, "agent", forwarded, CallOptions.DEFAULT));
+      cluster.arrived(1);
       cluster.leads = true;
       cluster.gate.retryPending();
       held.forEach(agent -> assertEquals(List.of("agent"), agent.all()));
