@@ -102,24 +102,23 @@ final class Assemble {
           "-XX:MaxGCPauseMillis=100",
           "-Xms24m",
           "-XX:G1HeapRegionSize=1m",
-          // Keeps the heap at about 1.5 times the live data. By default, G1 doubles the heap
-          // whenever
-          // pauses take 1% of the time.
+          // Keeps the heap at about 1.4 times the live data. By default, G1 doubles the heap
+          // whenever pauses take 1% of the time.
           "-XX:+UnlockExperimentalVMOptions",
           "-XX:G1ExpandByPercentOfAvailable=0",
           "-XX:G1MaxNewSizePercent=30",
-          "-XX:MinHeapFreeRatio=30",
-          "-XX:MaxHeapFreeRatio=40",
+          "-XX:MinHeapFreeRatio=25",
+          "-XX:MaxHeapFreeRatio=32",
           // The adaptive threshold would start one marking cycle after another in so small a heap.
           "-XX:-G1UseAdaptiveIHOP",
-          "-XX:InitiatingHeapOccupancyPercent=75",
-          // Returns the heap of a past burst to the system after a minute without a collection.
-          "-XX:G1PeriodicGCInterval=60000",
+          "-XX:InitiatingHeapOccupancyPercent=80",
+          // Returns the heap of a past burst to the system after five idle minutes.
+          "-XX:G1PeriodicGCInterval=300000",
           // C2 and its profiling use more CPU than they save in a burst of a few minutes. They also
           // slow the first API calls and add 10 MB to an idle daemon.
           "-XX:TieredStopAtLevel=1",
-          // Compiles code that runs once per request after about 60 requests instead of 250, which
-          // lowers the latency of writes.
+          // Compiles code that runs once per request after about 60 requests instead of 250. That
+          // costs 7 MB, and lowers the latency of writes and the CPU time of a burst.
           "-XX:CompileThresholdScaling=0.25",
           // Otherwise loaded classes and compiled code trigger collections.
           "-XX:MetaspaceSize=128m",

@@ -3,6 +3,7 @@ package dev.swarm.worker.network;
 import dev.swarm.core.kernel.KernelState;
 import dev.swarm.core.kernel.Settings;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,14 @@ final class KernelWatch implements AutoCloseable {
   /** Adds neighbors (with forwarding entries), IPv4 routes and IPv4 routing rules. */
   private static final int OVERLAY_GROUPS = HOST_GROUPS | 0x4 | 0x40 | 0x80;
 
+  // In struct nlmsghdr and struct ndmsg.
+  private static final int TYPE_OFFSET = 4;
+  private static final int SENDER_OFFSET = 12;
+  private static final int STATE_OFFSET = 24;
+  private static final short RTM_NEWNEIGH = 28;
+  private static final short RTM_DELNEIGH = 29;
+  private static final int NUD_STATIC = 0x40 | 0x80;
+
   private final String prefix;
   private final List<NetlinkSocket> sockets = new ArrayList<>();
   private Optional<Map<Object, List<String>>> polled = Optional.empty();
@@ -52,13 +61,22 @@ final class KernelWatch implements AutoCloseable {
   }
 
   synchronized boolean isQuiet(String wantedPrefix) {
+    if (sockets.stream().anyMatch(socket -> socket.hasEvent(event -> !isLearned(event)))) {
+      polled = Optional.empty();
+    }
     try {
-      return prefix.equals(wantedPrefix)
-          && sockets.stream().noneMatch(NetlinkSocket::hasEvents)
-          && polled.equals(Optional.of(poll()));
+      return prefix.equals(wantedPrefix) && polled.equals(Optional.of(poll()));
     } catch (IOException _) {
       return false;
     }
+  }
+
+  /** Traffic makes the kernel add, age and drop neighbors and forwarding entries by itself. */
+  private static boolean isLearned(ByteBuffer event) {
+    short type = event.getShort(TYPE_OFFSET);
+    return (type == RTM_NEWNEIGH || type == RTM_DELNEIGH)
+        && event.getInt(SENDER_OFFSET) == 0
+        && (event.getShort(STATE_OFFSET) & NUD_STATIC) == 0;
   }
 
   /** Reads what sends no route event: the namespaces, their nftables generations and sysctls. */

@@ -15,6 +15,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * A non-blocking netlink socket in the network namespace of the thread that opened it. A request
@@ -111,9 +112,20 @@ final class NetlinkSocket implements AutoCloseable {
     return socket;
   }
 
-  /** Whether an event has arrived, or was lost. Does not consume it. */
-  boolean hasEvents() {
-    return poll(0);
+  /** Consumes events, and returns whether one was lost, or its first bytes match. */
+  boolean hasEvent(Predicate<ByteBuffer> matches) {
+    return 0
+        != call(
+            arena -> {
+              MemorySegment memory = arena.allocate(MESSAGE_BYTES_MAX, Long.BYTES);
+              while (poll(0)) {
+                if ((long) READ.invokeExact(descriptor, memory, memory.byteSize()) < 0
+                    || matches.test(memory.asByteBuffer().order(ByteOrder.nativeOrder()))) {
+                  return 1;
+                }
+              }
+              return 0;
+            });
   }
 
   /** Waits until events arrive or are lost, and discards them. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -62,6 +63,20 @@ ip -n NS link set one master br0; ip -n NS link set lo up
       assertTrue(run(change));
       assertFalse(watch.isQuiet(name));
     }
+  }
+
+  @Test
+  void learnedForwardingEntryIsNoChange() throws Exception {
+    assertTrue(run("for link in br0 one two; do ip -n NS link set $link up; done"));
+    boolean quiet = false;
+    for (int attempt = 10; attempt < 99 && !quiet; attempt++) {
+      try (KernelWatch watch = quietWatch()) {
+        assertTrue(
+            run("bridge -n NS fdb add 02:00:00:00:00:" + attempt + " dev one master dynamic"));
+        quiet = watch.isQuiet(name);
+      }
+    }
+    assertTrue(quiet);
   }
 
   /** Other programs may change the host's own namespace at any time. */
