@@ -35,10 +35,13 @@ final class KernelWatch implements AutoCloseable {
   // In struct nlmsghdr and struct ndmsg.
   private static final int TYPE_OFFSET = 4;
   private static final int SENDER_OFFSET = 12;
+  private static final int FAMILY_OFFSET = 16;
   private static final int STATE_OFFSET = 24;
   private static final short RTM_NEWNEIGH = 28;
   private static final short RTM_DELNEIGH = 29;
-  private static final int NUD_STATIC = 0x40 | 0x80;
+  private static final int AF_BRIDGE = 7;
+  private static final int NUD_NOARP = 0x40;
+  private static final int NUD_PERMANENT = 0x80;
 
   private final String prefix;
   private final List<NetlinkSocket> sockets = new ArrayList<>();
@@ -74,9 +77,10 @@ final class KernelWatch implements AutoCloseable {
   /** Traffic makes the kernel add, age and drop neighbors and forwarding entries by itself. */
   private static boolean isLearned(ByteBuffer event) {
     short type = event.getShort(TYPE_OFFSET);
+    int configured = NUD_PERMANENT | (event.get(FAMILY_OFFSET) == AF_BRIDGE ? NUD_NOARP : 0);
     return (type == RTM_NEWNEIGH || type == RTM_DELNEIGH)
         && event.getInt(SENDER_OFFSET) == 0
-        && (event.getShort(STATE_OFFSET) & NUD_STATIC) == 0;
+        && (event.getShort(STATE_OFFSET) & configured) == 0;
   }
 
   /** Reads what sends no route event: the namespaces, their nftables generations and sysctls. */
