@@ -7,6 +7,7 @@ import dev.swarm.core.control.service.ServiceQueries;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -170,7 +171,9 @@ class ReconcileProperties {
                   case dev.swarm.core.plan.Command.Create create -> !create.attempt().restart();
                   case dev.swarm.core.plan.Command.Make make ->
                       make.change() instanceof Change.PutService
-                          || make.change() instanceof Change.AdvanceTask;
+                          || make.change() instanceof Change.AdvanceTask
+                          || (make.change() instanceof Change.Put<?> put
+                              && put.object() instanceof RolloutHistory);
                   case dev.swarm.core.plan.Command.Draw ignored -> false;
                 });
   }
