@@ -225,6 +225,7 @@ final class ConvergenceChecker {
     List<Task> newestLast =
         tasks.stream()
             .filter(task -> task.attempt().cause() != Cause.Plain.NODE_RETURNED)
+            .filter(task -> task.attempt().cause() != Cause.Plain.MOVE_CANCELLED)
             .sorted(
                 Comparator.comparingLong((Task t) -> t.meta().createdAtMillis())
                     .thenComparingLong(t -> t.meta().version()))

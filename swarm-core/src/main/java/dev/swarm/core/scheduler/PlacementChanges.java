@@ -10,6 +10,7 @@ import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.PlacementRuleChanges;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
+import dev.swarm.core.store.NodeLoad;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
@@ -56,6 +57,7 @@ public final class PlacementChanges {
         addNode(changed.latest().id());
         volumesMayMove = true;
       }
+      wakeIfReturned(changed);
     }
     delta.services().forEach(changed -> ifListed(changed.latest().id()));
     delta.tasks().forEach(this::onTask);
@@ -75,6 +77,19 @@ public final class PlacementChanges {
     }
     affected.sort(null);
     affected.forEach(wake);
+  }
+
+  /** A node's return outdates the errors of its tasks' replacements, even if it takes no tasks. */
+  private void wakeIfReturned(Changed<Node> changed) {
+    Node node = changed.latest();
+    if (node.isReady()
+        && changed
+            .before()
+            .filter(old -> old.status().since().isBefore(node.status().since()))
+            .isPresent()) {
+      NodeLoad load = now.tasksOn(node.id()).load();
+      services.keys().stream().filter(id -> load.activeOf(id) > 0).sorted().forEach(wake);
+    }
   }
 
   private void addNode(NodeId node) {

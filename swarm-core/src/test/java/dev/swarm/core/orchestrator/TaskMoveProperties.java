@@ -54,6 +54,11 @@ class TaskMoveProperties {
     movesEndWithOneTaskPerReplicaAndNoneOnDrainedNodes(-1345858);
   }
 
+  @Example
+  void aDrainingNodesReturnRenewsTheErrorOfAReplacement() {
+    movesEndWithOneTaskPerReplicaAndNoneOnDrainedNodes(5113);
+  }
+
   private static final class Run {
     private final Random random;
     private final ClusterFixture cluster = new ClusterFixture();
