@@ -308,7 +308,7 @@ public final class Manager implements AutoCloseable {
     control.listen(users);
     localName = "swarm-" + ids.next();
     GrpcProviders.registerMissing();
-    localChannel = openLocalChannel();
+    localChannel = InProcessChannelBuilder.forName(localName).build();
     ownCheckup = new OwnCheckup(log.log(), localChannel, options.directory(), clock, blocking);
     checkup =
         new Checkup(
@@ -589,7 +589,7 @@ public final class Manager implements AutoCloseable {
     leadershipHandler.onFollowing(listener);
   }
 
-  /** Opens another channel like {@link #localChannel}, which the caller must shut down. */
+  /** Opens an in-process channel for this node's agent, which the caller must shut down. */
   @PublicApi.Excluded
   public ManagedChannel openLocalChannel() {
     return InProcessChannelBuilder.forName(localName)
