@@ -111,6 +111,10 @@ final class SpareMachineAdoptionIT {
     soft.check("overlay traffic never stopped", old::assertNoPingWasLost);
 
     returnToThreeManagers();
+    Poller.await(
+        "the stand-ins for the converted nodes' tasks have stopped",
+        LIMIT,
+        () -> processes(old.nodes, STACK_LABEL).size() == stack.size());
     List<String> converted = processes(old.nodes, STACK_LABEL);
     restoreTraefik();
     finish();
