@@ -48,6 +48,7 @@ final class ClusterRunner {
   private static final int HOST_ATTEMPTS_MAX = 2;
 
   private static final String PREVIOUS_SPEC = "PreviousSpec";
+  private static final String NO_SPEC = "{}";
 
   /** Stores a changed record durably. */
   interface Store {
@@ -258,7 +259,8 @@ final class ClusterRunner {
       ClusterRecord changed =
           record
               .withConstraints(step.serviceId(), step.from())
-              .withPreviousSpec(step.serviceId(), previous.isObject() ? Json.text(previous) : "{}");
+              .withPreviousSpec(
+                  step.serviceId(), previous.isObject() ? Json.text(previous) : NO_SPEC);
       store.write(changed);
       record = changed;
     }
@@ -281,7 +283,9 @@ final class ClusterRunner {
     String original = record.previousSpecs().get(step.serviceId());
     if (!step.temporary() && original != null) {
       // Docker's managers ignore both.
-      ((ObjectNode) edited).set(PREVIOUS_SPEC, Json.parse(original));
+      if (!original.equals(NO_SPEC)) {
+        ((ObjectNode) edited).set(PREVIOUS_SPEC, Json.parse(original));
+      }
       target = target.with("adopted", "1");
     }
     manager.api().post(target, edited);
