@@ -673,7 +673,7 @@
                   <!-- The compiler ends before C2 pays off. Only Linux knows the huge pages option. -->
                   <arg>-J-XX:TieredStopAtLevel=1</arg>
                   <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J-XX:+UseParallelGC</arg>
                   <arg>-J-Xms1g</arg>
                   <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
                   <arg>-J-XX:+UseTransparentHugePages</arg>

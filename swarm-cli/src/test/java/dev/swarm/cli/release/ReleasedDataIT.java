@@ -44,7 +44,6 @@ class ReleasedDataIT {
 
   @TempDir Path directory;
   private final List<LoopbackNode> nodes = new ArrayList<>();
-  private final List<Long> daemonPids = new ArrayList<>();
   private Map<String, String> clock = Map.of();
   private final ScenarioLog scenarioLog =
       ScenarioLog.of(
@@ -86,12 +85,7 @@ class ReleasedDataIT {
   @AfterEach
   void stopDaemons() throws IOException {
     nodes.forEach(LoopbackNode::close);
-    for (long pid : daemonPids) {
-      // libfaketime leaves these files when its process is killed, and then fails in another
-      // user's process with the same PID.
-      Files.deleteIfExists(Path.of("/dev/shm/faketime_shm_" + pid));
-      Files.deleteIfExists(Path.of("/dev/shm/sem.faketime_sem_" + pid));
-    }
+    Faketime.deleteStaleFiles();
   }
 
   @ParameterizedTest
@@ -123,8 +117,8 @@ class ReleasedDataIT {
     setClockAfterRecording(Duration.ofMinutes(40));
     try (StubEngineWorker source = stubWorker("source");
         StubEngineWorker target = stubWorker("target")) {
-      daemonPids.add(source.start(clock));
-      daemonPids.add(target.start(clock));
+      source.start(clock);
+      target.start(clock);
       FeatureLevel7Checks checks = new FeatureLevel7Checks(openManager(), directory, clock);
 
       checks.assertTheMoveCompletes();
@@ -268,7 +262,6 @@ class ReleasedDataIT {
   private LoopbackNode start(String name, int port) {
     LoopbackNode node = new LoopbackNode(name, directory, scenarioLog, port, clock);
     nodes.add(node);
-    daemonPids.add(node.pid());
     return node;
   }
 

@@ -21,8 +21,8 @@ final class StubEngineWorker implements AutoCloseable {
     this.log = log;
   }
 
-  /** Starts the engine and the daemon, and returns the daemon's process ID. */
-  long start(Map<String, String> environment) throws IOException {
+  /** Starts the engine and the daemon. */
+  void start(Map<String, String> environment) throws IOException {
     String socket = data + "-engine.sock";
     String stub = PublicInterfaceKind.RELEASES.resolve("stub-engine").toString();
     launch(List.of(stub, socket, data + "-volumes"), Map.of());
@@ -33,7 +33,6 @@ final class StubEngineWorker implements AutoCloseable {
     daemon.addAll(List.of("--host=unix://" + data + ".sock", "--engine=unix://" + socket));
     daemon.addAll(List.of("--engine-plugins=none", "--no-task-socket", "--no-gossip"));
     launch(daemon, environment);
-    return processes.getLast().pid();
   }
 
   private void launch(List<String> command, Map<String, String> environment) throws IOException {

@@ -1,5 +1,9 @@
 package dev.swarm.cli.e2e.lab;
 
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 
 /** Gives a daemon a wall clock of its own through libfaketime. The monotonic clock stays real. */
@@ -26,5 +30,21 @@ public final class Faketime {
         "0",
         "NO_FAKE_STAT",
         "1");
+  }
+
+  /**
+   * Deletes the shared memory that libfaketime leaves when a process is killed or calls exec. It
+   * would disturb another user's process with the same PID.
+   */
+  public static void deleteStaleFiles() throws IOException {
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(Path.of("/dev/shm"), "{faketime_shm,sem.faketime_sem}_[0-9]*")) {
+      for (Path file : files) {
+        String pid = file.toString().replaceAll(".*_", "");
+        if (Files.isWritable(file) && Files.notExists(Path.of("/proc", pid))) {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated machine with its own network, PID, UTS and mount namespaces. Its disk is a directory
- * that survives a power loss; {@code /run} does not.
+ * that survives a power loss; {@code /run} and {@code /dev/shm} do not.
  *
  * <p>Killing its PID 1 ends all its processes, including containers, which simulates a power loss.
  */
@@ -28,6 +28,7 @@ public final class Host {
       for dir in docker containerd netns containers libpod runc; do
         mkdir -p /run/$dir && mount -t tmpfs tmpfs /run/$dir || exit 1
       done
+      mount -t tmpfs tmpfs /dev/shm &&
       mount --bind "$2" /etc/resolv.conf && ip link set lo up && echo up
       cat >/dev/null
       """;

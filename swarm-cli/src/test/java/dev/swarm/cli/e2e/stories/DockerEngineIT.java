@@ -78,7 +78,7 @@ final class DockerEngineIT {
     return new DockerEngine(
         URI.create(host.engine().url()),
         () -> NODE,
-        new SecretFiles(SecretFiles.place(host.disk().resolve("worker"))),
+        new SecretFiles(host.disk().resolve("secrets")),
         new SystemClock(),
         false,
         Optional.empty());
