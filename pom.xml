@@ -34,8 +34,8 @@
     <!-- Whether -Dtest=NAME recompiles a whole module after a change, or only the changed files. -->
     <recompile.module>true</recompile.module>
     <!-- Many unit tests wait for elections and timeouts, so several JVMs share the test classes.
-         A module whose tests wait more or less sets its own number. FreePorts supports four. -->
-    <module.test.forks>3</module.test.forks>
+         A module whose tests wait more or less sets its own number. FreePorts supports six. -->
+    <module.test.forks>4</module.test.forks>
     <module.test.options/>
     <test.forks>${module.test.forks}</test.forks>
     <!-- The profile "full" overrides these. -->

@@ -79,9 +79,12 @@
           <parameters>false</parameters>
           <showWarnings>false</showWarnings>
           <compilerArgs combine.self="override">
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J-Xms1g</arg>
+            <!-- Nothing else can be built yet, so C2 and the collector may use the other cores. -->
+            <arg>-J-XX:+UseParallelGC</arg>
+            <arg>-J-Xms1500m</arg>
+            <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+            <arg>-J-XX:+UseTransparentHugePages</arg>
+            <arg>-Xlint:none</arg>
           </compilerArgs>
           <annotationProcessorPaths combine.self="override"/>
           <proc>none</proc>

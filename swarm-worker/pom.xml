@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>swarm.worker</module.name>
-    <module.test.forks>4</module.test.forks>
   </properties>
 
   <dependencies>

@@ -10,8 +10,8 @@ import java.net.ServerSocket;
  * assigns and those in the recorded data of releases.
  */
 public final class FreePorts {
-  private static final int RANGES = 5;
-  private static final int RANGE_SIZE = 2_700;
+  private static final int RANGES = 7;
+  private static final int RANGE_SIZE = 1_950;
 
   /** Maven's JVMs are numbered from 1. All other JVMs share the first range. */
   private static final int FIRST =
