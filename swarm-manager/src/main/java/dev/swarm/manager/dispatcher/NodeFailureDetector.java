@@ -344,7 +344,13 @@ final class NodeFailureDetector {
             silent.add(session.node);
           }
         });
-    if (watching && !silent.isEmpty()) {
+    if (massReturn) {
+      // An agent abandons a session that the busy leader answers late, and queues for a new one.
+      for (NodeId id : silent) {
+        sessions.drop(id, "node must disconnect");
+        expect(id, REGISTER_WITHIN);
+      }
+    } else if (watching && !silent.isEmpty()) {
       declareDown(silent, "heartbeat failure");
     }
   }

@@ -480,6 +480,35 @@ class DispatcherTest {
   }
 
   @Test
+  void agentThatAbandonsItsSessionWhileManyNodesReconnectHasTimeToRegisterAgain() {
+    List<NodeId> others = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      others.add(new NodeId("returning" + i));
+    }
+    commit(others.stream().map(DispatcherTest::node).toList());
+    commit(others.stream().map(this::hostname).toList());
+    succeed(SOON);
+    // These two agents stop waiting just before the overloaded leader answers them.
+    register(NODE);
+    register(OTHER);
+    for (int i = 0; i < others.size(); i++) {
+      Cancellable _ =
+          dispatcher.session(
+              others.get(i),
+              "192.0.2.9",
+              SessionRequest.getDefaultInstance(),
+              new RecordingReceiver<>());
+      time.pass(Duration.ofMillis(i < 50 ? 10 : 600));
+    }
+    time.pass(Duration.ofSeconds(8)); // Docker Engine's longest backoff
+    assertFalse(isDown(NODE));
+    register(NODE);
+    time.pass(Duration.ofSeconds(3));
+    assertTrue(isReady(NODE));
+    assertTrue(isDown(OTHER), "an agent that never returns");
+  }
+
+  @Test
   void nodesGetTheFullTimeToRegisterAfterALongTimeWithoutLeader() {
     registerNative(NODE);
     succeed(Duration.ofSeconds(9));
