@@ -139,6 +139,9 @@ final class Assemble {
           // Saves memory: Netty's pools grow by 512 KB, not 4 MB, and it starts no flight recorder.
           "-Dio.netty.allocator.maxOrder=6",
           "-Dio.netty.jfr.enabled=false",
+          // The default is two arenas of each kind per core. The event loops have their own caches.
+          "-Dio.netty.allocator.numDirectArenas=1",
+          "-Dio.netty.allocator.numHeapArenas=1",
           // Leak detection records a stack trace for one buffer in 128.
           "-Dio.netty.leakDetection.level=disabled",
           "--enable-native-access=ALL-UNNAMED",
