@@ -87,10 +87,6 @@ public final class LoopbackNode implements AutoCloseable {
     process = start(environment);
   }
 
-  public long pid() {
-    return process.pid();
-  }
-
   public Endpoint endpoint() {
     return new Endpoint.Unix(directory.resolve(name + ".sock"));
   }
