@@ -210,7 +210,7 @@ public final class ServiceConvergence {
     for (Map.Entry<Slot, List<Task>> slot : bySlot.entrySet()) {
       List<Task> current = slot.getValue().stream().filter(seen.isCurrent()).toList();
       Optional<ReplicaHistory> replica =
-          current.isEmpty()
+          current.isEmpty() || isHistory(current, slot.getValue().getLast())
               ? Optional.empty()
               : Optional.of(ReplicaHistory.of(seen, current, request.getSince()));
       if (!(slot.getKey() instanceof Slot.OnNode(NodeId node))
@@ -226,6 +226,11 @@ public final class ServiceConvergence {
           case ServiceMode.ReplicatedJob job -> job.completions();
           case ServiceMode.Global _, ServiceMode.GlobalJob _ -> nodes;
         });
+  }
+
+  /** After a rollback, tasks that the update replaced have the current spec again. */
+  private static boolean isHistory(List<Task> current, Task newest) {
+    return newest.isRunnable() && current.stream().noneMatch(Task::isRunnable);
   }
 
   /** A global task cannot move, and an update skips paused nodes, so no wait includes them. */

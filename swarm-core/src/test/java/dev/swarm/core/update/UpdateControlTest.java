@@ -122,6 +122,21 @@ class UpdateControlTest {
   }
 
   @Test
+  void progressOmitsTheStoppedTasksOfAnEarlierRolloutOfTheSameSpec() {
+    submit(V2);
+    cluster.accept(UpdateControl.promote(request));
+    pass(30);
+
+    submit(V1);
+
+    assertEquals(List.of("v1", "v2", "v2", "v2"), images());
+    assertEquals(
+        List.of("RUNNING"),
+        progress().getReplicasList().stream().map(each -> each.getState().name()).toList());
+    assertEquals(List.of(), progress().getObstaclesList());
+  }
+
+  @Test
   void abortingCanariesLeavesAnUnfinishedUpdatePaused() {
     cluster.accept(ServiceControl.update(change(label(V2, CanaryPolicy.COUNT_LABEL, "0")).build()));
     cluster.accept(UpdateControl.pause(request));
