@@ -18,7 +18,6 @@ import dev.swarm.cli.node.engineapi.users.UserConnections;
 import dev.swarm.cli.node.engineapi.users.UserPort;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
-import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.host.SocketFile;
@@ -50,6 +49,7 @@ import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
+import org.eclipse.jetty.util.HostPort;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.VirtualThreadPool;
@@ -139,7 +139,9 @@ public final class EngineApiServer implements AutoCloseable {
     }
 
     private String hostAndPort() {
-      return new HostPort(address.getAddress().getHostAddress(), address.getPort()).toString();
+      return HostPort.normalizeHost(address.getAddress().getHostAddress())
+          + ":"
+          + address.getPort();
     }
 
     @Override

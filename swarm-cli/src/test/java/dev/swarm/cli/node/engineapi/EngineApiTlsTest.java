@@ -70,6 +70,11 @@ class EngineApiTlsTest {
   }
 
   @Test
+  void anAddressWithoutAFixedPortCanBePrinted() throws IOException {
+    assertEquals("tcp://127.0.0.1:0 with TLS", loopback(files("own")).toString());
+  }
+
+  @Test
   void hijackedTlsConnectionSupportsHalfClose() throws Exception {
     TlsCertificateFiles files = files("own");
     try (ApiServerFixture apiServerFixture =
