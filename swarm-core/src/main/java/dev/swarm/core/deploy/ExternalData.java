@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Takes a deployer's external secrets and configs out of the stack whose label they have, so that
- * {@code stack rm} keeps them. Earlier releases required that label of a deployer.
+ * {@code stack rm} keeps them. A deployer of all stacks must set that label, as every deployer had
+ * to in earlier releases.
  */
 final class ExternalData {
   private ExternalData() {}
@@ -55,7 +56,10 @@ final class ExternalData {
         .map(
             each ->
                 each.withLabels(
-                    each.annotations().toBuilder().removeLabels(StackLabel.KEY).getLabelsMap()))
+                    each.annotations().toBuilder()
+                        .removeLabels(StackLabel.KEY)
+                        .putLabels(StackLabel.FORMER_KEY, stack)
+                        .getLabelsMap()))
         .filter(each -> caller.isDeployerOf(each.annotations(), state))
         .map(each -> new Change.Put<>(kind, each));
   }

@@ -44,6 +44,13 @@ record Ownership(Principal user, Snapshot state) {
       return ownsStack(StackLabel.of(object));
     }
     String name = VersionNames.original(object.getName());
+    String formerStack = object.getLabelsOrDefault(StackLabel.FORMER_KEY, "");
+    // Forging this label gains nothing: the user could create that name with a stack label.
+    if (user.stacks().contains(ALL_STACKS)
+        && ownsStack(formerStack)
+        && name.startsWith(formerStack + "_")) {
+      return true;
+    }
     return ownsStack(reservedFor(name))
         && state.services().stream()
             .map(Service::spec)

@@ -216,7 +216,7 @@ final class SpecRules {
             "labels",
             "annotations.labels",
             reserved(object.getLabelsMap(), StackLabel.of(object)),
-            Set.of()));
+            Set.of(StackLabel.FORMER_KEY)));
   }
 
   /** The options of the driver {@code local} can mount any host path or device. */

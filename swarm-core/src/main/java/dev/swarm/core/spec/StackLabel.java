@@ -6,6 +6,9 @@ import docker.swarmkit.v1.Annotations;
 public final class StackLabel {
   public static final String KEY = "com.docker.stack.namespace";
 
+  /** Replaces {@link #KEY} on a secret or config that its stack declares as external. */
+  public static final String FORMER_KEY = "dev.swarm.former-stack";
+
   private StackLabel() {}
 
   /** Returns the name of an object's stack; empty if it is in none. */

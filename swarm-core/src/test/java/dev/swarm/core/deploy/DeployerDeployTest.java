@@ -5,6 +5,7 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,7 +18,9 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.permission.ResponseFilter;
+import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
@@ -42,7 +45,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class DeployerDeployTest {
   private static final Permissions CI =
@@ -205,24 +207,51 @@ class DeployerDeployTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anExternalSecretIsNoMemberOfTheStack(boolean createdWithLabel) {
-    CreateSecretRequest.Builder create = CreateSecretRequest.newBuilder();
-    create
-        .getSpecBuilder()
-        .setData(ByteString.copyFromUtf8("x"))
-        .getAnnotationsBuilder()
-        .setName("shop_password")
-        .putAllLabels(createdWithLabel ? Map.of(StackLabel.KEY, STACK) : Map.of());
-    stack.cluster.accept(CI.guard(SecretControl.create(create.build())));
-    DeployRequest.Builder request = stack.request(secret(secret(WEB, "shop_password"), "shop_key"));
-    addSecret(request, "shop_key", "y");
-    stack.deploy(request);
+  @CsvSource({"sh*, false", "sh*, true", "*, true"})
+  void anExternalSecretIsNoMemberOfTheStack(String stacks, boolean createdWithLabel) {
+    Permissions user = deployerOf(stacks);
+    stack.actAs(user);
+    Map<String, String> labels = createdWithLabel ? Map.of(StackLabel.KEY, STACK) : Map.of();
+    stack.cluster.accept(user.guard(SecretControl.create(newSecret("shop_password", labels))));
+    for (ServiceSpec service : List.of(WEB, spec("shop_api", "one"))) {
+      DeployRequest.Builder request =
+          stack.request(secret(secret(service, "shop_password"), "shop_key"));
+      addSecret(request, "shop_key", "y");
+      stack.deploy(request);
+    }
     assertEquals(
         Map.of("shop_password", "", "shop_key", STACK),
         stack.snapshot().secrets().stream()
             .collect(
                 Collectors.toMap(each -> each.name(), each -> StackLabel.of(each.annotations()))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"*, tls, shop", "*, shop_tls, ''", "shop, blog_key, blog", "shop, blog_key, shop"})
+  void theFormerStackLabelGivesNoOtherNames(String stacks, String name, String former) {
+    stack.actAs(deployerOf(stacks));
+    var create = SecretControl.create(newSecret(name, Map.of(StackLabel.FORMER_KEY, former)));
+    var context =
+        new Decision.Context(stack.cluster.now(), stack.snapshot().index() + 1, () -> "id");
+    Verdict<?> verdict = deployerOf(stacks).guard(create).decide(stack.snapshot(), context);
+    assertEquals(
+        Rejection.Kind.PERMISSION_DENIED,
+        assertInstanceOf(Verdict.Rejected.class, verdict).rejection().kind());
+  }
+
+  private static Permissions deployerOf(String stacks) {
+    return Permissions.of(new Principal("ci", Role.DEPLOYER, List.of(stacks), List.of()));
+  }
+
+  private static CreateSecretRequest newSecret(String name, Map<String, String> labels) {
+    CreateSecretRequest.Builder create = CreateSecretRequest.newBuilder();
+    create
+        .getSpecBuilder()
+        .setData(ByteString.copyFromUtf8("x"))
+        .getAnnotationsBuilder()
+        .setName(name)
+        .putAllLabels(labels);
+    return create.build();
   }
 
   @Test
