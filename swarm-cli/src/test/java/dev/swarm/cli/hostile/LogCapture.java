@@ -8,11 +8,15 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** Captures the daemon's log output, with the production logging configuration, until closed. */
 final class LogCapture implements AutoCloseable {
+  private static final Pattern SUMMARY =
+      Pattern.compile(": suppressed \\d+ more .* within a minute$|\"denied\",\"count\":\\d+}$");
+
   private final PrintStream before = System.err;
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
 
@@ -39,8 +43,16 @@ final class LogCapture implements AutoCloseable {
     }
   }
 
+  /**
+   * Omits the summaries of rate-limited lines. A timer writes them a minute after their cause, so
+   * they belong to earlier tests. {@code LineBudgetTest} checks their number.
+   */
   List<String> lines() {
-    return written.toString(StandardCharsets.UTF_8).lines().toList();
+    return written
+        .toString(StandardCharsets.UTF_8)
+        .lines()
+        .filter(SUMMARY.asPredicate().negate())
+        .toList();
   }
 
   @Override

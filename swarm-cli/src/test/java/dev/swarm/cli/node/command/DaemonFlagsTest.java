@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +13,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -26,18 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ResourceLock(Resources.SYSTEM_ERR)
 class DaemonFlagsTest {
   private final ByteArrayOutputStream said = new ByteArrayOutputStream();
-  private final PrintStream before = System.err;
   @TempDir Path directory;
-
-  @BeforeEach
-  void listen() {
-    System.setErr(new PrintStream(said, true, StandardCharsets.UTF_8));
-  }
-
-  @AfterEach
-  void restore() {
-    System.setErr(before);
-  }
 
   private int run(String... flags) {
     List<String> all = new ArrayList<>(List.of("-H", "unix://" + directory.resolve("s")));
@@ -45,7 +31,8 @@ class DaemonFlagsTest {
     if (!all.contains("--engine")) {
       all.addAll(List.of("--engine", "none"));
     }
-    return DaemonCommand.run(all.toArray(String[]::new), Map.of());
+    return StandardError.capture(
+        said, () -> DaemonCommand.run(all.toArray(String[]::new), Map.of()));
   }
 
   private void assertRefused(String flag, String value, String words) {

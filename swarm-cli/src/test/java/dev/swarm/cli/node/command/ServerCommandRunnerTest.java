@@ -8,7 +8,6 @@ import dev.swarm.cli.client.command.ServerCommandHelpCatalog;
 import dev.swarm.cli.terminal.Flag;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,14 +46,9 @@ class ServerCommandRunnerTest {
     "--log-level=loud, 125, 'swarm: --log-level must be debug, info, warn or error, not loud'"
   })
   void usageErrorsUseTheClientWordingAndExitCodes(String word, int code, String message) {
-    PrintStream before = System.err;
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
-    try {
-      assertEquals(code, DaemonCommand.run(new String[] {word}, Map.of()));
-    } finally {
-      System.setErr(before);
-    }
+    assertEquals(
+        code, StandardError.capture(err, () -> DaemonCommand.run(new String[] {word}, Map.of())));
     assertTrue(err.toString(StandardCharsets.UTF_8).startsWith(message + "\n"), err::toString);
   }
 

@@ -6,35 +6,36 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.ConsoleAppender;
 import dev.swarm.manager.audit.AuditLog;
 import dev.swarm.manager.edge.RemoteLog;
 import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.api.parallel.Resources;
+import org.slf4j.Logger;
 import org.slf4j.MDC;
 
-@ResourceLock(Resources.SYSTEM_ERR)
 class LogConfigurationTest {
-  private final PrintStream before = System.err;
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
   private final LoggerContext context = new LoggerContext();
 
   @BeforeEach
   void configure() {
-    System.setErr(new PrintStream(written, true, StandardCharsets.UTF_8));
     context.setMDCAdapter(new LogbackMDCAdapter());
     ProgramLog.install(context);
+    var console =
+        (ConsoleAppender<?>)
+            context.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders().next();
+    assertEquals("System.err", console.getTarget());
+    // System.err also receives what other threads of the JVM log.
+    console.setOutputStream(written);
   }
 
   @AfterEach
   void restore() {
-    System.setErr(before);
     MDC.clear();
     context.stop();
   }
