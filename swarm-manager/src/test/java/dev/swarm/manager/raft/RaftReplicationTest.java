@@ -202,13 +202,7 @@ class RaftReplicationTest {
     for (int i = 0; i < 100; i++) {
       leader.propose("entry " + i);
     }
-    raftTestCluster.awaitSnapshot(leader.peer().id());
-    Path from = raftTestCluster.home(leader.peer().id()).resolve("snapshots");
-    try (var files = java.nio.file.Files.list(from)) {
-      Path newest = files.sorted().toList().getLast();
-      java.nio.file.Files.copy(
-          newest, raftTestCluster.home("three").resolve("snapshots").resolve(newest.getFileName()));
-    }
+    raftTestCluster.copySnapshot(leader.peer().id(), "three");
     Manager three = raftTestCluster.start("three", Start.RESTART);
     propose(raftTestCluster.leader(), "after");
     three.stateMachine().awaitEntry("after");

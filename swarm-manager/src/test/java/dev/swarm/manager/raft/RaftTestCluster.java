@@ -15,6 +15,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -164,12 +165,32 @@ final class RaftTestCluster implements AutoCloseable {
     List.copyOf(running.keySet()).forEach(this::stop);
   }
 
-  /** Snapshots are written in the background, and stopping a manager abandons the write. */
-  void awaitSnapshot(String id) throws IOException {
+  /** Copies a running manager's newest complete snapshot to a stopped manager. */
+  void copySnapshot(String from, String to) throws IOException {
+    Path newest = awaitSnapshot(from);
+    try {
+      Files.copy(newest, home(to).resolve("snapshots").resolve(newest.getFileName()));
+    } catch (NoSuchFileException e) {
+      if (Files.exists(newest)) {
+        throw e;
+      }
+      copySnapshot(from, to); // A newer snapshot has replaced it.
+    }
+  }
+
+  /**
+   * Returns the newest complete snapshot. Snapshots are written in the background, and stopping a
+   * manager abandons the write.
+   */
+  Path awaitSnapshot(String id) throws IOException {
     for (int tries = 0; tries < 600; tries++) {
       try (var files = Files.list(home(id).resolve("snapshots"))) {
-        if (files.anyMatch(file -> file.getFileName().toString().matches("snapshot-.*[0-9a-f]"))) {
-          return;
+        var newest =
+            files
+                .filter(file -> file.getFileName().toString().matches("snapshot-.*[0-9a-f]"))
+                .max(Path::compareTo);
+        if (newest.isPresent()) {
+          return newest.get();
         }
       }
       waitALittle(this);
