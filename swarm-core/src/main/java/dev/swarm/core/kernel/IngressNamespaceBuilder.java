@@ -317,13 +317,6 @@ final class IngressNamespaceBuilder {
   }
 
   private static List<String> backends(PublishedPort port, List<String> targets) {
-    if (targets.isEmpty()) {
-      return List.of();
-    }
-    String protocol = "meta l4proto " + port.transport().word() + " ";
-    return List.of(
-        targets.size() == 1
-            ? protocol + "dnat to " + targets.get(0).replace(" . ", ":")
-            : protocol + "dnat ip addr . port to " + NftTableBuilder.oneOf(targets));
+    return NftTableBuilder.balance("meta l4proto " + port.transport().word() + " ", targets);
   }
 }

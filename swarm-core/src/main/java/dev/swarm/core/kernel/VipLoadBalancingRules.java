@@ -60,7 +60,7 @@ final class VipLoadBalancingRules {
         targets.add(endpoint.address().toString());
       }
     }
-    return targets.isEmpty() ? List.of() : List.of("dnat to " + NftTableBuilder.oneOf(targets));
+    return NftTableBuilder.balance("", targets);
   }
 
   /**

@@ -69,9 +69,11 @@ class DesiredKernelTest {
         NFT swarm-nodea-network1
         flush chain ip swarm service_web
         add rule ip swarm service_web dnat to numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 } comment "%s"
+        add rule ip swarm service_web dnat to 10.0.1.5 comment "%s"
         """
             .formatted(
-                NftRuleHasher.of("dnat to numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 }")),
+                NftRuleHasher.of("dnat to numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 }"),
+                NftRuleHasher.of("dnat to 10.0.1.5")),
         lines(view(network(1, LOCAL)), view(network(1, LOCAL, REMOTE))));
   }
 
@@ -139,7 +141,8 @@ class DesiredKernelTest {
     assertEquals(
         List.of(
             "meta l4proto tcp dnat ip addr . port to"
-                + " numgen random mod 2 map { 0 : 10.0.0.5 . 80, 1 : 10.0.0.6 . 80 }"),
+                + " numgen random mod 2 map { 0 : 10.0.0.5 . 80, 1 : 10.0.0.6 . 80 }",
+            "meta l4proto tcp dnat to 10.0.0.5:80"),
         chain(ingress, "tcp_8080"));
     assertEquals(
         "goto tcp_8080",
@@ -164,7 +167,8 @@ class DesiredKernelTest {
     assertEquals(
         List.of(
             "meta l4proto tcp dnat ip addr . port to"
-                + " numgen random mod 2 map { 0 : 10.0.0.5 . 80, 1 : 10.0.0.6 . 8080 }"),
+                + " numgen random mod 2 map { 0 : 10.0.0.5 . 80, 1 : 10.0.0.6 . 8080 }",
+            "meta l4proto tcp dnat to 10.0.0.5:80"),
         chain(ingress, "tcp_8080"));
     assertEquals(
         List.of("meta l4proto tcp dnat to 10.0.0.5:80"),
