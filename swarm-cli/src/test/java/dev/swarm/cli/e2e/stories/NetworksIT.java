@@ -41,7 +41,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @NeedsHosts
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class NetworksIT {
-  /** A web server that replies with its name and the client's address. */
+  /**
+   * A web server that replies with its name and the client's address. The version named {@code new}
+   * starts slowly, so only its health check keeps early requests away.
+   */
   private static final String SERVER =
       """
       busybox mkdir -p /tmp/www/cgi-bin
@@ -52,6 +55,7 @@ final class NetworksIT {
       END
       busybox chmod +x /tmp/www/cgi-bin/index.cgi
       trap 'exit 0' TERM
+      [ "$NAME" != new ] || sleep 1
       httpd -f -p 80 -h /tmp/www & wait
       """;
 
@@ -96,6 +100,7 @@ final class NetworksIT {
             command: ["sh", "-c", %1$s]
             environment: {NAME: web}
             ports: ["%2$d:80"]
+            healthcheck: {test: "wget -q -O /dev/null http://127.0.0.1/", interval: 2s, retries: 30}
             deploy: {replicas: %3$d, update_config: {parallelism: 2, order: stop-first, monitor: 1s}}
           store:
             image: busybox
