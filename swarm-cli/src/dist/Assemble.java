@@ -410,11 +410,15 @@ final class Assemble {
     } catch (IOException e) {
       System.out.println("Daemons will start slower: " + e.getMessage());
     } finally {
-      daemon.destroy();
-      // The JVM writes the cache on exit.
-      if (!daemon.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
-        daemon.destroyForcibly().waitFor();
-      }
+      stop(daemon);
+    }
+  }
+
+  /** Only a graceful stop writes the AOT cache, and deletes the daemon's sockets in /run. */
+  private static void stop(Process daemon) throws InterruptedException {
+    daemon.destroy();
+    if (!daemon.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
+      daemon.destroyForcibly().waitFor();
     }
   }
 
@@ -445,7 +449,7 @@ final class Assemble {
       join(home, socket, address, second, own);
       client(home, socket, "leave", "--force");
     } finally {
-      other.destroyForcibly().waitFor();
+      stop(other);
     }
   }
 

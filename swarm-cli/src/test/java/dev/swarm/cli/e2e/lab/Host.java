@@ -1,5 +1,6 @@
 package dev.swarm.cli.e2e.lab;
 
+import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,6 +137,12 @@ public final class Host {
     testEnvironment.plugIn(port);
   }
 
+  /** Replaces the machine's boot ID, which hosts share, with a new one until the next power-off. */
+  public void renewBootId() throws IOException {
+    Path bootId = Files.writeString(disk.resolve("boot_id"), UUID.randomUUID() + "\n");
+    run("mount", "--bind", bootId.toString(), "/proc/sys/kernel/random/boot_id").ok();
+  }
+
   private List<String> boot() {
     return List.of(
         "unshare",
@@ -175,6 +183,12 @@ public final class Host {
       Thread.currentThread().interrupt();
     }
     testEnvironment.onSwitch("ip", "link", "delete", port());
+    try {
+      // Hosts share the top of /run with the machine, so a killed daemon's sockets would stay.
+      TaskApiSocketFile.of(daemonProcess.data(), disk).delete();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Sets the MTU of this host's interface and of its switch port. */

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -130,8 +129,7 @@ final class HostUpgradeIT {
 
   /** Gives the host what a real boot would: a new boot ID and an SSH server. */
   private static void boot(Host host, List<Host> all) throws IOException {
-    Path bootId = Files.writeString(host.disk().resolve("boot_id"), UUID.randomUUID() + "\n");
-    host.run("mount", "--bind", bootId.toString(), "/proc/sys/kernel/random/boot_id").ok();
+    host.renewBootId();
     for (String key : List.of("key", "host_key")) {
       Files.deleteIfExists(host.disk().resolve(key));
     }
