@@ -42,7 +42,9 @@ public final class SlotController implements Controller<SlotKey> {
   public record SlotKey(ServiceId service, Slot slot) implements Key {
     @Override
     public String describe(Snapshot snapshot) {
-      return "slot " + slot + " of " + ServiceKey.describe(snapshot, service);
+      return service.isNone()
+          ? "network attachments of node " + slot
+          : "slot " + slot + " of " + ServiceKey.describe(snapshot, service);
     }
 
     // Written out because most task changes queue a key, and the generated methods are slower.

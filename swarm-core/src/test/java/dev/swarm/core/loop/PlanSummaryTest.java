@@ -45,6 +45,12 @@ class PlanSummaryTest {
   }
 
   @Test
+  void attachmentsOfStandaloneContainersNameTheirNode() {
+    Key key = new SlotKey(ServiceId.NONE, new Slot.OnNode(new NodeId("n1")));
+    assertEquals("network attachments of node n1", key.describe(clusterFixture.snapshot()));
+  }
+
+  @Test
   void summaryWithManyCausesListsOnlyFour() {
     ServiceId id = clusterFixture.service(ServiceSpecFixtures.replicated("web", 1));
     List<Command> many =
