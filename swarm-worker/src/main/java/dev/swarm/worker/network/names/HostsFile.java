@@ -2,7 +2,9 @@ package dev.swarm.worker.network.names;
 
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.port.Reason;
+import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,9 +36,13 @@ public final class HostsFile {
    */
   public static final String UNMAP_OPTION = "dev.swarm.unmap-in-hosts";
 
+  /** Stands for the container's ID in a {@link #path}, until {@link #unmap} finds the container. */
+  public static final String ANY_CONTAINER = "*";
+
   private static final Logger LOG = LoggerFactory.getLogger(HostsFile.class);
   private static final int BYTES_MAX = 1 << 20;
   private static final Pattern PATH = Pattern.compile("/[^\\x00]*/containers/[0-9a-f]{64}/hosts");
+  private static final Pattern ANY_PATH = Pattern.compile("(/[^\\x00]*/containers)/\\*/hosts");
 
   private HostsFile() {}
 
@@ -43,37 +55,67 @@ public final class HostsFile {
     return engineVersion.startsWith("28.") || engineVersion.startsWith("29.0.");
   }
 
-  /** Rewrites an IPv4-mapped address as plain IPv4, which programs such as ping need. */
-  public static void unmap(String path, Ipv4 address) {
-    replace(path, "::ffff:" + Pattern.quote(address + "\t"), address + "\t");
+  /**
+   * Rewrites an IPv4-mapped address as plain IPv4, which programs such as ping need. The engine
+   * then no longer recognizes the line, so {@link #omit} it when the container leaves the network.
+   *
+   * @return the file that changed
+   */
+  public static Optional<String> unmap(String path, Ipv4 address) {
+    Matcher any = ANY_PATH.matcher(path);
+    for (String file : any.matches() ? newestFirst(Path.of(any.group(1))) : List.of(path)) {
+      if (replace(file, "::ffff:" + Pattern.quote(address + "\t"), address + "\t")) {
+        return Optional.of(file);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Lists all hosts files. An older one can still have an address that has since been reused. */
+  private static List<String> newestFirst(Path containers) {
+    try (Stream<Path> directories = Files.list(containers)) {
+      return directories
+          .map(directory -> directory.resolve("hosts").toFile())
+          .filter(File::isFile)
+          .map(file -> Map.entry(file.getPath(), file.lastModified()))
+          .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+          .map(Map.Entry::getKey)
+          .toList();
+    } catch (IOException | UncheckedIOException e) {
+      LOG.warn("cannot find the container's hosts file in {}: {}", containers, Reason.of(e));
+      return List.of();
+    }
   }
 
   /**
-   * Removes the ingress address. Otherwise, programs that resolve their own host name could
-   * announce that address to their peers. The engine does not know which network is the ingress
-   * network.
+   * Removes an address. If the ingress address stayed, programs that resolve their own host name
+   * could announce that address to their peers. The engine does not know which network is the
+   * ingress network.
    */
   public static void omit(String path, Ipv4 address) {
     replace(path, "(::ffff:)?" + Pattern.quote(address + "\t") + ".*\n?", "");
   }
 
-  private static void replace(String path, String lineStart, String replacement) {
+  /** Returns whether the file changed. */
+  private static boolean replace(String path, String lineStart, String replacement) {
     if (!PATH.matcher(path).matches()) {
-      return;
+      return false;
     }
     try {
       Path file = Path.of(path);
       if (Files.size(file) > BYTES_MAX) {
-        return; // The container has filled its file.
+        return false; // The container has filled its file.
       }
       String text = Files.readString(file, StandardCharsets.ISO_8859_1);
       String corrected = text.replaceAll("(?md)^" + lineStart, replacement);
       if (!corrected.equals(text)) {
         overwrite(file, corrected);
+        return true;
       }
     } catch (IOException e) {
       LOG.warn("cannot correct the container's addresses in {}: {}", path, Reason.of(e));
     }
+    return false;
   }
 
   /** Rewrites the file in place: it is bind-mounted, so it must keep its inode. */

@@ -11,9 +11,7 @@ import dev.swarm.core.network.PublishedPort;
 import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.names.HostsFile;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
@@ -26,9 +24,6 @@ final class NetworkDriver {
   private final NetworkPluginRecordStore<EngineEndpoint> endpoints;
   private final PluginDataPlaneAdapter pluginDataPlaneAdapter;
   private final ContainerInterfaceNamer naming = new ContainerInterfaceNamer();
-
-  /** Hosts files by endpoint ID. Not stored, because they matter only while a container starts. */
-  private final Map<String, String> hostsToUnmap = new ConcurrentHashMap<>();
 
   NetworkDriver(
       AwaitedStartupDependency<NetworkPluginRecordStore<EngineNetwork>> networks,
@@ -88,7 +83,6 @@ final class NetworkDriver {
         .filter(
             before -> !before.withSandbox(endpoint.sandbox()).withUnderlayMtu(0).equals(endpoint))
         .ifPresent(this::unplug);
-    hostsToUnmap.put(id, PluginRequest.text(call.fields().path("Options"), HostsFile.UNMAP_OPTION));
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ObjectNode device = answer.putObject("Interface");
     // The engine rejects a reply that repeats a value from its request.
@@ -107,13 +101,17 @@ final class NetworkDriver {
     Optional<EngineEndpoint> endpoint = endpoints.get(id);
     endpoint.ifPresent(naming::joined);
     endpoint.ifPresent(known -> HostsFile.omit(known.sandbox().hostsFile(), known.address()));
-    endpoint.ifPresent(
-        known -> HostsFile.unmap(hostsToUnmap.getOrDefault(id, ""), known.address()));
+    endpoint
+        .flatMap(known -> HostsFile.unmap(known.sandbox().hostsToUnmap(), known.address()))
+        .ifPresent(
+            file ->
+                endpoints.change(id, now -> now.withSandbox(now.sandbox().withHostsToUnmap(file))));
   }
 
   void deleteEndpoint(PluginRequest call) {
-    hostsToUnmap.remove(call.id("EndpointID"));
-    endpoints.remove(call.id("EndpointID")).ifPresent(this::unplug);
+    Optional<EngineEndpoint> endpoint = endpoints.remove(call.id("EndpointID"));
+    endpoint.ifPresent(this::unplug);
+    endpoint.ifPresent(known -> HostsFile.omit(known.sandbox().hostsToUnmap(), known.address()));
   }
 
   private void unplug(EngineEndpoint endpoint) {

@@ -8,27 +8,45 @@ import dev.swarm.worker.network.names.HostsFile;
  * The paths of a container's network namespace and hosts file. A path is empty if it is unknown.
  *
  * @param hostsFile the hosts file that must not list the endpoint's address
+ * @param hostsToUnmap the hosts file in which the engine writes that address in IPv6 form
  */
-public record Sandbox(String namespace, String hostsFile) {
+public record Sandbox(String namespace, String hostsFile, String hostsToUnmap) {
   static final Sandbox NONE = new Sandbox("", "");
 
+  public Sandbox(String namespace, String hostsFile) {
+    this(namespace, hostsFile, "");
+  }
+
   static Sandbox created(PluginRequest call) {
-    return new Sandbox("", PluginRequest.text(call.fields().path("Options"), HostsFile.OPTION));
+    JsonNode options = call.fields().path("Options");
+    return new Sandbox(
+        "",
+        PluginRequest.text(options, HostsFile.OPTION),
+        PluginRequest.text(options, HostsFile.UNMAP_OPTION));
   }
 
   Sandbox joined(PluginRequest call) {
     String key = call.text("SandboxKey");
-    return new Sandbox(key.startsWith("/") && !key.contains("\0") ? key : "", hostsFile);
+    return new Sandbox(
+        key.startsWith("/") && !key.contains("\0") ? key : "", hostsFile, hostsToUnmap);
+  }
+
+  Sandbox withHostsToUnmap(String path) {
+    return new Sandbox(namespace, hostsFile, path);
   }
 
   JsonNode write() {
     return JsonNodeFactory.instance
         .objectNode()
         .put("namespace", namespace)
-        .put("hostsFile", hostsFile);
+        .put("hostsFile", hostsFile)
+        .put("hostsToUnmap", hostsToUnmap);
   }
 
   static Sandbox read(JsonNode json) {
-    return new Sandbox(json.path("namespace").asText(), json.path("hostsFile").asText());
+    return new Sandbox(
+        json.path("namespace").asText(),
+        json.path("hostsFile").asText(),
+        json.path("hostsToUnmap").asText());
   }
 }

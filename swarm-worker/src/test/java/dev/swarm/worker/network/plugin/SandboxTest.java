@@ -11,6 +11,7 @@ import dev.swarm.worker.network.names.HostsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,12 +25,8 @@ class SandboxTest {
     assertFalse(answer.has("Err"), answer::toString);
   }
 
-  @Test
-  void namespaceAndHostsFileAreRememberedAcrossARestart(@TempDir Path root) throws IOException {
-    Path hosts = Path.of(HostsFile.path(root.toString(), "0".repeat(64)));
-    Files.createDirectories(hosts.getParent());
-    Files.writeString(hosts, "10.0.0.5\tweb\n10.0.1.5\tweb\n");
-    MemoryDisk endpoints = new MemoryDisk();
+  private static NetworkPlugin withEndpoint(MemoryDisk endpoints, String option, String hosts)
+      throws IOException {
     NetworkPlugin plugin = new NetworkPlugin(endpoints);
     FakeEndpointConnector panel = new FakeEndpointConnector();
     plugin.keepNetworks(new MemoryDisk());
@@ -43,7 +40,45 @@ class SandboxTest {
         plugin,
         "CreateEndpoint",
         ", 'Interface': {'Address': '10.0.0.5/24'}, 'Options': {'%s': '%s'}"
-            .formatted(HostsFile.OPTION, hosts));
+            .formatted(option, hosts));
+    return plugin;
+  }
+
+  private static Path hostsFile(Path root, String digit, String text) throws IOException {
+    Path hosts = Path.of(HostsFile.path(root.toString(), digit.repeat(64)));
+    Files.createDirectories(hosts.getParent());
+    return Files.writeString(hosts, text);
+  }
+
+  @Test
+  void standaloneContainerHasAPlainAddressUntilItDisconnects(@TempDir Path root)
+      throws IOException {
+    Path stale = hostsFile(root, "0", "::ffff:10.0.0.5\told\n");
+    Files.setLastModifiedTime(stale, FileTime.fromMillis(0));
+    Path own = hostsFile(root, "1", "172.17.0.2\tweb\n::ffff:10.0.0.5\tweb\n");
+    Path peer = hostsFile(root, "2", "10.0.0.5\tadded\n");
+    MemoryDisk endpoints = new MemoryDisk();
+    NetworkPlugin plugin =
+        withEndpoint(
+            endpoints,
+            HostsFile.UNMAP_OPTION,
+            HostsFile.path(root.toString(), HostsFile.ANY_CONTAINER));
+
+    call(plugin, "EndpointOperInfo", "");
+    call(plugin, "EndpointOperInfo", "");
+    assertEquals("172.17.0.2\tweb\n10.0.0.5\tweb\n", Files.readString(own));
+
+    call(new NetworkPlugin(endpoints), "DeleteEndpoint", "");
+    assertEquals("172.17.0.2\tweb\n", Files.readString(own));
+    assertEquals("::ffff:10.0.0.5\told\n", Files.readString(stale));
+    assertEquals("10.0.0.5\tadded\n", Files.readString(peer));
+  }
+
+  @Test
+  void namespaceAndHostsFileAreRememberedAcrossARestart(@TempDir Path root) throws IOException {
+    Path hosts = hostsFile(root, "0", "10.0.0.5\tweb\n10.0.1.5\tweb\n");
+    MemoryDisk endpoints = new MemoryDisk();
+    NetworkPlugin plugin = withEndpoint(endpoints, HostsFile.OPTION, hosts.toString());
     assertEquals(Optional.empty(), plugin.namespace("in", Ipv4.of("10.0.0.5")));
     call(plugin, "Join", ", 'SandboxKey': '/var/run/docker/netns/abc'");
 

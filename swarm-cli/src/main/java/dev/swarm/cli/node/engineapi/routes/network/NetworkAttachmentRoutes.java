@@ -13,6 +13,7 @@ import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.network.names.DnsDefaults;
+import dev.swarm.worker.network.names.HostsFile;
 import dev.swarm.worker.network.plugin.EngineEndpoint;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -92,9 +93,14 @@ public final class NetworkAttachmentRoutes {
       return;
     }
     ObjectNode request = body.orElseThrow();
-    configureEndpoint(object(request, "EndpointConfig"), place.get());
     String target = target(apiExchange, place.get().network(), "connect");
-    var _ = releasingOnFailure(List.of(place.get()), () -> engine().post(target, request));
+    var _ =
+        releasingOnFailure(
+            List.of(place.get()),
+            () -> {
+              configureEndpoint(object(request, "EndpointConfig"), place.get());
+              return engine().post(target, request);
+            });
     apiExchange.reply(200);
   }
 
@@ -209,8 +215,7 @@ public final class NetworkAttachmentRoutes {
     return endpoint.path("IPAMConfig").path("IPv4Address").asText();
   }
 
-  private static void rewriteNetwork(
-      ObjectNode request, String network, ContainerAttachment place) {
+  private void rewriteNetwork(ObjectNode request, String network, ContainerAttachment place) {
     ObjectNode host = object(request, "HostConfig");
     if (host.path("NetworkMode").asText().equals(network)) {
       host.put("NetworkMode", place.network());
@@ -227,14 +232,27 @@ public final class NetworkAttachmentRoutes {
    * hides the container's aliases from the container engine, which would resolve them to local
    * containers only.
    */
-  private static void configureEndpoint(ObjectNode endpoint, ContainerAttachment place) {
+  private void configureEndpoint(ObjectNode endpoint, ContainerAttachment place) {
     // Clients that recreate a container copy the swarm's id from it, which the engine cannot find.
     endpoint.remove("NetworkID");
     if (!place.address().isEmpty()) {
       object(endpoint, "IPAMConfig").put("IPv4Address", place.address());
+      configureHostsFile(endpoint);
     }
     if (place.resolver().isPresent()) {
       ContainerAliasRewriter.hide(endpoint);
+    }
+  }
+
+  /** Has the network plugin correct the container's own address, if the engine needs that. */
+  private void configureHostsFile(ObjectNode endpoint) {
+    String version =
+        engine().facts().map(facts -> facts.version().path("Version").asText()).orElse("");
+    if (HostsFile.hasMappedAddresses(version)) {
+      String root = engine().get("/info").path("DockerRootDir").asText();
+      // A new container has no ID yet, and clients copy this option to a container's replacement.
+      object(endpoint, "DriverOpts")
+          .put(HostsFile.UNMAP_OPTION, HostsFile.path(root, HostsFile.ANY_CONTAINER));
     }
   }
 
