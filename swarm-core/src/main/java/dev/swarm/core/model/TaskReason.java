@@ -14,6 +14,9 @@ public sealed interface TaskReason {
   /** The error for {@link Plain#CONVERTING}. */
   String CONVERTING_ERROR = "restarting after the node's conversion";
 
+  /** The error for {@link Plain#REBOOTED}. */
+  String REBOOTED_ERROR = "the node has rebooted and has not yet reported how the task ended";
+
   /** The reasons without details. */
   enum Plain implements TaskReason {
     /** The task has no error. */
@@ -24,6 +27,8 @@ public sealed interface TaskReason {
     NO_ADDRESS,
     /** The task counts as running, but its new container is not healthy yet. */
     CONVERTING,
+    /** The task counts as running, but its container predates the node's reboot. */
+    REBOOTED,
     UNHEALTHY,
     /** Docker Engine could not stop the container, which may still run. */
     STOP_FAILED,
@@ -55,6 +60,9 @@ public sealed interface TaskReason {
     }
     if (error.equals(CONVERTING_ERROR)) {
       return Plain.CONVERTING;
+    }
+    if (error.equals(REBOOTED_ERROR)) {
+      return Plain.REBOOTED;
     }
     // The output of a health check can contain any of the other texts.
     if (HealthCheckError.quotesCheck(error)) {

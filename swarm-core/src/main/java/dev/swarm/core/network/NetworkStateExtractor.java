@@ -143,7 +143,10 @@ final class NetworkStateExtractor {
 
   /** An agent reports RUNNING only after the container's health check, if any, has passed. */
   private static boolean isHealthy(Task task) {
-    return task.state() == TaskState.RUNNING && TaskReason.of(task) != TaskReason.Plain.CONVERTING;
+    TaskReason reason = TaskReason.of(task);
+    return task.state() == TaskState.RUNNING
+        && reason != TaskReason.Plain.CONVERTING
+        && reason != TaskReason.Plain.REBOOTED;
   }
 
   private static List<String> names(Task task, Node node) {

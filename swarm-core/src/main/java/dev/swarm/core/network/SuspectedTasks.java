@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Tracks the tasks whose node the managers have marked Down. Only that makes them send a serving
- * endpoint as unhealthy. A service that has no other task keeps using these tasks, so that it
+ * Tracks the tasks whose serving endpoint became unhealthy, because their node is Down, has
+ * rebooted or was converted. A service that has no other task keeps using these tasks, so that it
  * answers as soon as their node does. Not thread-safe.
  */
 public final class SuspectedTasks {

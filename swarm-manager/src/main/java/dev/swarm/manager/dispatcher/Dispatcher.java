@@ -631,7 +631,7 @@ public final class Dispatcher implements CommitListener {
       }
       TaskStatus status = engineRestarts.corrected(task, Reported.status(update.getStatus(), now));
       statuses.merge(id, status, TaskStatus::after);
-      news |= !task.status().after(status).equals(task.status());
+      news |= NodeDecisions.changesStatus(task, status);
     }
     if (request.hasVolumes()
         && (request.getVolumes().getMarksCount() > 0

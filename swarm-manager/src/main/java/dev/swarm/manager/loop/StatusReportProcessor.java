@@ -1,5 +1,6 @@
 package dev.swarm.manager.loop;
 
+import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.store.Change;
@@ -57,7 +58,7 @@ final class StatusReportProcessor {
       if (task != null
           && task.node().equals(report.node())
           && (task.isDispatched() || report.status().state().isTerminal())
-          && !task.status().after(report.status()).equals(task.status())) {
+          && NodeDecisions.changesStatus(task, report.status())) {
         changes.add(Change.AdvanceTask.report(report.task(), report.status()));
       }
     }

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Builds the state changes that mark nodes Ready, Down, Disconnected or Unknown. */
 public final class NodeDecisions {
@@ -121,14 +122,19 @@ public final class NodeDecisions {
       if (node.carriesOverlaysByGossip()
           && !ready.carriesOverlaysByGossip()
           && description.getFeatureLevel() > 0) {
-        changes.addAll(afterConversion(draft, id));
+        changes.addAll(withoutTraffic(draft.tasksOnInOrder(id), TaskReason.CONVERTING_ERROR));
       }
       String bootId = node.description().getBootId();
-      if (node.isDown()
-          && !draft.holdsStill()
-          && !bootId.isEmpty()
-          && !bootId.equals(description.getBootId())) {
-        changes.addAll(afterReboot(draft, id));
+      if (!draft.holdsStill() && !bootId.isEmpty() && !bootId.equals(description.getBootId())) {
+        if (node.isDown()) {
+          changes.addAll(afterReboot(draft, id));
+        }
+        if (!description.getBootId().isEmpty()) {
+          changes.addAll(
+              withoutTraffic(
+                  draft.tasksOnInOrder(id).filter(Task::holdsAddresses),
+                  TaskReason.REBOOTED_ERROR));
+        }
       }
       return Verdict.accept(
           changes, snapshot -> Objects.requireNonNullElse(snapshot.nodes().get(id), ready));
@@ -136,18 +142,27 @@ public final class NodeDecisions {
   }
 
   /**
-   * Takes a former Docker Engine node's tasks out of load balancing, because they get new
-   * containers. A task's state cannot go back, so an error marks it until its next report.
+   * Takes tasks out of DNS and load balancing, because their node's conversion or reboot has ended
+   * their containers. A task's state cannot go back, so an error marks it until its next report.
    */
-  private static List<Change> afterConversion(Snapshot snapshot, NodeId node) {
-    return snapshot
-        .tasksOnInOrder(node)
+  private static List<Change> withoutTraffic(Stream<Task> tasks, String error) {
+    return tasks
         .filter(task -> task.state() == TaskState.RUNNING && task.template().spec().hasContainer())
-        .<Change>map(
-            task ->
-                Change.AdvanceTask.report(
-                    task.id(), task.status().withErr(TaskReason.CONVERTING_ERROR)))
+        .<Change>map(task -> Change.AdvanceTask.report(task.id(), task.status().withErr(error)))
         .toList();
+  }
+
+  /**
+   * Whether the leader must store a node's report about a task. After a reboot, a node repeats each
+   * saved status until its engine answers, which does not mean that the container runs.
+   */
+  public static boolean changesStatus(Task task, TaskStatus reported) {
+    TaskStatus stored = task.status();
+    boolean predatesReboot =
+        TaskReason.of(task) == TaskReason.Plain.REBOOTED
+            && reported.state() == stored.state()
+            && reported.run().equals(stored.run());
+    return !predatesReboot && !stored.after(reported).equals(stored);
   }
 
   /**
