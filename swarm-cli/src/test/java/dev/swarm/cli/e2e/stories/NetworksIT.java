@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.stories;
 
 import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.BusyboxImage;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -298,6 +300,7 @@ final class NetworksIT {
                   .docker("exec", "mine-" + node.name(), "wget", "-q", "-O", "-", "http://keeper")
                   .line();
           assertTrue(seen.startsWith("store 10.0."), seen);
+          node.docker("exec", "mine-" + node.name(), "sh", "-c", "busybox ping -c1 $HOSTNAME").ok();
         });
     manager.daemon().docker("network", "rm", "shop_default").assertRejected("in use");
     Concurrently.forEach(
@@ -328,6 +331,7 @@ final class NetworksIT {
           }
           Function<String, CommandResult> get =
               name -> node.docker("exec", "proxy", "wget", "-qO-", name);
+          Supplier<String> hosts = () -> node.docker("exec", "proxy", "cat", "/etc/hosts").ok();
           List<Runnable> changes =
               List.of(
                   () -> daemonProcess.docker("network", "connect", "shop_default", "proxy").ok(),
@@ -345,8 +349,10 @@ final class NetworksIT {
             Poller.await(
                 "it finds the stack", LIMIT, () -> get.apply("keeper").ok().startsWith("store "));
             assertEquals(BusyboxImage.PAGE, get.apply("neighbour").ok());
+            assertTrue(hosts.get().contains("\n10.0."), hosts.get());
           }
           daemonProcess.docker("network", "disconnect", "shop_default", "proxy").ok();
+          assertFalse(hosts.get().contains("10.0."), hosts.get());
           String pid = pid(node, "proxy");
           Poller.await(
               "nothing of ours is left in it",
@@ -608,8 +614,16 @@ final class NetworksIT {
       assertEquals(page, httpLoadController.servedMore().keySet());
 
       newer.powerOn();
+      newer.renewBootId();
       // The same order as under systemd: the engine calls the network plugin when it starts.
       newer.daemon().start();
+      swarm.awaitStatus(newer, "Ready");
+      assertEquals(page, httpLoadController.servedMore().keySet());
+      String shells =
+          worker
+              .docker("exec", shell(worker), "busybox", "nslookup", "-type=a", "tasks.shell")
+              .ok();
+      assertEquals(2, shells.lines().filter(line -> line.contains(" 10.0.")).count(), shells);
       newer.engine().start();
       swarm.awaitReady(newer);
       awaitStack();
