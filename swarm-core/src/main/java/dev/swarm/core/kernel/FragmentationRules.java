@@ -1,7 +1,12 @@
 package dev.swarm.core.kernel;
 
+import dev.swarm.core.kernel.Namespace.MarkRule;
+import dev.swarm.core.kernel.Namespace.Route;
+import dev.swarm.core.kernel.Namespace.RouteKey;
+import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.MacAddress;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -10,12 +15,12 @@ import java.util.List;
  * <p>A container keeps the MTU that it started with, although the host's MTU or the release may
  * change, and Docker Engine ignores the host's MTU. A bridge silently drops packets that are too
  * large for their receiver. The rules therefore readdress them to the bridge's own MAC address, so
- * that the kernel routes and fragments them. They miss packets to a VIP, which br_netfilter keeps
- * on the bridge.
+ * that the kernel routes and fragments them.
  */
 final class FragmentationRules {
   private static final NftTable.Hook HOOK = new NftTable.Hook("filter", "prerouting", -310);
   private static final int TCP_AND_IP_BYTES = 40;
+  private static final MarkRule DETOUR = new MarkRule(1, 999);
 
   private FragmentationRules() {}
 
@@ -23,27 +28,46 @@ final class FragmentationRules {
    * Returns an nftables bridge table that keeps packets within {@code mtu}.
    *
    * @param own the address and subnet of the bridge
+   * @param detour whether the namespace has {@linkplain #addVipDetour the detour}
    */
-  static NftTable table(int mtu, Ipv4Prefix own) {
+  static NftTable table(int mtu, Ipv4Prefix own, boolean detour) {
     MacAddress router = MacAddress.of(own.address());
     String route = " meta pkttype other ether daddr set " + router + " meta pkttype set host";
+    List<String> rules =
+        new ArrayList<>(
+            List.of(
+                // The kernel only ever lowers this value.
+                "tcp flags & syn == syn tcp option maxseg size set " + (mtu - TCP_AND_IP_BYTES),
+                // Both ends agreed on a segment size. Longer packets are segmented later (GSO).
+                "ip protocol tcp accept",
+                // The bridge has no route to an address behind a container that acts as a gateway.
+                "ip daddr != " + own.subnet() + " accept",
+                // Clears the "don't fragment" flag. A kernel that forbids this reports the MTU.
+                "ip length > " + mtu + " ip frag-off 0x4000 ip frag-off set 0"));
+    if (detour) {
+      rules.add("ip length > " + mtu + " meta pkttype host meta mark set " + DETOUR.mark());
+    }
+    rules.add("ip length > " + mtu + route);
+    // A datagram's small last fragment must follow the others, or reassembly fails.
+    rules.add("ip frag-off & 0x3fff != 0" + route);
     NftTableBuilder table = new NftTableBuilder();
-    table.chain(
-        "oversized",
-        HOOK,
-        List.of(
-            // The kernel only ever lowers this value.
-            "tcp flags & syn == syn tcp option maxseg size set " + (mtu - TCP_AND_IP_BYTES),
-            // Both ends agreed on a segment size. Longer packets are segmented later (GSO).
-            "ip protocol tcp accept",
-            // The bridge has no route to an address behind a container that acts as a gateway.
-            "ip daddr != " + own.subnet() + " accept",
-            // Clears the "don't fragment" flag. A kernel that forbids this tells the sender the
-            // MTU.
-            "ip length > " + mtu + " ip frag-off 0x4000 ip frag-off set 0",
-            "ip length > " + mtu + route,
-            // A datagram's small last fragment must follow the others, or reassembly fails.
-            "ip frag-off & 0x3fff != 0" + route));
+    table.chain("oversized", HOOK, rules);
     return table.build();
+  }
+
+  /**
+   * Routes oversized packets to a VIP through the loopback device. After NAT, br_netfilter would
+   * bridge them unfragmented if their route led straight back to the bridge.
+   */
+  static void addVipDetour(Ipv4 own, NftTableBuilder table, Namespace.Builder into) {
+    into.rules.add(DETOUR);
+    into.routes.put(
+        new RouteKey(DETOUR.table(), Ipv4Prefix.of("0.0.0.0/0")),
+        new Route(Ipv4.of("127.0.0.1"), KernelNames.LOOPBACK));
+    // A looped-back packet keeps its route unless NAT changes its destination. The rule therefore
+    // overwrites the task's address, which NAT then restores.
+    String looped = "meta mark " + DETOUR.mark() + " iifname \"" + KernelNames.LOOPBACK + "\"";
+    table.chain(
+        "detour", NftTableBuilder.MANGLE, List.of(looped + " meta mark set 0 ip daddr set " + own));
   }
 }

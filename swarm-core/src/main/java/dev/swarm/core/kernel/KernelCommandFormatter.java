@@ -21,6 +21,10 @@ final class KernelCommandFormatter {
         lines.add("-D -p udp --dst-nat --reply-src " + forget.backend());
         lines.add("-D -p tcp --state SYN_SENT --dst-nat --reply-src " + forget.backend());
       }
+      case KernelCommand.PutRoute put when put.route().link().equals(KernelNames.LOOPBACK) -> {
+        lines.add("link set dev " + KernelNames.LOOPBACK + " up"); // down in a new namespace
+        lines.add(line(put));
+      }
       case KernelCommand other -> lines.add(line(other));
     }
   }

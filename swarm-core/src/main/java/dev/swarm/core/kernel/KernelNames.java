@@ -23,6 +23,8 @@ public final class KernelNames {
   /** The ingress namespace's end of the veth pair to the host. */
   public static final String INNER_UPLINK = "up0";
 
+  static final String LOOPBACK = "lo";
+
   /** The nftables table in every namespace. */
   public static final String TABLE = "swarm";
 

@@ -49,9 +49,10 @@ final class OverlayNamespaceBuilder {
   }
 
   private void oversizedPackets(NetworkShape shape) {
+    boolean detour = !shape.ingress() && facts.filtersBridges();
     members
         .own()
-        .map(own -> FragmentationRules.table(commonMtu, shape.withLength(own)))
+        .map(own -> FragmentationRules.table(commonMtu, shape.withLength(own), detour))
         .ifPresent(table -> into.tables.put(KernelNames.BRIDGE_TABLE, table));
   }
 

@@ -24,6 +24,9 @@ public final class Settings {
           Map.entry("net.ipv4.conf.default.rp_filter", "0"),
           Map.entry("net.ipv4.conf.all.send_redirects", "0"),
           Map.entry("net.ipv4.conf.default.send_redirects", "0"),
+          // Oversized packets to a VIP arrive on the loopback device: see FragmentationRules.
+          Map.entry("net.ipv4.conf.lo.rp_filter", "0"),
+          Map.entry("net.ipv4.conf.lo.accept_local", "1"),
           // Keeps the routes when the node's address changes.
           Map.entry("net.ipv4.conf.all.promote_secondaries", "1"),
           Map.entry("net.ipv6.conf.all.disable_ipv6", "1"),

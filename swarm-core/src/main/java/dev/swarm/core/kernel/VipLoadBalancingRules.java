@@ -49,6 +49,9 @@ final class VipLoadBalancingRules {
     table.chain("post", NftTableBuilder.SOURCE, sources(members, repliesSeen));
     table.chain("no_backend", INPUT, withoutBackend(members));
     DnsPortRules.add(members, table);
+    if (repliesSeen) {
+      members.own().ifPresent(own -> FragmentationRules.addVipDetour(own, table, into));
+    }
     into.tables.put(KernelNames.TABLE, table.build());
   }
 

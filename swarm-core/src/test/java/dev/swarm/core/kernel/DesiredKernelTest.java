@@ -7,6 +7,7 @@ import static dev.swarm.core.kernel.NetworkFixtures.facts;
 import static dev.swarm.core.kernel.NetworkFixtures.network;
 import static dev.swarm.core.kernel.NetworkFixtures.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -75,6 +76,22 @@ class DesiredKernelTest {
                 NftRuleHasher.of("dnat to numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 }"),
                 NftRuleHasher.of("dnat to 10.0.1.5")),
         lines(view(network(1, LOCAL)), view(network(1, LOCAL, REMOTE))));
+  }
+
+  @Test
+  void oversizedPacketsTakeTheLoopbackDetourExceptOnTheIngressNetwork() {
+    String overlay = lines(view(), view(network(1, LOCAL)));
+    String ingress = lines(view(), view(network(0)));
+
+    for (String part :
+        List.of(
+            "meta pkttype host meta mark set 1 ",
+            "rule add fwmark 1 lookup 999 ",
+            "link set dev lo up\nroute replace 0.0.0.0/0 via 127.0.0.1 dev lo table 999",
+            "meta mark 1 iifname \"lo\" meta mark set 0 ")) {
+      assertTrue(overlay.contains(part), overlay);
+      assertFalse(ingress.contains(part), ingress);
+    }
   }
 
   @Test

@@ -77,7 +77,7 @@ final class FakeNetworkKernel {
       case KernelCommand.DeleteNeighbour delete ->
           check(in.neighbours.remove(delete.neighbour()) != null, command);
       case KernelCommand.PutRoute put -> {
-        check(isReachable(in, put.route()), command);
+        check(put.route().link().equals("lo") || isReachable(in, put.route()), command);
         in.routes.put(put.key(), put.route());
       }
       case KernelCommand.DeleteRoute delete ->

@@ -122,6 +122,7 @@ final class HostNetworkingIT {
     assertLargePacketsPass(manager, third);
     assertLargePacketsPass(manager, worker);
     assertLargePacketsPass(worker, third);
+    assertLargeDatagramsReachEveryTask(vip);
 
     testEnvironment.journal().step("the MTU rises again, and a daemon restarts");
     all.forEach(host -> host.mtu(9001));
@@ -129,6 +130,24 @@ final class HostNetworkingIT {
     manager.daemon().start();
     replaceTask(worker, 1450);
     assertLargePacketsPass(manager, worker);
+    assertLargeDatagramsReachEveryTask(vip);
+  }
+
+  private void assertLargeDatagramsReachEveryTask(String vip) {
+    for (Host from : nodes) {
+      EchoClient client = EchoClient.from(from, Long.parseLong(pid(from)));
+      // The larger size goes first, because the smaller one can teach the sender the path's MTU.
+      for (int bytes : List.of(20_000, 1400)) {
+        Set<String> answered = new HashSet<>();
+        Poller.await(
+            "datagrams of %d bytes get from %s to each task of the VIP".formatted(bytes, from),
+            SwarmDriver.LIMIT,
+            () -> {
+              answered.add(client.udp(vip, ECHO_PORT, bytes).out().split(" ", -1)[0]);
+              return answered.containsAll(Set.of(manager.name(), worker.name(), third.name()));
+            });
+      }
+    }
   }
 
   private void replaceTask(Host node, int mtu) {
