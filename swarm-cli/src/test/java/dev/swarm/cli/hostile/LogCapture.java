@@ -45,13 +45,15 @@ final class LogCapture implements AutoCloseable {
 
   /**
    * Omits the summaries of rate-limited lines. A timer writes them a minute after their cause, so
-   * they belong to earlier tests. {@code LineBudgetTest} checks their number.
+   * they belong to earlier tests. {@code LineBudgetTest} checks their number. Also omits the
+   * warning about a paused process, which a busy host can cause at any time.
    */
   List<String> lines() {
     return written
         .toString(StandardCharsets.UTF_8)
         .lines()
         .filter(SUMMARY.asPredicate().negate())
+        .filter(line -> !line.contains("NodeFailureDetector: this manager's process was paused"))
         .toList();
   }
 
