@@ -63,7 +63,8 @@ record DeployCalls(RetryingManagerConnection connection) {
 
   private <R> R stream(MethodDescriptor<DeployRequest, R> method, DeployRequest request) {
     List<DeployRequest> parts = split(request);
-    return connection.callService(
+    RetryingManagerConnection upload = connection.forUpload(request.getSerializedSize());
+    return upload.callService(
         DeploysGrpc::newBlockingV2Stub,
         stub -> {
           BlockingClientCall<DeployRequest, R> call =

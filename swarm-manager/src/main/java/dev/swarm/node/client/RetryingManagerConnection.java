@@ -35,12 +35,27 @@ final class RetryingManagerConnection {
    */
   private static final Duration FIRST_ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
 
+  private static final int SLOW_UPLOAD_BYTES_PER_SECOND = 256 << 10;
+
   private final Supplier<? extends Channel> manager;
   private final Duration timeout;
+  private final Duration firstAttemptTimeout;
 
   RetryingManagerConnection(Supplier<? extends Channel> manager, Duration timeout) {
+    this(manager, timeout, FIRST_ATTEMPT_TIMEOUT);
+  }
+
+  private RetryingManagerConnection(
+      Supplier<? extends Channel> manager, Duration timeout, Duration firstAttemptTimeout) {
     this.manager = manager;
     this.timeout = timeout;
+    this.firstAttemptTimeout = firstAttemptTimeout;
+  }
+
+  /** Gives each attempt time to send a large request, because a retry sends all of it again. */
+  RetryingManagerConnection forUpload(int bytes) {
+    return new RetryingManagerConnection(
+        manager, timeout, FIRST_ATTEMPT_TIMEOUT.plusSeconds(bytes / SLOW_UPLOAD_BYTES_PER_SECOND));
   }
 
   RetryingManagerConnection withTimeout(Duration timeout) {
@@ -103,7 +118,7 @@ final class RetryingManagerConnection {
       Function<Channel, S> factory, Function<S, R> request, Runnable outcomeUnknown) {
     Deadline deadline = deadline();
     var requestId = RequestIds.next();
-    Duration attemptTimeout = FIRST_ATTEMPT_TIMEOUT;
+    Duration attemptTimeout = firstAttemptTimeout;
     Status failure = Status.DEADLINE_EXCEEDED;
     for (Duration pause = BACKOFF.first(); ; pause = BACKOFF.after(pause)) {
       // A caller that is itself serving an RPC must not propagate that RPC's cancellation.
