@@ -67,11 +67,9 @@ final class ManagerRaftLog implements AutoCloseable {
     if (options.directory().isEmpty()) {
       return new ManagerRaftLog(new MemoryLog(peer, Runnable::run), Optional.empty());
     }
-    EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    EventLoopGroup loops = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
     try {
-      ManagerChannels channels =
-          new ManagerChannels(options.identity(), loops, Runnable::run, Optional.of(lookups));
-      DiskLog diskLog = open(options, options.directory().get(), peer, random, channels, loops);
+      DiskLog diskLog = open(options, options.directory().get(), peer, random, lookups, loops);
       return new ManagerRaftLog(diskLog.log(), Optional.of(diskLog));
     } catch (IOException | RuntimeException e) {
       close(loops);
@@ -84,9 +82,15 @@ final class ManagerRaftLog implements AutoCloseable {
       Path directory,
       Peer self,
       SecureRandom random,
-      ManagerChannels channels,
+      Executor lookups,
       EventLoopGroup loops)
       throws IOException {
+    // Votes and heartbeats get their own thread: on a busy CPU, encrypting large messages can
+    // occupy the other one for longer than an election timeout.
+    ManagerChannels control =
+        new ManagerChannels(options.identity(), loops.next(), Runnable::run, Optional.of(lookups));
+    ManagerChannels channels =
+        new ManagerChannels(options.identity(), loops.next(), Runnable::run, Optional.of(lookups));
     Files.createDirectories(directory);
     LevelFile.requireKnown(directory.resolve(LEVEL));
     String clusterId = options.identity().current().clusterId();
@@ -108,6 +112,7 @@ final class ManagerRaftLog implements AutoCloseable {
         new RatisLog(
             RaftOptions.of(entries, clusterId, self, start(options, exists)),
             sealer,
+            to -> dial(control, to),
             to -> dial(channels, to));
     return new DiskLog(log, keys, file, channels, loops, join, directory.resolve(LEVEL));
   }

@@ -23,13 +23,16 @@ final class PeerConnections implements AutoCloseable {
     BULK
   }
 
-  private final Function<Peer, ManagedChannel> dial;
+  private final Function<Peer, ManagedChannel> dialControl;
+  private final Function<Peer, ManagedChannel> dialBulk;
   private final Map<String, Peer> peers = new HashMap<>();
   private final Map<String, Map<TrafficClass, ManagedChannel>> channels = new HashMap<>();
   private boolean closed;
 
-  PeerConnections(Function<Peer, ManagedChannel> dial) {
-    this.dial = dial;
+  PeerConnections(
+      Function<Peer, ManagedChannel> dialControl, Function<Peer, ManagedChannel> dialBulk) {
+    this.dialControl = dialControl;
+    this.dialBulk = dialBulk;
   }
 
   /** Records the peer's address, and closes connections to its previous address. */
@@ -54,6 +57,7 @@ final class PeerConnections implements AutoCloseable {
     if (peer == null) {
       throw new IOException("no address is known for manager " + peerId);
     }
+    var dial = trafficClass == TrafficClass.CONTROL ? dialControl : dialBulk;
     ManagedChannel channel =
         channels
             .computeIfAbsent(peerId, id -> new EnumMap<>(TrafficClass.class))

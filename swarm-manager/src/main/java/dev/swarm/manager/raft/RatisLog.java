@@ -46,10 +46,19 @@ public final class RatisLog implements ReplicatedLog {
    * another manager; the log shuts it down.
    */
   public RatisLog(RaftOptions options, Sealer sealer, Function<Peer, ManagedChannel> dial) {
+    this(options, sealer, dial, dial);
+  }
+
+  /** Uses {@code dialControl} for votes and heartbeats, and {@code dialBulk} for data. */
+  public RatisLog(
+      RaftOptions options,
+      Sealer sealer,
+      Function<Peer, ManagedChannel> dialControl,
+      Function<Peer, ManagedChannel> dialBulk) {
     this.options = options;
     this.sealer = sealer;
     this.executors = new RaftExecutors(options.self().id());
-    this.connections = new PeerConnections(dial);
+    this.connections = new PeerConnections(dialControl, dialBulk);
     var deadlines =
         new RaftTransport.Deadlines(options.electionTimeoutMax(), options.proposeTimeout());
     this.transport =
