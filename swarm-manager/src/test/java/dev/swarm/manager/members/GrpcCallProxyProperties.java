@@ -33,6 +33,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.jspecify.annotations.Nullable;
 
 class GrpcCallProxyProperties {
+  private static final int WINDOW_BYTES = 4 << 10;
 
   /**
    * One side of a test call: sends while the stream is ready, and reads in random small batches.
@@ -244,7 +245,7 @@ class GrpcCallProxyProperties {
   /** Uses real sockets, and more data than the HTTP/2 flow control windows hold. */
   @Property(tries = 2)
   void forwardingOverSocketsLosesNoMessages(@ForAll long seed) throws IOException {
-    int count = 20_000;
+    int count = 5_000;
     CompletableFuture<Leader> began = new CompletableFuture<>();
     Server leader = listening(leading(began::complete, count, seed));
     ManagedChannel toLeader = connected(leader);
@@ -270,6 +271,7 @@ class GrpcCallProxyProperties {
 
   private static Server listening(ServerServiceDefinition service) throws IOException {
     return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .flowControlWindow(WINDOW_BYTES)
         .addService(service)
         .build()
         .start();
@@ -278,6 +280,7 @@ class GrpcCallProxyProperties {
   private static ManagedChannel connected(Server server) {
     return NettyChannelBuilder.forAddress(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()))
+        .flowControlWindow(WINDOW_BYTES)
         .usePlaintext()
         .build();
   }
