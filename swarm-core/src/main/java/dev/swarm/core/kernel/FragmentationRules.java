@@ -25,12 +25,12 @@ final class FragmentationRules {
   private FragmentationRules() {}
 
   /**
-   * Returns an nftables bridge table that keeps packets within {@code mtu}.
+   * Adds nftables bridge rules that keep packets within {@code mtu}. They use {@linkplain
+   * #addVipDetour the detour} if the namespace already has one.
    *
    * @param own the address and subnet of the bridge
-   * @param detour whether the namespace has {@linkplain #addVipDetour the detour}
    */
-  static NftTable table(int mtu, Ipv4Prefix own, boolean detour) {
+  static void add(int mtu, Ipv4Prefix own, Namespace.Builder into) {
     MacAddress router = MacAddress.of(own.address());
     String route = " meta pkttype other ether daddr set " + router + " meta pkttype set host";
     List<String> rules =
@@ -44,7 +44,7 @@ final class FragmentationRules {
                 "ip daddr != " + own.subnet() + " accept",
                 // Clears the "don't fragment" flag. A kernel that forbids this reports the MTU.
                 "ip length > " + mtu + " ip frag-off 0x4000 ip frag-off set 0"));
-    if (detour) {
+    if (into.rules.contains(DETOUR)) {
       rules.add("ip length > " + mtu + " meta pkttype host meta mark set " + DETOUR.mark());
     }
     rules.add("ip length > " + mtu + route);
@@ -52,7 +52,7 @@ final class FragmentationRules {
     rules.add("ip frag-off & 0x3fff != 0" + route);
     NftTableBuilder table = new NftTableBuilder();
     table.chain("oversized", HOOK, rules);
-    return table.build();
+    into.addToBridgeTable(table.build());
   }
 
   /**
@@ -62,7 +62,7 @@ final class FragmentationRules {
   static void addVipDetour(Ipv4 own, NftTableBuilder table, Namespace.Builder into) {
     into.rules.add(DETOUR);
     into.routes.put(
-        new RouteKey(DETOUR.table(), Ipv4Prefix.of("0.0.0.0/0")),
+        RouteKey.defaultRoute(DETOUR.table()),
         new Route(Ipv4.of("127.0.0.1"), KernelNames.LOOPBACK));
     // A looped-back packet keeps its route unless NAT changes its destination. The rule therefore
     // overwrites the task's address, which NAT then restores.

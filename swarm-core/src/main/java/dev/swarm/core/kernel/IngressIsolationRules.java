@@ -1,7 +1,6 @@
 package dev.swarm.core.kernel;
 
 import dev.swarm.core.kernel.NftTable.Hook;
-import dev.swarm.core.kernel.NftTable.NftChain;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkService;
 import dev.swarm.core.network.PublishedPort;
@@ -86,14 +85,6 @@ final class IngressIsolationRules {
             // Replies to an entry node that replaced the client's address with its own.
             fromContainer + "oifname \"vxlan0\" ip daddr @nodes accept",
             "counter drop"));
-    into.tables.merge(KernelNames.BRIDGE_TABLE, table.build(), IngressIsolationRules::union);
-  }
-
-  private static NftTable union(NftTable first, NftTable second) {
-    SortedMap<String, NftTable.NftSet> sets = new TreeMap<>(first.sets());
-    sets.putAll(second.sets());
-    SortedMap<String, NftChain> chains = new TreeMap<>(first.chains());
-    chains.putAll(second.chains());
-    return new NftTable(sets, chains);
+    into.addToBridgeTable(table.build());
   }
 }

@@ -26,7 +26,6 @@ import java.util.TreeMap;
  * routes replies back through the first node, which reverses the NAT.
  */
 final class IngressNamespaceBuilder {
-  private static final Ipv4Prefix ANYWHERE = Ipv4Prefix.of("0.0.0.0/0");
   private static final int FIRST_TABLE = 1000;
   private static final int MARKS = 1 << 16; // conntrack zones have 16 bits
 
@@ -58,7 +57,7 @@ final class IngressNamespaceBuilder {
         new LinkAddress(
             KernelNames.INNER_UPLINK, IngressVethConfig.prefix(IngressVethConfig.INNER_ADDRESS)));
     into.routes.put(
-        new RouteKey(RouteKey.MAIN, ANYWHERE),
+        RouteKey.defaultRoute(RouteKey.MAIN),
         new Route(IngressVethConfig.HOST_ADDRESS, KernelNames.INNER_UPLINK));
   }
 
@@ -103,7 +102,7 @@ final class IngressNamespaceBuilder {
                 int mark = mark(address);
                 into.rules.add(new MarkRule(mark, FIRST_TABLE + mark));
                 into.routes.put(
-                    new RouteKey(FIRST_TABLE + mark, ANYWHERE),
+                    RouteKey.defaultRoute(FIRST_TABLE + mark),
                     new Route(address, KernelNames.BRIDGE));
               });
     }

@@ -59,6 +59,11 @@ public record Namespace(
    */
   public record RouteKey(int table, Ipv4Prefix destination) implements Comparable<RouteKey> {
     public static final int MAIN = 254;
+    private static final Ipv4Prefix ANYWHERE = Ipv4Prefix.of("0.0.0.0/0");
+
+    static RouteKey defaultRoute(int table) {
+      return new RouteKey(table, ANYWHERE);
+    }
 
     @Override
     public int compareTo(RouteKey other) {
@@ -90,6 +95,11 @@ public record Namespace(
     public final SortedMap<RouteKey, Route> routes = new TreeMap<>();
     public final SortedSet<MarkRule> rules = new TreeSet<>();
     public final SortedMap<String, NftTable> tables = new TreeMap<>();
+
+    /** Adds sets and chains to the bridge table, which several features share. */
+    void addToBridgeTable(NftTable part) {
+      tables.merge(KernelNames.BRIDGE_TABLE, part, NftTable::union);
+    }
 
     /** Builds the namespace without copying, so the builder must not be changed afterwards. */
     public Namespace build() {

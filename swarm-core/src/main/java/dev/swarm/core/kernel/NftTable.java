@@ -80,4 +80,12 @@ public record NftTable(SortedMap<String, NftSet> sets, SortedMap<String, NftChai
    * @param point the hook's name, such as {@code prerouting}
    */
   public record Hook(String type, String point, int priority) {}
+
+  NftTable union(NftTable other) {
+    SortedMap<String, NftSet> allSets = new TreeMap<>(sets);
+    allSets.putAll(other.sets);
+    SortedMap<String, NftChain> allChains = new TreeMap<>(chains);
+    allChains.putAll(other.chains);
+    return new NftTable(allSets, allChains);
+  }
 }

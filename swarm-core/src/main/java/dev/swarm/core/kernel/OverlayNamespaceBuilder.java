@@ -39,21 +39,17 @@ final class OverlayNamespaceBuilder {
     made.addresses(shape);
     made.others();
     made.ports(shape);
-    made.oversizedPackets(shape);
     if (shape.ingress()) {
       IngressNamespaceBuilder.add(made.members, facts, made.into);
     } else {
       VipLoadBalancingRules.add(made.members, facts.filtersBridges(), made.into);
     }
+    made.oversizedPackets(shape);
     return made.into.build();
   }
 
   private void oversizedPackets(NetworkShape shape) {
-    boolean detour = !shape.ingress() && facts.filtersBridges();
-    members
-        .own()
-        .map(own -> FragmentationRules.table(commonMtu, shape.withLength(own), detour))
-        .ifPresent(table -> into.tables.put(KernelNames.BRIDGE_TABLE, table));
+    members.own().ifPresent(own -> FragmentationRules.add(commonMtu, shape.withLength(own), into));
   }
 
   private void links(NetworkShape shape) {

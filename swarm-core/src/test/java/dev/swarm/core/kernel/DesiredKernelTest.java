@@ -95,6 +95,14 @@ class DesiredKernelTest {
   }
 
   @Test
+  void ingressBridgeBothIsolatesTasksAndFragmentsPackets() {
+    String ingress = lines(view(), view(network(0)));
+
+    assertTrue(ingress.contains("add rule bridge swarm isolate counter drop"), ingress);
+    assertTrue(ingress.contains("add rule bridge swarm oversized ip length > "), ingress);
+  }
+
+  @Test
   void removedTaskLeavesLoadBalancingBeforeItsEntriesAreDeleted() {
     assertEquals(
         """
