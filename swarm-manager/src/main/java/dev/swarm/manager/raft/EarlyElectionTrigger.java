@@ -52,6 +52,7 @@ final class EarlyElectionTrigger {
   private final RaftTransport transport;
   private final Duration leaderTimeout;
   private final Duration ledForMin;
+  private final AtomicInteger withdrawals = new AtomicInteger();
 
   // Accessed by one check at a time.
   private String leader = "";
@@ -95,6 +96,7 @@ final class EarlyElectionTrigger {
         leader = now.toString();
         term = info.getCurrentTerm();
         leadsSince = Timestamp.currentTime();
+        withdrawals.set(0);
       }
       if (connectedAt.elapsedTimeMs() >= CONNECT_EVERY.toMillis()) {
         connectedAt = Timestamp.currentTime();
@@ -119,12 +121,15 @@ final class EarlyElectionTrigger {
     List<RaftPeerId> successors = successors(lost);
     int turn = successors.indexOf(server.getId());
     TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-    boolean isDue = silentMillis >= leaderTimeout.plus(TURN.multipliedBy(turn)).toMillis();
+    // Back off, or pre-votes on a slow link could cross in every round.
+    Duration spacing = TURN.plus(leaderTimeout.multipliedBy(withdrawals.get()));
+    boolean isDue = silentMillis >= leaderTimeout.plus(spacing.multipliedBy(turn)).toMillis();
     boolean changing = !division.getRaftConf().getPreviousPeers().isEmpty();
     if (turn < 0 || last == null || last.getTerm() != term || !isDue || changing) {
       return;
     }
-    askedAt = Timestamp.currentTime();
+    Timestamp asked = Timestamp.currentTime();
+    askedAt = asked;
     int needed = (successors.size() + 1) / 2;
     AtomicInteger agreed = new AtomicInteger();
     AtomicBoolean begun = new AtomicBoolean();
@@ -138,11 +143,21 @@ final class EarlyElectionTrigger {
                       if (reply.getServerReply().getSuccess()
                           && agreed.incrementAndGet() >= needed
                           && begun.compareAndSet(false, true)) {
-                        startElection(lost, last);
+                        startElection(lost, last, asked);
                       }
                     });
       }
     }
+  }
+
+  /**
+   * Returns whether the election timer has not been reset since this follower's pre-vote. Granting
+   * a pre-vote resets it, so two followers whose pre-votes cross cannot both become candidates.
+   */
+  private boolean heardNothingSince(Timestamp asked) {
+    long expectedMillis = leaderTimeout.toMillis() + asked.elapsedTimeMs();
+    FollowerInfoProto heard = division.getInfo().getRoleInfoProto().getFollowerInfo();
+    return heard.getLeaderInfo().getLastRpcElapsedTimeMs() >= expectedMillis;
   }
 
   /** Returns the followers in the order in which they may start an election. */
@@ -164,7 +179,11 @@ final class EarlyElectionTrigger {
   }
 
   /** Starts an election by simulating a leadership transfer from the failed leader. */
-  private void startElection(RaftPeerId lost, TermIndex last) {
+  private void startElection(RaftPeerId lost, TermIndex last, Timestamp asked) {
+    if (!heardNothingSince(asked)) {
+      withdrawals.incrementAndGet();
+      return;
+    }
     try {
       var _ =
           server.startLeaderElection(

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftReplicationTest {
   @TempDir Path directory = Path.of("");
@@ -88,8 +90,10 @@ class RaftReplicationTest {
   }
 
   /** Ratis's own election timeout would expire long after the test's timeout. */
-  @Test
-  void stableLeaderThatStopsIsReplacedBeforeTheMaximumElectionTimeout() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 400})
+  void stableLeaderThatStopsIsReplacedBeforeTheMaximumElectionTimeout(int latencyMillis)
+      throws IOException {
     UnaryOperator<RaftOptions> patient =
         options -> options.withElectionTimeouts(Duration.ofMillis(300), Duration.ofMinutes(10));
     try (RaftTestCluster others = new RaftTestCluster(directory.resolve("patient"), patient)) {
@@ -103,6 +107,8 @@ class RaftReplicationTest {
         leader = now.peer().id();
         RaftTestCluster.waitALittle(now.stateMachine());
       }
+      // With enough latency, the followers' pre-votes cross.
+      others.delayVotes(latencyMillis);
       others.stop(leader);
       others.leader().propose("after");
     }

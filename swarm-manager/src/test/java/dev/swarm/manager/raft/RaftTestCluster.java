@@ -39,6 +39,7 @@ final class RaftTestCluster implements AutoCloseable {
   private final DataKeys keys = DataKeys.create(new SecureRandom());
   private final UnaryOperator<RaftOptions> tune;
   private final Map<String, Manager> running = new LinkedHashMap<>();
+  private final VoteLatency voteLatency = new VoteLatency();
   private final Map<String, Integer> moves = new HashMap<>();
 
   RaftTestCluster(Path directory, UnaryOperator<RaftOptions> tune) {
@@ -153,8 +154,12 @@ final class RaftTestCluster implements AutoCloseable {
     Optional.ofNullable(running.get(id)).orElseThrow().port().shutdownNow();
   }
 
+  void delayVotes(int millis) {
+    voteLatency.set(millis);
+  }
+
   private ManagedChannel dial(Peer peer) {
-    return InProcessChannelBuilder.forName(peer.address()).build();
+    return InProcessChannelBuilder.forName(peer.address()).intercept(voteLatency).build();
   }
 
   @Override
