@@ -84,11 +84,21 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
     return objects("swarm").iterator().next().path("FeatureLevel").asInt();
   }
 
-  ReleasedApiObjectsFixture withoutManagers() {
+  /**
+   * A restore replaces the old manager's node with a new one. It also marks a Down node Unknown, so
+   * that node's tasks no longer show the text that is rendered for a Down node.
+   */
+  ReleasedApiObjectsFixture afterRestore() {
     Map<String, JsonNode> workers = new TreeMap<>(kinds.get("nodes"));
     workers.values().removeIf(node -> node.has("ManagerStatus"));
     Map<String, Map<String, JsonNode>> rest = new TreeMap<>(kinds);
     rest.put("nodes", workers);
+    Map<String, JsonNode> tasks = new TreeMap<>(kinds.get("tasks"));
+    tasks.replaceAll((_, task) -> task.deepCopy());
+    tasks.values().stream()
+        .filter(task -> task.at("/Status/Err").asText().startsWith("node down: waiting for "))
+        .forEach(task -> ((ObjectNode) task.get("Status")).remove("Err"));
+    rest.put("tasks", tasks);
     return new ReleasedApiObjectsFixture(rest, responses);
   }
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,35 +39,39 @@ class ReleasedDataIT {
   static final Duration LIMIT = Duration.ofMinutes(2);
 
   /** The manager's address is in the recorded data. */
-  private static final int MANAGER_PORT = 23771;
+  static final int MANAGER_PORT = 23771;
 
   private static final String SECRET = "secret\0\u00ff";
 
   @TempDir Path directory;
   private final List<LoopbackNode> nodes = new ArrayList<>();
+  private final List<StubEngineWorker> workers = new ArrayList<>();
+  @AutoClose private final MockAlertReceiver receiver = new MockAlertReceiver();
   private Map<String, String> clock = Map.of();
   private final ScenarioLog scenarioLog =
       ScenarioLog.of(
           "released-data",
           Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("released-data"));
 
+  ReleasedDataIT() throws IOException {}
+
   static List<Path> swarms() throws IOException {
-    return archives("data-(log|snapshot|autolocked)", 12);
+    return archives("data-(log|snapshot|autolocked)", 15);
   }
 
   /** Release 414014ca had no backups. */
   static Stream<Path> backups() throws IOException {
-    return archives("data-log", 4).stream()
+    return archives("data-log", 5).stream()
         .filter(archive -> !archive.startsWith(PublicInterfaceKind.RELEASES.resolve("414014ca")));
   }
 
   static List<Path> adoptions() throws IOException {
-    return archives("data-adopted", 2);
+    return archives("data-adopted", 3);
   }
 
   /** Omits the releases that wrote a feature level below 7. */
   static Stream<Path> volumeMoves() throws IOException {
-    return archives("data-snapshot", 4).stream()
+    return archives("data-snapshot", 5).stream()
         .filter(archive -> !archive.toString().matches(".*/(414014ca|e4b9a3fb|9eaaee2e)/.*"));
   }
 
@@ -84,6 +89,7 @@ class ReleasedDataIT {
 
   @AfterEach
   void stopDaemons() throws IOException {
+    workers.forEach(StubEngineWorker::close);
     nodes.forEach(LoopbackNode::close);
     Faketime.deleteStaleFiles();
   }
@@ -95,6 +101,10 @@ class ReleasedDataIT {
     ManagerApi manager = openManager();
     // Compare before the worker is marked Down, because the leader then changes its tasks.
     assertEquals(List.of(), recorded.differences(manager));
+    FeatureLevel8Checks level8 = new FeatureLevel8Checks(manager, directory, clock);
+    if (recorded.featureLevel() >= 8) {
+      level8.assertTheLastBackupIs("last-backup");
+    }
     assertEquals(SECRET, storedPassword(manager));
 
     assertTheWorkerReturns(manager, recorded);
@@ -108,28 +118,39 @@ class ReleasedDataIT {
     if (recorded.featureLevel() >= 7) {
       new FeatureLevel7Checks(manager, directory, clock).assertStoredStateApplies();
     }
+    if (recorded.featureLevel() >= 8) {
+      level8.assertStoredStateApplies(receiver);
+      StubEngineWorker edge = stubWorker("edge");
+      level8.reconnect(edge);
+      level8.assertTheFailedNodeResumes(edge);
+    }
   }
 
   @ParameterizedTest
   @MethodSource("volumeMoves")
   void unfinishedWorkCompletesOnceItsWorkersReturn(Path archive) throws Exception {
-    var _ = unpack(archive);
+    ReleasedApiObjectsFixture recorded = unpack(archive);
     setClockAfterRecording(Duration.ofMinutes(40));
-    try (StubEngineWorker source = stubWorker("source");
-        StubEngineWorker target = stubWorker("target")) {
-      source.start(clock);
-      target.start(clock);
-      FeatureLevel7Checks checks = new FeatureLevel7Checks(openManager(), directory, clock);
+    StubEngineWorker source = stubWorker("source");
+    StubEngineWorker target = stubWorker("target");
+    source.start(clock);
+    target.start(clock);
+    ManagerApi manager = openManager();
+    FeatureLevel7Checks checks = new FeatureLevel7Checks(manager, directory, clock);
 
-      checks.assertTheMoveCompletes();
-      assertEquals("ledger data", target.read("ledger"));
-      checks.assertTheScheduleStartsARun();
-      checks.assertTheHeldUpdatesContinueOnRequest();
+    checks.assertTheMoveCompletes();
+    assertEquals("ledger data", target.read("ledger"));
+    checks.assertTheScheduleStartsARun();
+    checks.assertTheHeldUpdatesContinueOnRequest();
+    if (recorded.featureLevel() >= 8) {
+      new FeatureLevel8Checks(manager, directory, clock).assertOnlyTheRenewedCredentialWorks();
     }
   }
 
   private StubEngineWorker stubWorker(String name) {
-    return new StubEngineWorker(directory.resolve(name), scenarioLog.processLog(name));
+    var worker = new StubEngineWorker(directory.resolve(name), scenarioLog.processLog(name));
+    workers.add(worker);
+    return worker;
   }
 
   @ParameterizedTest
@@ -141,8 +162,15 @@ class ReleasedDataIT {
 
     manager.restore(directory.resolve("backup"), read("backup-key"), node.address());
 
-    // A restore replaces the old manager's node with a new one.
-    assertEquals(List.of(), recorded.withoutManagers().differences(manager));
+    assertEquals(List.of(), recorded.afterRestore().differences(manager));
+    FeatureLevel8Checks level8 = new FeatureLevel8Checks(manager, directory, clock);
+    StubEngineWorker edge = stubWorker("edge");
+    if (recorded.featureLevel() >= 8) {
+      level8.assertTheLastBackupIs("previous-backup");
+      level8.assertAPushBringsBackTheSameImage();
+      // The restore procedure reconnects the workers before it resumes orchestration.
+      level8.reconnect(edge);
+    }
     assertEquals(SECRET, storedPassword(manager));
     if (recorded.featureLevel() >= 6) {
       var _ = manager.post("swarm/restore/finish", Map.of());
@@ -152,6 +180,10 @@ class ReleasedDataIT {
     }
     if (recorded.featureLevel() >= 7) {
       new FeatureLevel7Checks(manager, directory, clock).assertStoredStateApplies();
+    }
+    if (recorded.featureLevel() >= 8) {
+      level8.assertStoredStateApplies(receiver);
+      level8.assertTheFailedNodeResumes(edge);
     }
   }
 

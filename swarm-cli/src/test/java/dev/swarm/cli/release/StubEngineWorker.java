@@ -1,5 +1,9 @@
 package dev.swarm.cli.release;
 
+import static java.util.stream.Collectors.toMap;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.Poller;
 import java.io.IOException;
@@ -44,6 +48,45 @@ final class StubEngineWorker implements AutoCloseable {
   /** Returns the content of the file that {@code record-data} wrote to a volume. */
   String read(String volume) throws IOException {
     return Files.readString(Path.of(data + "-volumes", volume, "_data/file"));
+  }
+
+  /** Returns the content of a file in a pushed image that the engine has pulled since its start. */
+  String readPulled(String file) throws IOException {
+    return Files.readString(Path.of(data + "-engine.sock.pulled", file));
+  }
+
+  /** Replaces a volume's directory, which includes its mark, with {@code copy}. */
+  void replaceVolume(String volume, Path copy) throws IOException {
+    Path directory = Path.of(data + "-volumes", volume);
+    Files.move(directory, Path.of(copy + ".replaced"));
+    Files.move(copy, directory);
+  }
+
+  /** Returns the environment variables of a task's container. */
+  Map<String, String> environment(String task) throws IOException {
+    return container(task)
+        .at("/Config/Env")
+        .valueStream()
+        .map(variable -> variable.asText().split("=", 2))
+        .collect(toMap(parts -> parts[0], parts -> parts[1]));
+  }
+
+  /** Returns the volumes that a task's container mounts. */
+  List<String> volumes(String task) throws IOException {
+    return container(task)
+        .at("/HostConfig/Mounts")
+        .valueStream()
+        .map(mount -> mount.path("Source").asText())
+        .toList();
+  }
+
+  private JsonNode container(String task) throws IOException {
+    return new ObjectMapper()
+        .readTree(Path.of(data + "-volumes.json").toFile())
+        .valueStream()
+        .filter(container -> container.path("Id").asText().endsWith(task))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Override
