@@ -128,7 +128,10 @@ public final class GossipMember {
       case IndirectPing ping -> swimMembership.ask(ping, from, now);
       case Ack ack -> swimMembership.answered(ack.sequence(), now);
       case User user -> tables.receive(user.payload(), from, now);
-      case Ping _, Nack _, Failure _, Exchange _ -> {}
+      case Ping _ -> {}
+      case Nack _ -> {}
+      case Failure _ -> {}
+      case Exchange _ -> {}
     }
     return out.take();
   }
@@ -156,7 +159,13 @@ public final class GossipMember {
         tables.receive(user.payload(), from, now);
         yield Optional.empty();
       }
-      case Alive _, Suspect _, Dead _, IndirectPing _, Ack _, Nack _, Failure _ -> Optional.empty();
+      case Alive _ -> Optional.empty();
+      case Suspect _ -> Optional.empty();
+      case Dead _ -> Optional.empty();
+      case IndirectPing _ -> Optional.empty();
+      case Ack _ -> Optional.empty();
+      case Nack _ -> Optional.empty();
+      case Failure _ -> Optional.empty();
     };
   }
 
@@ -166,7 +175,14 @@ public final class GossipMember {
     switch (message) {
       case Exchange exchange -> merge(exchange, from);
       case Ack ack -> swimMembership.answered(ack.sequence(), now);
-      case Alive _, Suspect _, Dead _, IndirectPing _, Ping _, Nack _, User _, Failure _ -> {}
+      case Alive _ -> {}
+      case Suspect _ -> {}
+      case Dead _ -> {}
+      case IndirectPing _ -> {}
+      case Ping _ -> {}
+      case Nack _ -> {}
+      case User _ -> {}
+      case Failure _ -> {}
     }
   }
 

@@ -47,30 +47,28 @@ public final class Batches {
 
   private static boolean isRow(KernelCommand command) {
     return switch (command) {
-      case KernelCommand.PutNeighbour _,
-          KernelCommand.DeleteNeighbour _,
-          KernelCommand.PutBridgeRow _,
-          KernelCommand.DeleteBridgeRow _,
-          KernelCommand.PutTunnelRow _,
-          KernelCommand.DeleteTunnelRow _,
-          KernelCommand.ForgetFlows _,
-          KernelCommand.DeleteFlows _ ->
-          true;
-      case KernelCommand.AddNamespace _,
-          KernelCommand.DeleteNamespace _,
-          KernelCommand.PutSetting _,
-          KernelCommand.AddLink _,
-          KernelCommand.SetLink _,
-          KernelCommand.SetPort _,
-          KernelCommand.DeleteLink _,
-          KernelCommand.AddAddress _,
-          KernelCommand.DeleteAddress _,
-          KernelCommand.PutRoute _,
-          KernelCommand.DeleteRoute _,
-          KernelCommand.AddRule _,
-          KernelCommand.DeleteRule _,
-          KernelCommand.Nft _ ->
-          false;
+      case KernelCommand.PutNeighbour _ -> true;
+      case KernelCommand.DeleteNeighbour _ -> true;
+      case KernelCommand.PutBridgeRow _ -> true;
+      case KernelCommand.DeleteBridgeRow _ -> true;
+      case KernelCommand.PutTunnelRow _ -> true;
+      case KernelCommand.DeleteTunnelRow _ -> true;
+      case KernelCommand.ForgetFlows _ -> true;
+      case KernelCommand.DeleteFlows _ -> true;
+      case KernelCommand.AddNamespace _ -> false;
+      case KernelCommand.DeleteNamespace _ -> false;
+      case KernelCommand.PutSetting _ -> false;
+      case KernelCommand.AddLink _ -> false;
+      case KernelCommand.SetLink _ -> false;
+      case KernelCommand.SetPort _ -> false;
+      case KernelCommand.DeleteLink _ -> false;
+      case KernelCommand.AddAddress _ -> false;
+      case KernelCommand.DeleteAddress _ -> false;
+      case KernelCommand.PutRoute _ -> false;
+      case KernelCommand.DeleteRoute _ -> false;
+      case KernelCommand.AddRule _ -> false;
+      case KernelCommand.DeleteRule _ -> false;
+      case KernelCommand.Nft _ -> false;
     };
   }
 
@@ -79,27 +77,27 @@ public final class Batches {
    * namespace to run it in. Devices are created from the host's namespace.
    */
   private static BatchTarget place(KernelCommand command) {
+    String namespace = command.namespace();
     return switch (command) {
-      case KernelCommand.AddNamespace _, KernelCommand.DeleteNamespace _, KernelCommand.AddLink _ ->
-          new BatchTarget(Tool.IP, KernelState.HOST);
+      case KernelCommand.AddNamespace _ -> new BatchTarget(Tool.IP, KernelState.HOST);
+      case KernelCommand.DeleteNamespace _ -> new BatchTarget(Tool.IP, KernelState.HOST);
+      case KernelCommand.AddLink _ -> new BatchTarget(Tool.IP, KernelState.HOST);
       case KernelCommand.PutSetting put -> new BatchTarget(Tool.SYSCTL, put.namespace());
-      case KernelCommand.SetPort _,
-          KernelCommand.PutBridgeRow _,
-          KernelCommand.DeleteBridgeRow _,
-          KernelCommand.PutTunnelRow _,
-          KernelCommand.DeleteTunnelRow _ ->
-          new BatchTarget(Tool.BRIDGE, command.namespace());
-      case KernelCommand.SetLink _,
-          KernelCommand.DeleteLink _,
-          KernelCommand.AddAddress _,
-          KernelCommand.DeleteAddress _,
-          KernelCommand.PutNeighbour _,
-          KernelCommand.DeleteNeighbour _,
-          KernelCommand.PutRoute _,
-          KernelCommand.DeleteRoute _,
-          KernelCommand.AddRule _,
-          KernelCommand.DeleteRule _ ->
-          new BatchTarget(Tool.IP, command.namespace());
+      case KernelCommand.SetPort _ -> new BatchTarget(Tool.BRIDGE, namespace);
+      case KernelCommand.PutBridgeRow _ -> new BatchTarget(Tool.BRIDGE, namespace);
+      case KernelCommand.DeleteBridgeRow _ -> new BatchTarget(Tool.BRIDGE, namespace);
+      case KernelCommand.PutTunnelRow _ -> new BatchTarget(Tool.BRIDGE, namespace);
+      case KernelCommand.DeleteTunnelRow _ -> new BatchTarget(Tool.BRIDGE, namespace);
+      case KernelCommand.SetLink _ -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.DeleteLink _ -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.AddAddress _ -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.DeleteAddress _ -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.PutNeighbour _ -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.DeleteNeighbour _ -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.PutRoute _ -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.DeleteRoute _ -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.AddRule _ -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.DeleteRule _ -> new BatchTarget(Tool.IP, namespace);
       case KernelCommand.ForgetFlows forget -> new BatchTarget(Tool.CONNTRACK, forget.namespace());
       case KernelCommand.DeleteFlows delete -> new BatchTarget(Tool.CONNTRACK, delete.namespace());
       case KernelCommand.Nft nft -> new BatchTarget(Tool.NFT, nft.namespace());

@@ -85,8 +85,9 @@ final class KernelCommandFormatter {
       case KernelCommand.DeleteTunnelRow delete ->
           "fdb delete " + delete.mac() + " dev vxlan0 dst " + delete.node() + " self";
       case KernelCommand.DeleteFlows delete -> "-D " + delete.filter();
-      case KernelCommand.ForgetFlows _, KernelCommand.AddLink _, KernelCommand.Nft _ ->
-          throw new IllegalStateException("written elsewhere");
+      case KernelCommand.ForgetFlows _ -> throw new IllegalStateException("written elsewhere");
+      case KernelCommand.AddLink _ -> throw new IllegalStateException("written elsewhere");
+      case KernelCommand.Nft _ -> throw new IllegalStateException("written elsewhere");
     };
   }
 

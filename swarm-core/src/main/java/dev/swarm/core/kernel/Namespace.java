@@ -155,7 +155,9 @@ public record Namespace(
         rest.links.replaceAll((port, link) -> link.withMaster("").withPort(Link.Port.NONE));
       }
       case Link.Vxlan _ -> rest.tunnel.clear();
-      case Link.Veth _, Link.Uplink _, Link.Other _ -> {}
+      case Link.Veth _ -> {}
+      case Link.Uplink _ -> {}
+      case Link.Other _ -> {}
     }
     return rest.build();
   }

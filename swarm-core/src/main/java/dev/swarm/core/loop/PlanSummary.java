@@ -56,7 +56,8 @@ public final class PlanSummary {
 
   private static String verb(Command command) {
     return switch (command) {
-      case Command.Create _, Command.Draw(Command.Placed _, Cause _) -> "created";
+      case Command.Create _ -> "created";
+      case Command.Draw(Command.Placed _, Cause _) -> "created";
       case Command.Make(Change.AdvanceTask advance, Cause _) -> verb(advance);
       case Command.Make(Change.AssignTask _, Cause _) -> "assigned";
       case Command.Make(Change.RemoveTask _, Cause _) -> "deleted";
@@ -65,7 +66,8 @@ public final class PlanSummary {
           put.move()
               .map(move -> move.started() ? "move started" : "move queued")
               .orElse("move ended");
-      case Command.Make _, Command.Draw _ -> "changed";
+      case Command.Make _ -> "changed";
+      case Command.Draw _ -> "changed";
     };
   }
 

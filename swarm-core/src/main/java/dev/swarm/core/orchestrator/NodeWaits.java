@@ -81,11 +81,10 @@ public final class NodeWaits {
       }
       case TaskReplacementVerdict.StrandedOnDownNode _ ->
           Optional.of(one(snapshot, service, task, Kind.NO_OTHER_NODE, Instant.MAX));
-      case TaskReplacementVerdict.Stays _,
-          TaskReplacementVerdict.Draining _,
-          TaskReplacementVerdict.Ended _,
-          TaskReplacementVerdict.Evicted _ ->
-          Optional.empty();
+      case TaskReplacementVerdict.Stays _ -> Optional.empty();
+      case TaskReplacementVerdict.Draining _ -> Optional.empty();
+      case TaskReplacementVerdict.Ended _ -> Optional.empty();
+      case TaskReplacementVerdict.Evicted _ -> Optional.empty();
     };
   }
 

@@ -95,18 +95,16 @@ record RequestRules(Scope scope) {
         }
       }
       case SubscribeLogsRequest it -> logs(it.getSelector());
-      case CreateServiceRequest _,
-          CreateNetworkRequest _,
-          RemoveNetworkRequest _,
-          CreateSecretRequest _,
-          RemoveSecretRequest _,
-          CreateConfigRequest _,
-          RemoveConfigRequest _ -> {
-        // Each succeeds only with a change.
-      }
-      case ExecInput _, ResolveImageRequest _ -> {
-        // The exec broker checks the task that it selects. An image belongs to no stack.
-      }
+      // Each of these succeeds only with a change.
+      case CreateServiceRequest it -> {}
+      case CreateNetworkRequest it -> {}
+      case RemoveNetworkRequest it -> {}
+      case CreateSecretRequest it -> {}
+      case RemoveSecretRequest it -> {}
+      case CreateConfigRequest it -> {}
+      case RemoveConfigRequest it -> {}
+      case ExecInput it -> {} // The exec broker checks the task that it selects.
+      case ResolveImageRequest it -> {} // An image belongs to no stack.
       default -> throw scope.denial("send " + request.getDescriptorForType().getName());
     }
   }

@@ -224,7 +224,8 @@ public final class ServiceConvergence {
           case ServiceMode.Replicated(int count) ->
               update.hasCanary() ? service.canaries().size() : count;
           case ServiceMode.ReplicatedJob job -> job.completions();
-          case ServiceMode.Global _, ServiceMode.GlobalJob _ -> nodes;
+          case ServiceMode.Global _ -> nodes;
+          case ServiceMode.GlobalJob _ -> nodes;
         });
   }
 

@@ -115,7 +115,8 @@ final class BatchScheduler {
             Scheduler.explain(task, reason, now, plan);
           }
         }
-        case VolumeAffinity.Choice.TimedOut _, VolumeAffinity.Choice.Anywhere _ -> rest.add(task);
+        case VolumeAffinity.Choice.TimedOut _ -> rest.add(task);
+        case VolumeAffinity.Choice.Anywhere _ -> rest.add(task);
       }
     }
     return rest;

@@ -157,7 +157,8 @@ final class VolumeAffinity {
     return switch (concerns(task) ? choose(task) : ANYWHERE) {
       case Choice.Wait wait -> Optional.of(wait.reason());
       case Choice.TimedOut(Optional<String> reason) -> reason;
-      case Choice.Return _, Choice.Anywhere _ -> Optional.empty();
+      case Choice.Return _ -> Optional.empty();
+      case Choice.Anywhere _ -> Optional.empty();
     };
   }
 

@@ -38,16 +38,20 @@ public sealed interface ServiceMode {
   /** Whether tasks run to completion, and a new spec starts another run. */
   default boolean isJob() {
     return switch (this) {
-      case ReplicatedJob _, GlobalJob _ -> true;
-      case Replicated _, Global _ -> false;
+      case ReplicatedJob _ -> true;
+      case GlobalJob _ -> true;
+      case Replicated _ -> false;
+      case Global _ -> false;
     };
   }
 
   /** Whether the service runs one task on each eligible node, as a global service or global job. */
   default boolean isGlobal() {
     return switch (this) {
-      case Global _, GlobalJob _ -> true;
-      case Replicated _, ReplicatedJob _ -> false;
+      case Global _ -> true;
+      case GlobalJob _ -> true;
+      case Replicated _ -> false;
+      case ReplicatedJob _ -> false;
     };
   }
 

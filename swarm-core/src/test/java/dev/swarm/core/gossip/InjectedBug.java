@@ -95,8 +95,15 @@ enum InjectedBug {
                   all.joins(),
                   all.peers().stream().filter(peer -> !peer.name().equals(self)).toList(),
                   all.state()));
-      case Suspect _, Dead _, Alive _, Ack _, Nack _, Ping _, IndirectPing _, User _, Failure _ ->
-          List.of(said);
+      case Suspect _ -> List.of(said);
+      case Dead _ -> List.of(said);
+      case Alive _ -> List.of(said);
+      case Ack _ -> List.of(said);
+      case Nack _ -> List.of(said);
+      case Ping _ -> List.of(said);
+      case IndirectPing _ -> List.of(said);
+      case User _ -> List.of(said);
+      case Failure _ -> List.of(said);
     };
   }
 

@@ -97,7 +97,8 @@ final class FakeNetworkKernel {
       }
       case KernelCommand.DeleteTunnelRow delete ->
           check(in.tunnel.remove(delete.mac(), delete.node()), command);
-      case KernelCommand.ForgetFlows _, KernelCommand.DeleteFlows _ -> {}
+      case KernelCommand.ForgetFlows _ -> {}
+      case KernelCommand.DeleteFlows _ -> {}
       case KernelCommand.Nft nft -> nft(in, nft);
     }
   }
@@ -198,13 +199,7 @@ final class FakeNetworkKernel {
       case KernelCommand.AddTable add -> in.tables.putIfAbsent(add.table(), NftTable.EMPTY);
       case KernelCommand.DeleteTable delete ->
           check(in.tables.remove(delete.table()) != null, command);
-      case AddChain _,
-          KernelCommand.AddSet _,
-          KernelCommand.FlushChain _,
-          KernelCommand.DeleteChain _,
-          KernelCommand.AddRuleTo _,
-          KernelCommand.AddElement _,
-          KernelCommand.DeleteElement _ -> {
+      default -> {
         NftTable table = in.tables.get(command.table());
         if (table == null) {
           throw new AssertionError("there is no table for " + command);
@@ -218,7 +213,8 @@ final class FakeNetworkKernel {
     SortedMap<String, NftSet> sets = new TreeMap<>(table.sets());
     SortedMap<String, NftChain> chains = new TreeMap<>(table.chains());
     switch (command) {
-      case KernelCommand.AddTable _, KernelCommand.DeleteTable _ -> {}
+      case KernelCommand.AddTable _ -> {}
+      case KernelCommand.DeleteTable _ -> {}
       case KernelCommand.AddSet add ->
           sets.putIfAbsent(add.set(), new NftSet(add.declared().isMap(), "", new TreeMap<>()));
       case AddChain add ->

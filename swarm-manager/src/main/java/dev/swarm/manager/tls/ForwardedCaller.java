@@ -89,7 +89,8 @@ public final class ForwardedCaller implements ClientInterceptor {
 
   static String serial(Caller caller) {
     return switch (caller) {
-      case Caller.Anonymous _, Caller.User _ -> "";
+      case Caller.Anonymous _ -> "";
+      case Caller.User _ -> "";
       case Caller.Node node -> node.certificate().serial();
     };
   }

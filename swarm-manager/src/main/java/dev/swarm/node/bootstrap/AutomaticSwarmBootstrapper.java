@@ -173,9 +173,14 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
                   + " a swarm, which this node will then join");
         }
       }
-      case Try.State.Asking(), Try.State.Overtaken _, Try.State.Chosen _ ->
-          logOnce("waiting for bootstrap peers: " + peerResponses.missing(options.peers()));
+      case Try.State.Asking() -> logMissingPeers(peerResponses);
+      case Try.State.Overtaken _ -> logMissingPeers(peerResponses);
+      case Try.State.Chosen _ -> logMissingPeers(peerResponses);
     }
+  }
+
+  private void logMissingPeers(PeerResponses peerResponses) {
+    logOnce("waiting for bootstrap peers: " + peerResponses.missing(options.peers()));
   }
 
   private void join(PeerResponses peerResponses) throws IOException {
@@ -211,7 +216,9 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
       case Try.State.Chosen(String founder) ->
           logOnce("waiting for " + looked.hostOf(founder) + " to initialize the swarm");
       case Try.State.Overtaken(Ballot by) -> preemptingBallot = by;
-      case Try.State.Asking(), Try.State.Complete(), Try.State.Settled() -> {}
+      case Try.State.Asking() -> {}
+      case Try.State.Complete() -> {}
+      case Try.State.Settled() -> {}
     }
   }
 

@@ -198,7 +198,8 @@ class CallerInterceptorTest {
 
   private static Caller plain(Caller caller) {
     return switch (caller) {
-      case Caller.Anonymous _, Caller.User _ -> caller;
+      case Caller.Anonymous _ -> caller;
+      case Caller.User _ -> caller;
       case Caller.Node node ->
           new Caller.Node(new PeerCertificate(node.identity(), "1f"), node.role());
     };

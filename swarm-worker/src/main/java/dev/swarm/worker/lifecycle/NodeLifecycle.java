@@ -365,11 +365,10 @@ public final class NodeLifecycle implements AutoCloseable {
     machine.run(
         () -> {
           switch (machine.current()) {
-            case NodeState.Opened _,
-                NodeState.Inactive _,
-                NodeState.Initializing _,
-                NodeState.Closed _ ->
-                throw new NodeStateException(NO_SWARM);
+            case NodeState.Opened _ -> throw new NodeStateException(NO_SWARM);
+            case NodeState.Inactive _ -> throw new NodeStateException(NO_SWARM);
+            case NodeState.Initializing _ -> throw new NodeStateException(NO_SWARM);
+            case NodeState.Closed _ -> throw new NodeStateException(NO_SWARM);
             case NodeState.Joining _ -> {}
             case NodeState.Locked _ ->
                 requireForce(

@@ -38,7 +38,9 @@ sealed interface NodeState {
 
   default LocalNodeStatus status() {
     return switch (this) {
-      case Opened _, Inactive _, Closed _ -> LocalNodeStatus.inactive();
+      case Opened _ -> LocalNodeStatus.inactive();
+      case Inactive _ -> LocalNodeStatus.inactive();
+      case Closed _ -> LocalNodeStatus.inactive();
       case Initializing _ -> LocalNodeStatus.pending("");
       case Joining(JoinAttempt attempt) ->
           attempt.isRefused()

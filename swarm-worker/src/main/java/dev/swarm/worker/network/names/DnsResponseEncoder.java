@@ -32,7 +32,8 @@ final class DnsResponseEncoder {
               // The name is not valid in DNS, so the address has no PTR record.
               .orElseGet(() -> withoutRecords(query, DnsWire.NXDOMAIN));
       case Answer.NoRecords _ -> withoutRecords(query, DnsWire.NOERROR);
-      case Answer.Stranger _, Answer.Elsewhere _ -> withoutRecords(query, DnsWire.REFUSED);
+      case Answer.Stranger _ -> withoutRecords(query, DnsWire.REFUSED);
+      case Answer.Elsewhere _ -> withoutRecords(query, DnsWire.REFUSED);
     };
   }
 
