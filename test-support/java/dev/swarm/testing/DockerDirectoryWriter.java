@@ -113,7 +113,7 @@ public final class DockerDirectoryWriter {
   public void writeKeyFile(Path directory, List<byte[]> deks) throws IOException {
     Optional<byte[]> unlockKey =
         state.cluster().getUnlockKeysList().stream()
-            .filter(_ -> role == NodeRole.MANAGER)
+            .filter(key -> role == NodeRole.MANAGER)
             .map(key -> key.getKey().toByteArray())
             .findFirst();
     var headers = new StringBuilder("kek-version: 1\n");

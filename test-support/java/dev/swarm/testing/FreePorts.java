@@ -38,7 +38,7 @@ public final class FreePorts {
   }
 
   private static boolean isFree(int port) {
-    try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+    try (ServerSocket ignored = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       return true;
     } catch (IOException inUse) {
       return false;

@@ -58,7 +58,7 @@ final class ComposeContainerOptionConverter {
   static Map<String, String> labels(Mapping service, Path folder, ComposeWarnings warnings) {
     Mapping reservations = service.child("deploy").child("resources").child("reservations");
     if (ComposeProcessSpecConverter.isProcess(service)) {
-      reservations.get("devices").ifPresent(_ -> warnings.unsupported("devices"));
+      reservations.get("devices").ifPresent(value -> warnings.unsupported("devices"));
       return Map.of();
     }
     return new ComposeContainerOptionConverter(folder, warnings).convert(service, reservations);
@@ -89,7 +89,7 @@ final class ComposeContainerOptionConverter {
         String entry = reader.apply(item);
         if (!entry.isEmpty()) {
           option.privilegesOf(entry);
-          found.computeIfAbsent(option, _ -> new LinkedHashSet<>()).add(entry);
+          found.computeIfAbsent(option, k -> new LinkedHashSet<>()).add(entry);
         }
       } catch (ComposeError e) {
         warnings.warn("Ignoring " + e.getMessage());

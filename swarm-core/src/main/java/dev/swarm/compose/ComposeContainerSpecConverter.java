@@ -35,7 +35,7 @@ final class ComposeContainerSpecConverter {
     service.text("stop_signal").ifPresent(container::setStopSignal);
     ComposeValues.choice(service, "isolation", ContainerSpec.Isolation.class)
         .ifPresent(container::setIsolation);
-    service.get("init").ifPresent(_ -> container.setInit(BoolValue.of(service.on("init"))));
+    service.get("init").ifPresent(value -> container.setInit(BoolValue.of(service.on("init"))));
     service.number("oom_score_adj").ifPresent(container::setOomScoreAdj);
     service
         .child("deploy")

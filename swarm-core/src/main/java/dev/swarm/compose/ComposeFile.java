@@ -149,7 +149,7 @@ public final class ComposeFile implements StackSource {
                 .filter(key -> !declared.child(key).on("external"))
                 .map(key -> ComposeValues.name(namespace, key, declared.child(key))),
             binds.volumes().keySet().stream()
-                .filter(_ -> project.isProject())
+                .filter(path -> project.isProject())
                 .map(binds::volumeName))
         .toList();
   }

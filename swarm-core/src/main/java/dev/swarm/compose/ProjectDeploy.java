@@ -104,7 +104,8 @@ public final class ProjectDeploy {
     StackSpec resolved =
         lookups.addTo(
             withImages(
-                spec, pushed.keySet().stream().collect(Collectors.toMap(name -> name, _ -> ""))),
+                spec,
+                pushed.keySet().stream().collect(Collectors.toMap(name -> name, unused -> ""))),
             when,
             () ->
                 deployed.stream()
@@ -120,7 +121,7 @@ public final class ProjectDeploy {
     for (ServiceSpec each : deployed) {
       String image = each.getTask().getContainer().getImage();
       pushed.computeIfPresent(
-          nameOf(each), (_, name) -> image.contains("/" + name + "@") ? image : name);
+          nameOf(each), (key, name) -> image.contains("/" + name + "@") ? image : name);
     }
     return withImages(resolved, pushed);
   }
@@ -202,7 +203,7 @@ public final class ProjectDeploy {
 
   /** A copy of a running database would be corrupt, and is never repeated. */
   private void checkSeed(Path directory, LocalBinds local) {
-    var _ = nodeFor(directory, plan);
+    var unused = nodeFor(directory, plan);
     List<String> lines = new ArrayList<>();
     try {
       LocalCommands.docker(
@@ -254,7 +255,7 @@ public final class ProjectDeploy {
         .or(
             () ->
                 eligible(users, cluster.nodes())
-                    .filter(_ -> obstacle.isEmpty())
+                    .filter(node -> obstacle.isEmpty())
                     .map(Node::name)
                     .findFirst())
         .orElseThrow(

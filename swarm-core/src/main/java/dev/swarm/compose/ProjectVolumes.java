@@ -118,7 +118,7 @@ final class ProjectVolumes {
                   .source(mount)
                   .filter(path -> !onNode.isEmpty() && getsNewVolume(path))
                   .filter(path -> !path.toString().equals(onNode) || Files.notExists(path))
-                  .map(_ -> onNode)
+                  .map(path -> onNode)
                   .stream();
             });
   }

@@ -61,7 +61,7 @@ public final class ServiceDependencies {
   void addTo(StackSpec.Builder spec) {
     spec.getServicesBuilderList().forEach(this::read);
     try {
-      var _ = DeployOrder.stages(stack, spec.getServicesList());
+      var unused = DeployOrder.stages(stack, spec.getServicesList());
     } catch (DeployOrder.InvalidDependency e) {
       throw positions
           .getOrDefault(List.of(e.service(), e.dependency()), services.place())

@@ -28,7 +28,7 @@ final class StackDifferences implements VariableInterpolator.UnsetListener {
   private boolean isInDotEnv(String name) {
     return inDotEnv.computeIfAbsent(
         name,
-        _ ->
+        key ->
             lines(dotEnv).stream()
                 .anyMatch(
                     Pattern.compile("^\\s*(export\\s+)?" + Pattern.quote(name) + "\\s*[=:]")

@@ -86,7 +86,7 @@ class ProjectDeployTest {
     return new ProjectDeploy(
         ComposeFile.project(folder).variables(Map.of()).read(),
         DeployRequest.newBuilder().setStack("app").build(),
-        new ImageLookups(_ -> ImageLookup.getDefaultInstance(), _ -> ""),
+        new ImageLookups(unused -> ImageLookup.getDefaultInstance(), unused -> ""),
         ResolveImage.NEVER,
         new Cluster());
   }
@@ -100,7 +100,7 @@ class ProjectDeployTest {
   void existingVolumeIsNeverFilledAgain() throws IOException {
     listing.addCopiesBuilder().setName("app_dir-data").setNodeName("one");
     admin = false;
-    var _ = deploy().prepare();
+    var unused = deploy().prepare();
     assertEquals(Map.of(), imported);
     assertLinesMatch(
         List.of(

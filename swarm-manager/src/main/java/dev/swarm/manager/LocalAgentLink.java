@@ -167,7 +167,7 @@ final class LocalAgentLink implements AgentLink {
       StreamReceiver<I> receiver, Function<StreamReceiver<I>, StreamReceiver<O>> attach) {
     TrackedStream<I> input = new TrackedStream<>(receiver);
     StreamReceiver<O> output = attach.apply(input);
-    track(input, _ -> () -> output.closed(closeReason));
+    track(input, streamReceiver -> () -> output.closed(closeReason));
     return output;
   }
 

@@ -510,7 +510,7 @@ public final class Manager implements AutoCloseable {
    */
   private void acceptConnectionsWhenUseful(GrpcServers servers) {
     if (log.isOnlyVoter()) {
-      var _ = leadershipHandler.ready().thenRun(servers::acceptConnections);
+      var unused = leadershipHandler.ready().thenRun(servers::acceptConnections);
     } else {
       servers.acceptConnections();
     }
@@ -759,7 +759,7 @@ public final class Manager implements AutoCloseable {
     if (closed) {
       result.completeExceptionally(closedException());
     }
-    return result.whenComplete((_, _) -> keyWaiters.remove(result));
+    return result.whenComplete((unused, error) -> keyWaiters.remove(result));
   }
 
   private long readIndex() {
@@ -792,7 +792,7 @@ public final class Manager implements AutoCloseable {
         TimeUnit.MINUTES,
         new SynchronousQueue<>(),
         Thread.ofPlatform().daemon().name("swarm-rpc-", 0).factory(),
-        (task, _) -> task.run());
+        (task, executor) -> task.run());
   }
 
   private ThreadEventLoop eventLoop(String name) {
@@ -889,7 +889,7 @@ public final class Manager implements AutoCloseable {
     }
     // This loop writes the key files, which the caller may delete or reuse next.
     if (memberEvents instanceof ThreadEventLoop own) {
-      var _ = own.awaitTermination(LAST_WRITE_WITHIN);
+      var unused = own.awaitTermination(LAST_WRITE_WITHIN);
     }
     keyWaiters.forEach(waiter -> waiter.completeExceptionally(closedException()));
     control.close(closedException());

@@ -263,7 +263,7 @@ final class ManagerRaftLog implements AutoCloseable {
   }
 
   private static void close(EventLoopGroup loops) {
-    var _ =
+    var unused =
         loops.shutdownGracefully(LOOPS_QUIET_MILLIS, LOOPS_CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
   }
 }

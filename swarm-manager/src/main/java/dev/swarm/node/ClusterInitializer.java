@@ -128,7 +128,7 @@ final class ClusterInitializer {
               return options.withRestored(state);
             },
             leading);
-    var _ =
+    var unused =
         lifecycle.bootstrap(
             identity, addresses, startup(state.cluster().flatMap(UnlockKey::of), manager));
   }
@@ -136,7 +136,7 @@ final class ClusterInitializer {
   private String force(InitRequest request, Membership now) {
     InitSettingsApplier settings = new InitSettingsApplier(request);
     // The request is validated before the manager is stopped.
-    var _ =
+    var unused =
         settings.spec(
             LocalManagerRunner.of(now)
                 .running()

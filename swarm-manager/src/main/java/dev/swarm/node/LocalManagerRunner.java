@@ -237,7 +237,9 @@ final class LocalManagerRunner implements ManagerRole {
       return CompletableFuture.completedFuture(null);
     }
     NodeId id = nodeId();
-    return own.get().ready().thenCombine(own.get().when(now -> isReady(now, id)), (_, now) -> now);
+    return own.get()
+        .ready()
+        .thenCombine(own.get().when(now -> isReady(now, id)), (unused, now) -> now);
   }
 
   private static boolean isReady(Snapshot now, NodeId id) {

@@ -37,7 +37,7 @@ final class ManagerSelfDemoter {
       }
       Node self = get(control, nodeId);
       NodeSpec desired = self.getSpec().toBuilder().setDesiredRole(NodeRole.WORKER).build();
-      var _ =
+      var unused =
           control
               .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
               .updateNode(

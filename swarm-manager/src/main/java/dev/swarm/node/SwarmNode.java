@@ -530,7 +530,7 @@ public final class SwarmNode implements AutoCloseable {
     private final NodeConfig config;
     private final List<Engine> engines = new ArrayList<>();
     private DockerRuntime docker = DockerRuntime.withoutEngine().build();
-    private Consumer<String> adoptionCheckpoint = _ -> {};
+    private Consumer<String> adoptionCheckpoint = unused -> {};
     private Optional<Bootstrap> bootstrap = Optional.empty();
     private Measures measures = Measures.NONE;
     private Optional<Validity> certificateValidity = Optional.empty();

@@ -33,7 +33,7 @@ final class WorkerPromoter {
       long managers = nodes.stream().filter(WorkerPromoter::isToBeManager).count();
       for (Node node : nodes) {
         if (node.getId().equals(nodeId) && !isToBeManager(node) && managers < most) {
-          var _ = control.updateNode(manager(node));
+          var unused = control.updateNode(manager(node));
           LOG.info(
               "promoting node {} to manager at that node's request during swarm bootstrap", nodeId);
         }

@@ -105,7 +105,7 @@ final class ObservedEngine extends ForwardingEngine {
         (value, error) -> {
           unfinished.remove(call);
           // The worker must have the result before the clock continues.
-          var _ = error == null ? result.complete(value) : result.completeExceptionally(error);
+          var unused = error == null ? result.complete(value) : result.completeExceptionally(error);
           activity.run();
           awaited.remove(call, deadline);
         });

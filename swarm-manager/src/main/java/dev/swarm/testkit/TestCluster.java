@@ -76,7 +76,7 @@ public final class TestCluster implements AutoCloseable {
     simulated = new SimulatedManager(time, time, new SecureRandom());
     manager = simulated.manager();
     managerNode =
-        new TestNode(this, manager, time, simulated.id(), "manager", _ -> new NoEngine(""));
+        new TestNode(this, manager, time, simulated.id(), "manager", node -> new NoEngine(""));
     thread = Thread.ofPlatform().daemon().name("swarm-test-cluster").start(this::runLoop);
   }
 

@@ -172,7 +172,7 @@ public final class TestNode {
             .manager(this::connect)
             .build();
     running = new Running(worker, observed);
-    return worker.start().thenCompose(_ -> worker.registered());
+    return worker.start().thenCompose(unused -> worker.registered());
   }
 
   private AgentLink connect() {

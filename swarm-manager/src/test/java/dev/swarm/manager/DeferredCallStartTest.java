@@ -32,7 +32,7 @@ class DeferredCallStartTest {
                 ServerServiceDefinition.builder(HealthGrpc.SERVICE_NAME)
                     .addMethod(
                         HealthGrpc.getCheckMethod(),
-                        (call, _) -> {
+                        (call, metadata) -> {
                           done(
                               CompletableFuture.runAsync(
                                   () -> call.close(Status.PERMISSION_DENIED, new Metadata())));

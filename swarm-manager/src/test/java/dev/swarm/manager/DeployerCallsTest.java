@@ -279,7 +279,9 @@ class DeployerCallsTest {
             LoopbackCluster.done(manager.admitWorker()),
             Optional.of(TaskStatus.of(TaskState.RUNNING, Instant.now(), "")));
     LoopbackCluster.done(
-        manager.requests().submit((_, _) -> Verdict.accept(List.of(running), _ -> true)));
+        manager
+            .requests()
+            .submit((snapshot, context) -> Verdict.accept(List.of(running), unused -> true)));
     ExecInput.Builder start = ExecInput.newBuilder();
     start.getStartBuilder().setTarget("shop_web").addCommand("sh");
 
@@ -291,7 +293,7 @@ class DeployerCallsTest {
   private Status.Code execFailure(Principal user, ExecInput start) throws Exception {
     var call =
         CallingUser.as(user).call(() -> ExecGrpc.newBlockingV2Stub(manager.localChannel()).run());
-    var _ = call.write(start);
+    var unused = call.write(start);
     return assertThrows(io.grpc.StatusException.class, call::read).getStatus().getCode();
   }
 }

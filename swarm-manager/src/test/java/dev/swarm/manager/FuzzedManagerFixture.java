@@ -65,8 +65,9 @@ final class FuzzedManagerFixture implements AutoCloseable {
     CreateNetworkRequest.Builder network = CreateNetworkRequest.newBuilder();
     network.getSpecBuilder().setAttachable(true).getAnnotationsBuilder().setName("net");
     network.getSpecBuilder().getDriverConfigBuilder().setName("overlay");
-    var _ = control.createNetwork(network.build());
-    var _ = control.createService(CreateServiceRequest.newBuilder().setSpec(spec("web")).build());
+    var unused = control.createNetwork(network.build());
+    var unusedResponse =
+        control.createService(CreateServiceRequest.newBuilder().setSpec(spec("web")).build());
     manager
         .when(state -> state.tasks().stream().anyMatch(task -> !task.node().isNone()))
         .toCompletableFuture()
@@ -100,7 +101,8 @@ final class FuzzedManagerFixture implements AutoCloseable {
   /** Sends a heartbeat to keep the node up, if its session is still valid. */
   private void sendHeartbeat() {
     try {
-      var _ = dispatcher.heartbeat(HeartbeatRequest.newBuilder().setSessionId(session).build());
+      var unused =
+          dispatcher.heartbeat(HeartbeatRequest.newBuilder().setSessionId(session).build());
     } catch (StatusRuntimeException e) {
       session = "";
     }
@@ -246,7 +248,8 @@ final class FuzzedManagerFixture implements AutoCloseable {
   private void remove(byte[] created) {
     try {
       String id = CreateServiceResponse.parseFrom(created).getService().getId();
-      var _ = control.removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build());
+      var unused =
+          control.removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build());
     } catch (InvalidProtocolBufferException e) {
       throw new AssertionError(e);
     }

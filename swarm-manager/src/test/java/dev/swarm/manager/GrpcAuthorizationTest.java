@@ -460,7 +460,7 @@ class GrpcAuthorizationTest {
             .setType(MethodType.UNARY)
             .build();
     try {
-      byte[] _ =
+      byte[] unused =
           ClientCalls.blockingUnaryCall(
               channel, raw, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), message);
       return Status.OK;

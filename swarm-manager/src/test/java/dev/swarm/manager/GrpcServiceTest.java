@@ -129,10 +129,10 @@ class GrpcServiceTest {
     var authority =
         new Authority(
             machine.identity.current().clusterId(),
-            _ -> CertificateStanding.MANAGER,
+            certificate -> CertificateStanding.MANAGER,
             GrpcService.accessOf(services));
     Executor pool = task -> Thread.ofPlatform().name(POOL).start(task);
-    var none = new DirectCalls(List.of(), (_, _) -> Optional.empty());
+    var none = new DirectCalls(List.of(), (session, unused) -> Optional.empty());
     try (var servers =
         GrpcServers.open(
             ManagerOptions.onDisk(
@@ -149,7 +149,7 @@ class GrpcServiceTest {
             new Edge(new NodeAddresses(), pool, new SystemClock(), new RemoteLog(), none),
             new P521NodeDetector())) {
       servers.acceptConnections();
-      var _ = check(swarm.channel(machine.identity, machine));
+      var unused = check(swarm.channel(machine.identity, machine));
       return handledBy;
     }
   }

@@ -162,7 +162,7 @@ class HostileWorkerTest {
     request.getSpecBuilder().getAnnotationsBuilder().setName("web");
     request.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("nginx");
     request.getSpecBuilder().getReplicatedBuilder().setReplicas(count);
-    var _ = control.createService(request.build());
+    var unused = control.createService(request.build());
     return manager
         .when(
             state ->
@@ -190,7 +190,7 @@ class HostileWorkerTest {
     CreateConfigRequest.Builder request = CreateConfigRequest.newBuilder();
     request.getSpecBuilder().setData(ByteString.copyFromUtf8("d"));
     request.getSpecBuilder().getAnnotationsBuilder().setName("c" + names++);
-    var _ = control.createConfig(request.build());
+    var unused = control.createConfig(request.build());
     assertEquals(0, manager.faults());
   }
 
@@ -271,7 +271,7 @@ class HostileWorkerTest {
   @Test
   void callsFromRemovedWorkerAreRejected() {
     String session = register(compromised);
-    var _ =
+    var unused =
         control.removeNode(
             RemoveNodeRequest.newBuilder()
                 .setNodeId(compromised.id.value())
@@ -338,6 +338,6 @@ class HostileWorkerTest {
     streams.cancel(null);
     channels.forEach(ManagedChannel::shutdownNow);
     manager.close();
-    var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 }

@@ -72,7 +72,9 @@ final class ImageReplicationTest {
       Machine survivor = leader.equals(third) ? second : third;
       images(survivor)
           .push(
-              "web", archives.image("two"), _ -> leader.manager.ifPresent(_ -> swarm.stop(leader)));
+              "web",
+              archives.image("two"),
+              progress -> leader.manager.ifPresent(manager -> swarm.stop(leader)));
       swarm.start(leader);
       LoopbackCluster.until(() -> Files.exists(blob(leader, "two")));
 

@@ -64,7 +64,7 @@ class QuietClusterTest {
               .eventLoop(loop("agent timer"))
               .manager(() -> counted(manager.link(id)))
               .build();
-      await(worker.start().thenCompose(_ -> worker.registered()));
+      await(worker.start().thenCompose(unused -> worker.registered()));
     }
     pass(30_000);
   }
@@ -129,7 +129,10 @@ class QuietClusterTest {
                 spec.build(),
                 Endpoint.getDefaultInstance(),
                 state().index() + 1));
-    await(manager.requests().submit((_, _) -> Verdict.accept(List.of(put), _ -> true)));
+    await(
+        manager
+            .requests()
+            .submit((snapshot, context) -> Verdict.accept(List.of(put), unused -> true)));
   }
 
   private <T> T await(CompletionStage<T> stage) {
@@ -173,7 +176,7 @@ class QuietClusterTest {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {AgentLink.class},
-            (_, method, arguments) -> {
+            (unused, method, arguments) -> {
               counts.merge(method.getName(), 1, Integer::sum);
               return method.invoke(link, arguments);
             });
@@ -185,7 +188,7 @@ class QuietClusterTest {
     private int started;
 
     SteadyEngine(long millisEach) {
-      super(SimpleEngine.of("container", _ -> {}));
+      super(SimpleEngine.of("container", context -> {}));
       this.millisEach = millisEach;
     }
 

@@ -125,7 +125,7 @@ final class RawGrpcClient {
     call.start(new ResultListener(answer), new Metadata());
     messages.forEach(call::sendMessage);
     call.cancel("gone", null);
-    var _ = answer.join();
+    var unused = answer.join();
   }
 
   private static final class ResultListener extends ClientCall.Listener<byte[]> {

@@ -137,7 +137,7 @@ class UserAuthenticationTest {
 
   private static SSLContext tls(UserCredential user) {
     return UserTlsContexts.client(
-        user.key(), user.certificate(), user.authority(), new SystemClock(), _ -> {});
+        user.key(), user.certificate(), user.authority(), new SystemClock(), unused -> {});
   }
 
   private Channel dial(Machine to, Supplier<SSLContext> tls, String serverName) {
@@ -228,7 +228,7 @@ class UserAuthenticationTest {
               }
             },
             new Metadata());
-    var _ = caller(channel); // the first call's headers have arrived too
+    var unused = caller(channel); // the first call's headers have arrived too
 
     admin().users().remove(user.user());
 
@@ -242,7 +242,7 @@ class UserAuthenticationTest {
     var lagging =
         new UserAuthenticator(
             known::get,
-            () -> CompletableFuture.completedStage(known.updateAndGet(_ -> swarm.state())),
+            () -> CompletableFuture.completedStage(known.updateAndGet(snapshot -> swarm.state())),
             follower.id(),
             "127.0.0.1",
             new SystemClock(),
@@ -460,7 +460,7 @@ class UserAuthenticationTest {
 
   @Test
   void eventsDoNotCarryTheUsersCa() {
-    var _ = create();
+    var unused = create();
     try (var events = admin().events()) {
       setAccess(false);
       admin().updateCluster(spec -> spec.getAnnotationsBuilder().putLabels("users", "" + ++users));

@@ -303,7 +303,7 @@ class AdoptionTest {
             nodes
                 .builder("new")
                 .adoptionCheckpoint(
-                    _ -> {
+                    unused -> {
                       throw new IllegalStateException("crash");
                     }));
     assertThrows(IllegalStateException.class, () -> node.adoption().adopt(request));
@@ -329,7 +329,7 @@ class AdoptionTest {
     SwarmNode node = nodes.start("new");
     try (FileChannel tasks =
         FileChannel.open(from.resolve("worker/tasks.db"), StandardOpenOption.WRITE)) {
-      var _ = tasks.lock();
+      var unused = tasks.lock();
       AdoptionPreview preview = node.adoption().check(request);
       assertTrue(preview.dockerRunning() && preview.report().orElseThrow().isReady());
       assertFalse(preview.isReady());
@@ -389,7 +389,7 @@ class AdoptionTest {
     Files.delete(setAside);
 
     int port = HostPort.exact(nodes.address("old")).port();
-    try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+    try (ServerSocket ignored = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       assertRefused(node, request, ConflictException.class, "cannot listen on");
     }
 

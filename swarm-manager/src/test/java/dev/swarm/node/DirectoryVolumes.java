@@ -57,7 +57,7 @@ final class DirectoryVolumes implements VolumeStore {
     gate.join();
     try {
       Optional<Path> directory = Optional.of(Files.createDirectories(data(name)));
-      return volumes.computeIfAbsent(name, _ -> new Volume(name, "local", labels, directory));
+      return volumes.computeIfAbsent(name, key -> new Volume(name, "local", labels, directory));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -42,11 +42,11 @@ final class EmbeddedNodes implements AutoCloseable {
 
   /** The node's listen address; stable across restarts. */
   String address(String name) {
-    return addresses.computeIfAbsent(name, _ -> FreePorts.address());
+    return addresses.computeIfAbsent(name, key -> FreePorts.address());
   }
 
   Engine engine() {
-    Engine engine = SimpleEngine.of("container", _ -> new CountDownLatch(1).await());
+    Engine engine = SimpleEngine.of("container", context -> new CountDownLatch(1).await());
     closers.push(engine::close);
     return engine;
   }

@@ -60,7 +60,7 @@ final class HostMaintenanceTest {
                       .run(
                           List.of("m1", "m2"),
                           QUICK,
-                          _ -> {
+                          node -> {
                             throw failure;
                           }));
       assertSame(failure, stopped.getCause());

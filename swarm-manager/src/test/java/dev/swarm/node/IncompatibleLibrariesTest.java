@@ -22,7 +22,7 @@ class IncompatibleLibrariesTest {
   @TempDir Path directory;
 
   private static ClassLoader fatJarWithout(String path) {
-    return new RepackagedClassLoader(_ -> "1.0", name -> name.startsWith(path));
+    return new RepackagedClassLoader(unused -> "1.0", name -> name.startsWith(path));
   }
 
   private void startAndClose(Class<?> node, ClassLoader loader) throws Exception {
@@ -76,7 +76,7 @@ class IncompatibleLibrariesTest {
   })
   void mixedMinorVersionsAreRejected(String older, String found, String bom) {
     ClassLoader loader =
-        new RepackagedClassLoader(pkg -> pkg.equals(older) ? "1.2.0" : "1.3.0", _ -> false);
+        new RepackagedClassLoader(pkg -> pkg.equals(older) ? "1.2.0" : "1.3.0", unused -> false);
     assertRejected(WorkerNode.class, loader, "has mixed versions", found, bom);
   }
 

@@ -55,7 +55,7 @@ class JoinTest {
             nodes
                 .builder("broken")
                 .engineFactory(
-                    (_, _) -> {
+                    (unused, path) -> {
                       throw new IOException("no engine today");
                     }));
     assertFails("no engine today", () -> broken.join(token, address));

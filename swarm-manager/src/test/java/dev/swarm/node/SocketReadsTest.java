@@ -60,7 +60,7 @@ class SocketReadsTest {
 
   private static <Q, R> Status.Code call(SwarmNode node, MethodDescriptor<Q, R> method) {
     try {
-      var _ =
+      var unused =
           ClientCalls.blockingServerStreamingCall(
                   channel(node),
                   method,

@@ -28,7 +28,7 @@ class FencingTest {
   private TestCluster start(String runtime) {
     return TestCluster.start(
         2,
-        _ ->
+        node ->
             SimpleEngine.of(
                 runtime,
                 task -> {

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class SwarmExtensionTest {
   @RegisterExtension
-  static final SwarmExtension SWARM = SwarmExtension.of(1, _ -> SimpleEngine.of("noop", _ -> {}));
+  static final SwarmExtension SWARM =
+      SwarmExtension.of(1, node -> SimpleEngine.of("noop", context -> {}));
 
   private final List<TestCluster> prepared = new ArrayList<>();
 
@@ -45,7 +46,7 @@ class SwarmExtensionTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ExtensionContext.class},
-                (_, method, arguments) ->
+                (unused, method, arguments) ->
                     method.getName().equals("getExecutionException")
                         ? Optional.of(failure)
                         : method.invoke(context, arguments)));

@@ -247,7 +247,7 @@ class TestClusterTest {
                     return super.start(task);
                   }
                 })) {
-      var _ =
+      var unused =
           CompletableFuture.runAsync(
               () -> cluster.client().services().create(container("web", "web")),
               Thread::startVirtualThread);
@@ -314,8 +314,8 @@ class TestClusterTest {
 
   @Test
   void invalidUseIsRejected(TestCluster cluster) {
-    Engine shared = SimpleEngine.of("container", _ -> {});
-    assertThrows(IllegalArgumentException.class, () -> TestCluster.start(2, _ -> shared));
+    Engine shared = SimpleEngine.of("container", context -> {});
+    assertThrows(IllegalArgumentException.class, () -> TestCluster.start(2, node -> shared));
     assertThrows(IllegalArgumentException.class, () -> TestCluster.start(-1, this::engine));
     assertThrows(IllegalArgumentException.class, () -> cluster.advance(ofSeconds(-1)));
     assertThrows(IllegalArgumentException.class, () -> cluster.advance(ofDays(1_000_000)));

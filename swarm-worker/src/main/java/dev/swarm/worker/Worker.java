@@ -481,7 +481,7 @@ public final class Worker implements AutoCloseable {
       if (cause.contains(AgentLink.COPY_OF_NODE)) {
         // The tasks on this disk run on the original, so they must not restart here.
         assigned = assigned.newSession();
-        var _ =
+        var unused =
             assignments(
                 AssignmentsMessage.newBuilder().setType(AssignmentsMessage.Type.COMPLETE).build());
       }
@@ -557,7 +557,7 @@ public final class Worker implements AutoCloseable {
      * acknowledgement replaces a lost one.
      */
     private static void acknowledge(AgentLink link, String sessionId, long index) {
-      var _ =
+      var unused =
           link.applied(AppliedRequest.newBuilder().setSessionId(sessionId).setIndex(index).build());
     }
 

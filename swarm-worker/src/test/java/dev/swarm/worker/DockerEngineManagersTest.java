@@ -101,7 +101,7 @@ final class DockerEngineManagersTest {
 
   private static final class FakeGossip implements Hearsay {
     private final List<Collection<String>> partners = new ArrayList<>();
-    private Consumer<SortedMap<String, List<TableRow>>> heard = _ -> {};
+    private Consumer<SortedMap<String, List<TableRow>>> heard = sortedMap -> {};
     private boolean deaf;
 
     @Override
@@ -236,7 +236,7 @@ final class DockerEngineManagersTest {
     loop.passMillis(500);
     assertEquals(TaskState.PREPARING, state());
 
-    var _ = descriptionAfterAvailability("no nft");
+    var unused = descriptionAfterAvailability("no nft");
     loop.passMillis(5_000);
 
     assertEquals(TaskState.REJECTED, state());

@@ -188,7 +188,7 @@ public final class ClusterPlanner {
             facts
                 .host(machine)
                 .filter(host -> host.phase() != Phase.FINISHED && host.phase() != Phase.NONE)
-                .flatMap(_ -> on(HostAction.FINISH, machine)))
+                .flatMap(host -> on(HostAction.FINISH, machine)))
         .or(this::requireReachable);
   }
 
@@ -280,7 +280,7 @@ public final class ClusterPlanner {
             node -> !ClusterFacts.isReady(node) || (node.hasManagerStatus() && !isReachable(node)))
         .findFirst()
         .flatMap(node -> await(ClusterFacts.name(node) + " to become Ready"))
-        .or(() -> awaitServices(_ -> true));
+        .or(() -> awaitServices(service -> true));
   }
 
   private Optional<ClusterStep> awaitServices(Predicate<Service> relevant) {

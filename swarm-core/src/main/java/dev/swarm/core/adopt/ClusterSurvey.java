@@ -50,7 +50,7 @@ public final class ClusterSurvey {
                 machine ->
                     facts
                         .node(machine.id())
-                        .filter(_ -> again)
+                        .filter(node -> again)
                         .map(node -> machine(node, machine.manager()))
                         .orElse(machine));
     Optional<Node> first = facts.node(record.first());

@@ -77,7 +77,7 @@ final class TaskConverter {
     Map<SlotKey, List<docker.swarmkit.v1.Task>> bySlot = new LinkedHashMap<>();
     for (var task : originals.stream().filter(this::isWanted).sorted(OLDEST_FIRST).toList()) {
       bySlot
-          .computeIfAbsent(new SlotKey(task.getServiceId(), slot(task)), _ -> new ArrayList<>())
+          .computeIfAbsent(new SlotKey(task.getServiceId(), slot(task)), key -> new ArrayList<>())
           .add(task);
     }
     List<Task> all = new ArrayList<>();

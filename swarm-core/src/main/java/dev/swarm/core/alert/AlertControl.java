@@ -71,7 +71,7 @@ public final class AlertControl {
     AlertReceiver known = draft.table(StoredKinds.ALERT_RECEIVERS).get(spec.getName());
     if (known != null) {
       return known.info().getSpec().equals(spec)
-          ? Verdict.accept(List.of(), _ -> shown(known, now))
+          ? Verdict.accept(List.of(), snapshot -> shown(known, now))
           : Verdict.reject(
               Refuse.exists(known + " already exists: remove it first, or choose another name"));
     }
@@ -83,7 +83,8 @@ public final class AlertControl {
     }
     var added = new AlertReceiver(Meta.NONE, ReceiverInfo.newBuilder().setSpec(spec).build());
     return Verdict.accept(
-        List.of(new Change.Put<>(StoredKinds.ALERT_RECEIVERS, added)), _ -> shown(added, now));
+        List.of(new Change.Put<>(StoredKinds.ALERT_RECEIVERS, added)),
+        snapshot -> shown(added, now));
   }
 
   private static boolean isWebUrl(String text) {
@@ -115,7 +116,7 @@ public final class AlertControl {
           ? Verdict.reject(notFound(name))
           : Verdict.accept(
               List.of(new Change.Remove(StoredKinds.ALERT_RECEIVERS, name)),
-              _ -> shown(known, context.now()));
+              snapshot -> shown(known, context.now()));
     };
   }
 
@@ -147,13 +148,13 @@ public final class AlertControl {
   /** Replaces an outbox, unless the outbox or its receiver has been replaced meanwhile. */
   public static Decision<AlertOutbox> store(
       ReceiverSpec spec, AlertOutbox before, AlertOutbox after) {
-    return (draft, _) -> {
+    return (draft, context) -> {
       AlertReceiver known = draft.table(StoredKinds.ALERT_RECEIVERS).get(spec.getName());
       return known != null
               && known.info().getSpec().equals(spec)
               && known.info().getOutbox().equals(before)
           ? Verdict.accept(
-              List.of(put(known, known.info().toBuilder().setOutbox(after))), _ -> after)
+              List.of(put(known, known.info().toBuilder().setOutbox(after))), snapshot -> after)
           : Verdict.reject(Rejection.stale());
     };
   }

@@ -239,7 +239,7 @@ public final class TaskNetworks {
     Node before = nodes.getOrDefault(node.id(), node);
     AddressBook addresses = book.get();
     List<Network> networks = new ArrayList<>(named);
-    ingress.filter(_ -> node.carriesOverlays()).ifPresent(networks::addFirst);
+    ingress.filter(network -> node.carriesOverlays()).ifPresent(networks::addFirst);
     for (Network network : networks) {
       if (network.spansNodes()
           && !addresses.has(network, NodeAttachments.isOn(before, network.id()) ? 1 : 2)) {

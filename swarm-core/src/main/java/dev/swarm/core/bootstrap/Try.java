@@ -146,8 +146,8 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
     return switch (question) {
       case Question.Look() ->
           count(Answer.Here.class) >= needed ? new State.Complete() : new State.Asking();
-      case Question.Prepare _ -> new State.Asking();
-      case Question.Accept(Ballot _, String founder) ->
+      case Question.Prepare prepare -> new State.Asking();
+      case Question.Accept(Ballot ballot, String founder) ->
           count(Answer.Agreed.class) >= needed ? new State.Chosen(founder) : new State.Asking();
     };
   }

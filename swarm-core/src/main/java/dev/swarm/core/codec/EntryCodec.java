@@ -155,23 +155,23 @@ public final class EntryCodec {
   /** Returns the lowest data format version that can encode the change. */
   private static int levelOf(Change change) {
     return switch (change) {
-      case Change.PutCluster _ -> FeatureLevel.FIRST;
-      case Change.PutNode _ -> FeatureLevel.FIRST;
-      case Change.RemoveNode _ -> FeatureLevel.FIRST;
-      case Change.PutService _ -> FeatureLevel.FIRST;
-      case Change.RemoveService _ -> FeatureLevel.FIRST;
-      case Change.CreateTask _ -> FeatureLevel.FIRST;
-      case Change.AdvanceTask _ -> FeatureLevel.FIRST;
-      case Change.AssignTask _ -> FeatureLevel.FIRST;
-      case Change.AttachTask _ -> FeatureLevel.FIRST;
-      case Change.RemoveTask _ -> FeatureLevel.FIRST;
-      case Change.PutMove _ -> FeatureLevel.TASK_MOVES;
+      case Change.PutCluster cluster -> FeatureLevel.FIRST;
+      case Change.PutNode node -> FeatureLevel.FIRST;
+      case Change.RemoveNode node -> FeatureLevel.FIRST;
+      case Change.PutService service -> FeatureLevel.FIRST;
+      case Change.RemoveService service -> FeatureLevel.FIRST;
+      case Change.CreateTask task -> FeatureLevel.FIRST;
+      case Change.AdvanceTask task -> FeatureLevel.FIRST;
+      case Change.AssignTask task -> FeatureLevel.FIRST;
+      case Change.AttachTask task -> FeatureLevel.FIRST;
+      case Change.RemoveTask task -> FeatureLevel.FIRST;
+      case Change.PutMove move -> FeatureLevel.TASK_MOVES;
       case Change.Put<?> put -> put.kind().featureLevel();
       case Change.Remove remove -> remove.kind().featureLevel();
       case Change.Shorthand shorthand -> levelOf(shorthand.expand());
-      case Change.PutStackRevision _ -> FeatureLevel.REVISIONS;
-      case Change.RemoveStackRevision _ -> FeatureLevel.REVISIONS;
-      case Change.SetDataVersion _ -> FeatureLevel.REVISIONS;
+      case Change.PutStackRevision revision -> FeatureLevel.REVISIONS;
+      case Change.RemoveStackRevision revision -> FeatureLevel.REVISIONS;
+      case Change.SetDataVersion version -> FeatureLevel.REVISIONS;
     };
   }
 

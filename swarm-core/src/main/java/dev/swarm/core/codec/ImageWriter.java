@@ -185,7 +185,8 @@ public final class ImageWriter {
 
   private int number(TaskTemplate template) {
     return templates.computeIfAbsent(
-        template, t -> templatesInOrder.computeIfAbsent(template(t), _ -> templatesInOrder.size()));
+        template,
+        t -> templatesInOrder.computeIfAbsent(template(t), key -> templatesInOrder.size()));
   }
 
   private void put(MessageLite record) throws IOException {

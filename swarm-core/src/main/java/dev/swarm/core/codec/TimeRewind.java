@@ -92,7 +92,7 @@ public final class TimeRewind {
     ImageWriter.records(
         state,
         record -> {
-          var _ =
+          var unused =
               StoredTimes.map(
                   (Message) record,
                   time -> {

@@ -91,7 +91,7 @@ final class ContainerOptionGate {
     }
     List<String> kept =
         entries.stream().filter(entry -> option.privilegesOf(entry).isEmpty()).toList();
-    labels.compute(option.label(), (_, _) -> kept.isEmpty() ? null : option.join(kept));
+    labels.compute(option.label(), (key, unused) -> kept.isEmpty() ? null : option.join(kept));
   }
 
   private List<Node> eligibleNodes() {

@@ -48,7 +48,7 @@ public final class DeployCancellation {
       var cancellation = new DeployCancellation(request, draft, context);
       try {
         DeployStatus status = DeployReport.of(cancellation.run(), List.of());
-        return Verdict.accept(cancellation.cluster.changes(), _ -> status);
+        return Verdict.accept(cancellation.cluster.changes(), snapshot -> status);
       } catch (RejectedException e) {
         return Verdict.reject(e.rejection());
       }
@@ -95,7 +95,7 @@ public final class DeployCancellation {
             .setNumber(target(deploy))
             .setTimeout(deploy.getTimeout())
             .build();
-    var _ = cluster.submit(StackTakeovers.rollBack(restore, Optional.of(rollback)));
+    var unused = cluster.submit(StackTakeovers.rollBack(restore, Optional.of(rollback)));
     return DeployControl.find(cluster.snapshot(), stack, rollback);
   }
 
@@ -106,8 +106,9 @@ public final class DeployCancellation {
     }
     Deployment result = ended.build();
     return cluster.submit(
-        (draft, _) ->
-            Verdict.accept(StoredDeploys.replace(draft, stack, Optional.of(result)), _ -> result));
+        (draft, context) ->
+            Verdict.accept(
+                StoredDeploys.replace(draft, stack, Optional.of(result)), snapshot -> result));
   }
 
   /** Pauses the updates that the deploy has started, and returns what the user can do next. */

@@ -96,7 +96,7 @@ public final class DeployControl {
         Change put =
             StoredDeploys.putPart(
                 request.getStack(), request.getId(), key, run.part(key).orElseThrow());
-        uploads.add((_, _) -> Verdict.accept(List.of(put), _ -> true));
+        uploads.add((unused, context) -> Verdict.accept(List.of(put), ignored -> true));
       }
     }
     return uploads;
@@ -137,7 +137,8 @@ public final class DeployControl {
     for (Change detach : ExternalData.detach(request, draft, caller)) {
       // A change holds the object's data. The next deploy detaches the objects that do not fit.
       if (!cluster.isFull()) {
-        var _ = cluster.submit((_, _) -> Verdict.accept(List.of(detach), _ -> true));
+        var unused =
+            cluster.submit((snapshot, context) -> Verdict.accept(List.of(detach), next -> true));
       }
     }
     // The controller applies a stack whose changes need several Raft entries.

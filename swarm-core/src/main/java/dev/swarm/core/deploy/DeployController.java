@@ -129,8 +129,8 @@ public final class DeployController implements Controller<StackKey> {
         switch (service.mode()) {
           case ServiceMode.Replicated(int count) -> count;
           case ServiceMode.ReplicatedJob job -> job.completions();
-          case ServiceMode.Global _ -> snapshot.nodes().size();
-          case ServiceMode.GlobalJob _ -> snapshot.nodes().size();
+          case ServiceMode.Global global -> snapshot.nodes().size();
+          case ServiceMode.GlobalJob job -> snapshot.nodes().size();
         };
     return Math.max(1, replicas) * (deploy.getDoneCount() + deploy.getPendingCount()) > WATCHED_MAX;
   }

@@ -75,7 +75,7 @@ public final class DeployOrder {
     DeployOrder order = new DeployOrder(stack, services);
     Map<Integer, List<StackService>> byDepth = new TreeMap<>();
     for (StackService service : services) {
-      byDepth.computeIfAbsent(order.depth(service), _ -> new ArrayList<>()).add(service);
+      byDepth.computeIfAbsent(order.depth(service), key -> new ArrayList<>()).add(service);
     }
     return byDepth.values().stream().map(DeployOrder::stage).toList();
   }

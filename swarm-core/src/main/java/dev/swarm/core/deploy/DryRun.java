@@ -113,7 +113,7 @@ public final class DryRun {
     Map<Integer, List<Service>> owners = new HashMap<>();
     for (Service owner : before.values()) {
       for (PortConfig port : owner.endpoint().getPortsList()) {
-        owners.computeIfAbsent(port.getPublishedPort(), _ -> new ArrayList<>()).add(owner);
+        owners.computeIfAbsent(port.getPublishedPort(), key -> new ArrayList<>()).add(owner);
       }
     }
     owners.remove(0);

@@ -121,7 +121,7 @@ public final class StackPlans {
         ServiceSpec spec =
             trial
                 .service(name)
-                .filter(_ -> accepted.contains(name))
+                .filter(service -> accepted.contains(name))
                 .map(Service::spec)
                 .orElse(wanted.getSpec());
         int canaries = trial.service(name).map(after -> after.canaries().size()).orElse(0);

@@ -27,7 +27,7 @@ public final class StackTakeovers {
 
   /** Ends the running deploy for a client that is about to deploy the stack itself. */
   public static Decision<Boolean> supersede(String stack) {
-    return (draft, _) ->
+    return (draft, context) ->
         Verdict.accept(
             StoredDeploys.find(draft, stack)
                 .filter(DeployReport::isActive)
@@ -36,7 +36,7 @@ public final class StackTakeovers {
                         deploy.toBuilder().clearPending().setState(Deployment.State.SUPERSEDED))
                 .map(ended -> StoredDeploys.replace(draft, stack, Optional.of(ended.build())))
                 .orElse(List.of()),
-            _ -> true);
+            snapshot -> true);
   }
 
   /** Restores a revision, and stores a deploy that waits for the restored services. */
@@ -63,7 +63,7 @@ public final class StackTakeovers {
                             staged,
                             context))
                     .build();
-        return Verdict.accept(staged.changes(), _ -> reply);
+        return Verdict.accept(staged.changes(), snapshot -> reply);
       } catch (RejectedException e) {
         return Verdict.reject(e.rejection());
       }

@@ -165,7 +165,8 @@ final class StagedCluster implements StackCluster {
   private List<RevisionSummary> listRevisions() {
     ListRevisionsRequest request = ListRevisionsRequest.newBuilder().setStack(stack).build();
     try {
-      return submit((draft, _) -> StackRevisionControl.list(draft, request)).getRevisionsList();
+      return submit((draft, context) -> StackRevisionControl.list(draft, request))
+          .getRevisionsList();
     } catch (RejectedException e) {
       return List.of();
     }
@@ -186,7 +187,8 @@ final class StagedCluster implements StackCluster {
                       + " create the network with --scope swarm and declare it as external")
                   .formatted(driver)));
     }
-    var _ = submit(NetworkControl.create(CreateNetworkRequest.newBuilder().setSpec(spec).build()));
+    var unused =
+        submit(NetworkControl.create(CreateNetworkRequest.newBuilder().setSpec(spec).build()));
     warnings.addAll(NetworkWarnings.of(spec));
   }
 
@@ -221,7 +223,7 @@ final class StagedCluster implements StackCluster {
 
   @Override
   public void remove(Service service) throws RejectedException {
-    var _ =
+    var unused =
         submit(
             ServiceControl.remove(
                 RemoveServiceRequest.newBuilder().setServiceId(service.id().value()).build()));

@@ -126,7 +126,7 @@ public final class KernelChecks {
     return host.run(command, feature.input())
         .filter(output -> !output.succeeded() && output.exitCode() != 127)
         .map(
-            _ ->
+            output ->
                 Finding.failed(
                     CHECK,
                     "the kernel lacks support for " + feature.name(),

@@ -75,7 +75,7 @@ public final class DrainRisks {
             service ->
                 MountWarnings.ofMove(service.spec())
                     .filter(
-                        _ ->
+                        unused ->
                             !(stopPinned
                                 ? risks.isPinned(service.name())
                                 : risks.matchesNoOtherNode(service)))

@@ -128,10 +128,10 @@ public final class GossipMember {
       case IndirectPing ping -> swimMembership.ask(ping, from, now);
       case Ack ack -> swimMembership.answered(ack.sequence(), now);
       case User user -> tables.receive(user.payload(), from, now);
-      case Ping _ -> {}
-      case Nack _ -> {}
-      case Failure _ -> {}
-      case Exchange _ -> {}
+      case Ping ping -> {}
+      case Nack nack -> {}
+      case Failure failure -> {}
+      case Exchange exchange -> {}
     }
     return out.take();
   }
@@ -159,13 +159,13 @@ public final class GossipMember {
         tables.receive(user.payload(), from, now);
         yield Optional.empty();
       }
-      case Alive _ -> Optional.empty();
-      case Suspect _ -> Optional.empty();
-      case Dead _ -> Optional.empty();
-      case IndirectPing _ -> Optional.empty();
-      case Ack _ -> Optional.empty();
-      case Nack _ -> Optional.empty();
-      case Failure _ -> Optional.empty();
+      case Alive alive -> Optional.empty();
+      case Suspect suspect -> Optional.empty();
+      case Dead dead -> Optional.empty();
+      case IndirectPing ping -> Optional.empty();
+      case Ack ack -> Optional.empty();
+      case Nack nack -> Optional.empty();
+      case Failure failure -> Optional.empty();
     };
   }
 
@@ -175,14 +175,14 @@ public final class GossipMember {
     switch (message) {
       case Exchange exchange -> merge(exchange, from);
       case Ack ack -> swimMembership.answered(ack.sequence(), now);
-      case Alive _ -> {}
-      case Suspect _ -> {}
-      case Dead _ -> {}
-      case IndirectPing _ -> {}
-      case Ping _ -> {}
-      case Nack _ -> {}
-      case User _ -> {}
-      case Failure _ -> {}
+      case Alive alive -> {}
+      case Suspect suspect -> {}
+      case Dead dead -> {}
+      case IndirectPing ping -> {}
+      case Ping ping -> {}
+      case Nack nack -> {}
+      case User user -> {}
+      case Failure failure -> {}
     }
   }
 

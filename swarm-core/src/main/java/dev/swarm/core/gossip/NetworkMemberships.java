@@ -111,7 +111,7 @@ final class NetworkMemberships {
 
   /** Merges a peer's list of which members are on which networks, received in a push/pull sync. */
   void receive(NetworkPushPull state, long now) {
-    var _ = isNews(state.getNodeName(), state.getLTime());
+    var unused = isNews(state.getNodeName(), state.getLTime());
     for (NetworkEntry entry : state.getNetworksList()) {
       receive(entry.getNodeName(), entry.getNetworkId(), entry.getLTime(), entry.getLeaving(), now);
     }
@@ -124,7 +124,7 @@ final class NetworkMemberships {
   }
 
   private void put(String node, String network, long time, boolean leaving, long now) {
-    SortedMap<String, Membership> of = all.computeIfAbsent(node, _ -> new TreeMap<>());
+    SortedMap<String, Membership> of = all.computeIfAbsent(node, key -> new TreeMap<>());
     Membership known = of.get(network);
     // Ignore a leave event for an unknown entry: if relayed, such events would never expire.
     if (known == null ? leaving || entries >= ENTRIES_MAX : time <= known.time()) {
@@ -172,7 +172,7 @@ final class NetworkMemberships {
     if (joins && all.containsKey(self)) {
       long time = clock.next();
       all.get(self)
-          .replaceAll((_, at) -> at.leaving() ? at : new Membership(time, false, at.since()));
+          .replaceAll((key, at) -> at.leaving() ? at : new Membership(time, false, at.since()));
     }
     NetworkPushPull.Builder state =
         NetworkPushPull.newBuilder().setLTime(clock.now()).setNodeName(self);

@@ -60,7 +60,7 @@ public final class OwnRows {
                     .find(node)
                     .filter(NetworkNode::isReachable)
                     .filter(
-                        _ ->
+                        networkNode ->
                             everywhere
                                 || state.nodes().values().stream().anyMatch(NetworkNode::stock))
                     .ifPresent(self -> all.put(id, new OwnRows(state, self, member).all())));

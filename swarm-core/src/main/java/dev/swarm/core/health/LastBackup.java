@@ -30,10 +30,10 @@ public final class LastBackup {
     return (draft, context) ->
         Verdict.accept(
             draft.cluster().stream()
-                .filter(_ -> draft.featureLevel() >= FeatureLevel.ALERTS)
+                .filter(cluster -> draft.featureLevel() >= FeatureLevel.ALERTS)
                 .<Change>map(cluster -> withBackup(cluster, context.now()))
                 .toList(),
-            _ -> RecordBackupResponse.getDefaultInstance());
+            snapshot -> RecordBackupResponse.getDefaultInstance());
   }
 
   private static Change withBackup(Cluster cluster, Instant at) {

@@ -125,7 +125,7 @@ final class ProblemOrigins {
         switch (kind) {
           case MANAGER_DOWN, MANAGER_FAILING -> absences(node(name).map(NodeHealth::id));
           case ENGINE_DOWN, NODE_NETWORK_FAILED ->
-              node(name).filter(NodeHealth::drained).map(_ -> kind.object(name)).toList();
+              node(name).filter(NodeHealth::drained).map(health -> kind.object(name)).toList();
           case RESCHEDULING_HELD -> List.copyOf(absent.values());
           case TASKS_WAITING ->
               absences(

@@ -75,13 +75,13 @@ public final class OutdatedImageQuery {
     for (Target target : targets) {
       target
           .nodes()
-          .forEach(node -> tags.computeIfAbsent(node, _ -> new TreeSet<>()).add(target.tag()));
+          .forEach(node -> tags.computeIfAbsent(node, key -> new TreeSet<>()).add(target.tag()));
       target
           .tasks()
           .forEach(
               task ->
                   tasks
-                      .computeIfAbsent(task.node(), _ -> new ArrayList<>())
+                      .computeIfAbsent(task.node(), key -> new ArrayList<>())
                       .add(task.id().value()));
     }
     Map<NodeId, InspectImagesRequest> requests = new TreeMap<>();

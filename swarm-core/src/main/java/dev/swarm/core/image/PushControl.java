@@ -143,7 +143,7 @@ public final class PushControl {
   /** Removes the versions of an image that nothing needs. Rejected if there are none. */
   public static Decision<PushedImageList> remove(RemovePushedImageRequest request) {
     String digest = ImageReference.parse(request.getName()).digest().orElse("");
-    return (draft, _) -> {
+    return (draft, context) -> {
       List<PushedImage> versions =
           versions(draft, request.getStack(), request.getName())
               .filter(image -> image.digest().startsWith(digest))
@@ -171,7 +171,7 @@ public final class PushControl {
           unused.stream()
               .<Change>map(image -> new Change.Remove(StoredKinds.PUSHED_IMAGES, image.id()))
               .toList(),
-          _ ->
+          snapshot ->
               PushedImageList.newBuilder()
                   .addAllImages(unused.stream().map(image -> describe(image).build()).toList())
                   .build());
@@ -213,7 +213,7 @@ public final class PushControl {
         .filter(image -> image.digest().equals(request.getImage()))
         .findAny()
         .map(image -> manifest ? image.content().getManifest().getDigest() : request.getDigest())
-        .filter(_ -> needs(state, node, request.getImage()));
+        .filter(unused -> needs(state, node, request.getImage()));
   }
 
   private static boolean needs(Snapshot state, NodeId node, String image) {

@@ -51,7 +51,7 @@ public final class PushedImageCollector implements Controller<PushedImageCollect
 
   @Override
   public Stream<AllImages> all(Snapshot snapshot) {
-    return PushControl.all(snapshot).limit(1).map(_ -> new AllImages());
+    return PushControl.all(snapshot).limit(1).map(image -> new AllImages());
   }
 
   @Override

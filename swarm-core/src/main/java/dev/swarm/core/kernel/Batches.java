@@ -47,28 +47,28 @@ public final class Batches {
 
   private static boolean isRow(KernelCommand command) {
     return switch (command) {
-      case KernelCommand.PutNeighbour _ -> true;
-      case KernelCommand.DeleteNeighbour _ -> true;
-      case KernelCommand.PutBridgeRow _ -> true;
-      case KernelCommand.DeleteBridgeRow _ -> true;
-      case KernelCommand.PutTunnelRow _ -> true;
-      case KernelCommand.DeleteTunnelRow _ -> true;
-      case KernelCommand.ForgetFlows _ -> true;
-      case KernelCommand.DeleteFlows _ -> true;
-      case KernelCommand.AddNamespace _ -> false;
-      case KernelCommand.DeleteNamespace _ -> false;
-      case KernelCommand.PutSetting _ -> false;
-      case KernelCommand.AddLink _ -> false;
-      case KernelCommand.SetLink _ -> false;
-      case KernelCommand.SetPort _ -> false;
-      case KernelCommand.DeleteLink _ -> false;
-      case KernelCommand.AddAddress _ -> false;
-      case KernelCommand.DeleteAddress _ -> false;
-      case KernelCommand.PutRoute _ -> false;
-      case KernelCommand.DeleteRoute _ -> false;
-      case KernelCommand.AddRule _ -> false;
-      case KernelCommand.DeleteRule _ -> false;
-      case KernelCommand.Nft _ -> false;
+      case KernelCommand.PutNeighbour neighbour -> true;
+      case KernelCommand.DeleteNeighbour neighbour -> true;
+      case KernelCommand.PutBridgeRow row -> true;
+      case KernelCommand.DeleteBridgeRow row -> true;
+      case KernelCommand.PutTunnelRow row -> true;
+      case KernelCommand.DeleteTunnelRow row -> true;
+      case KernelCommand.ForgetFlows flows -> true;
+      case KernelCommand.DeleteFlows flows -> true;
+      case KernelCommand.AddNamespace namespace -> false;
+      case KernelCommand.DeleteNamespace namespace -> false;
+      case KernelCommand.PutSetting setting -> false;
+      case KernelCommand.AddLink link -> false;
+      case KernelCommand.SetLink link -> false;
+      case KernelCommand.SetPort port -> false;
+      case KernelCommand.DeleteLink link -> false;
+      case KernelCommand.AddAddress address -> false;
+      case KernelCommand.DeleteAddress address -> false;
+      case KernelCommand.PutRoute route -> false;
+      case KernelCommand.DeleteRoute route -> false;
+      case KernelCommand.AddRule rule -> false;
+      case KernelCommand.DeleteRule rule -> false;
+      case KernelCommand.Nft nft -> false;
     };
   }
 
@@ -79,25 +79,26 @@ public final class Batches {
   private static BatchTarget place(KernelCommand command) {
     String namespace = command.namespace();
     return switch (command) {
-      case KernelCommand.AddNamespace _ -> new BatchTarget(Tool.IP, KernelState.HOST);
-      case KernelCommand.DeleteNamespace _ -> new BatchTarget(Tool.IP, KernelState.HOST);
-      case KernelCommand.AddLink _ -> new BatchTarget(Tool.IP, KernelState.HOST);
+      case KernelCommand.AddNamespace addNamespace -> new BatchTarget(Tool.IP, KernelState.HOST);
+      case KernelCommand.DeleteNamespace deleteNamespace ->
+          new BatchTarget(Tool.IP, KernelState.HOST);
+      case KernelCommand.AddLink link -> new BatchTarget(Tool.IP, KernelState.HOST);
       case KernelCommand.PutSetting put -> new BatchTarget(Tool.SYSCTL, put.namespace());
-      case KernelCommand.SetPort _ -> new BatchTarget(Tool.BRIDGE, namespace);
-      case KernelCommand.PutBridgeRow _ -> new BatchTarget(Tool.BRIDGE, namespace);
-      case KernelCommand.DeleteBridgeRow _ -> new BatchTarget(Tool.BRIDGE, namespace);
-      case KernelCommand.PutTunnelRow _ -> new BatchTarget(Tool.BRIDGE, namespace);
-      case KernelCommand.DeleteTunnelRow _ -> new BatchTarget(Tool.BRIDGE, namespace);
-      case KernelCommand.SetLink _ -> new BatchTarget(Tool.IP, namespace);
-      case KernelCommand.DeleteLink _ -> new BatchTarget(Tool.IP, namespace);
-      case KernelCommand.AddAddress _ -> new BatchTarget(Tool.IP, namespace);
-      case KernelCommand.DeleteAddress _ -> new BatchTarget(Tool.IP, namespace);
-      case KernelCommand.PutNeighbour _ -> new BatchTarget(Tool.IP, namespace);
-      case KernelCommand.DeleteNeighbour _ -> new BatchTarget(Tool.IP, namespace);
-      case KernelCommand.PutRoute _ -> new BatchTarget(Tool.IP, namespace);
-      case KernelCommand.DeleteRoute _ -> new BatchTarget(Tool.IP, namespace);
-      case KernelCommand.AddRule _ -> new BatchTarget(Tool.IP, namespace);
-      case KernelCommand.DeleteRule _ -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.SetPort port -> new BatchTarget(Tool.BRIDGE, namespace);
+      case KernelCommand.PutBridgeRow row -> new BatchTarget(Tool.BRIDGE, namespace);
+      case KernelCommand.DeleteBridgeRow row -> new BatchTarget(Tool.BRIDGE, namespace);
+      case KernelCommand.PutTunnelRow row -> new BatchTarget(Tool.BRIDGE, namespace);
+      case KernelCommand.DeleteTunnelRow row -> new BatchTarget(Tool.BRIDGE, namespace);
+      case KernelCommand.SetLink link -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.DeleteLink link -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.AddAddress address -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.DeleteAddress address -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.PutNeighbour neighbour -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.DeleteNeighbour neighbour -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.PutRoute route -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.DeleteRoute route -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.AddRule rule -> new BatchTarget(Tool.IP, namespace);
+      case KernelCommand.DeleteRule rule -> new BatchTarget(Tool.IP, namespace);
       case KernelCommand.ForgetFlows forget -> new BatchTarget(Tool.CONNTRACK, forget.namespace());
       case KernelCommand.DeleteFlows delete -> new BatchTarget(Tool.CONNTRACK, delete.namespace());
       case KernelCommand.Nft nft -> new BatchTarget(Tool.NFT, nft.namespace());

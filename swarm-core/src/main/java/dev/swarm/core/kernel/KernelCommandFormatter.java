@@ -85,9 +85,9 @@ final class KernelCommandFormatter {
       case KernelCommand.DeleteTunnelRow delete ->
           "fdb delete " + delete.mac() + " dev vxlan0 dst " + delete.node() + " self";
       case KernelCommand.DeleteFlows delete -> "-D " + delete.filter();
-      case KernelCommand.ForgetFlows _ -> throw new IllegalStateException("written elsewhere");
-      case KernelCommand.AddLink _ -> throw new IllegalStateException("written elsewhere");
-      case KernelCommand.Nft _ -> throw new IllegalStateException("written elsewhere");
+      case KernelCommand.ForgetFlows flows -> throw new IllegalStateException("written elsewhere");
+      case KernelCommand.AddLink link -> throw new IllegalStateException("written elsewhere");
+      case KernelCommand.Nft nft -> throw new IllegalStateException("written elsewhere");
     };
   }
 
@@ -111,7 +111,7 @@ final class KernelCommandFormatter {
     String inNamespace =
         add.namespace().equals(KernelState.HOST) ? "" : " netns " + add.namespace();
     switch (link.kind()) {
-      case Link.Bridge _ ->
+      case Link.Bridge bridge ->
           lines.add(
               start
                   + link.mac().map(mac -> " address " + mac).orElse("")
@@ -147,7 +147,7 @@ final class KernelCommandFormatter {
                   + (uplink.peerNamespace().equals(KernelState.HOST)
                       ? ""
                       : " netns " + uplink.peerNamespace()));
-      case Link.Other _ -> throw new IllegalStateException("nobody wants " + add.name());
+      case Link.Other other -> throw new IllegalStateException("nobody wants " + add.name());
     }
   }
 
@@ -171,8 +171,8 @@ final class KernelCommandFormatter {
     String table = command.table().contains(" ") ? command.table() : "ip " + command.table();
     String of = " " + table + " ";
     return switch (command) {
-      case KernelCommand.AddTable _ -> "add table " + table;
-      case KernelCommand.DeleteTable _ -> "delete table " + table;
+      case KernelCommand.AddTable addTable -> "add table " + table;
+      case KernelCommand.DeleteTable deleteTable -> "delete table " + table;
       case KernelCommand.AddSet add -> "add " + set(add.declared(), of + add.set());
       case KernelCommand.AddChain add ->
           "add chain"

@@ -73,7 +73,7 @@ public final class KernelDifference {
    */
   private void forgetUplinksTo(String namespace) {
     have.replaceAll(
-        (_, there) -> {
+        (key, there) -> {
           Namespace rest = there;
           for (var link : there.links().entrySet()) {
             if (link.getValue().kind() instanceof Link.Uplink uplink
@@ -131,7 +131,8 @@ public final class KernelDifference {
     commands.add(new KernelCommand.DeleteLink(namespace, link));
     have.put(namespace, at(namespace).withoutLink(link));
     if (gone.kind() instanceof Link.Uplink uplink) {
-      have.computeIfPresent(uplink.peerNamespace(), (_, there) -> there.withoutLink(uplink.peer()));
+      have.computeIfPresent(
+          uplink.peerNamespace(), (key, there) -> there.withoutLink(uplink.peer()));
     }
   }
 

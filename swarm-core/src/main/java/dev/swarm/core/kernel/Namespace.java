@@ -150,14 +150,14 @@ public record Namespace(
     rest.routes.values().removeIf(route -> route.link().equals(name));
     Link gone = links.get(name);
     switch (gone == null ? new Link.Other() : gone.kind()) {
-      case Link.Bridge _ -> {
+      case Link.Bridge bridge -> {
         rest.bridge.clear();
         rest.links.replaceAll((port, link) -> link.withMaster("").withPort(Link.Port.NONE));
       }
-      case Link.Vxlan _ -> rest.tunnel.clear();
-      case Link.Veth _ -> {}
-      case Link.Uplink _ -> {}
-      case Link.Other _ -> {}
+      case Link.Vxlan vxlan -> rest.tunnel.clear();
+      case Link.Veth veth -> {}
+      case Link.Uplink uplink -> {}
+      case Link.Other other -> {}
     }
     return rest.build();
   }

@@ -141,13 +141,13 @@ record NamespaceUpdatePlanner(
     SortedMapDiffer.surplus(
         kept().neighbours(),
         want.neighbours(),
-        (who, _) -> into.accept(new DeleteNeighbour(name, who)));
+        (who, address) -> into.accept(new DeleteNeighbour(name, who)));
     SortedMapDiffer.only(have.rules(), want.rules(), one -> into.accept(new DeleteRule(name, one)));
     SortedMapDiffer.surplus(
-        have.routes(), want.routes(), (key, _) -> into.accept(new DeleteRoute(name, key)));
+        have.routes(), want.routes(), (key, route) -> into.accept(new DeleteRoute(name, key)));
     SortedMapDiffer.only(
         have.addresses(), want.addresses(), one -> into.accept(new DeleteAddress(name, one)));
     SortedMapDiffer.surplus(
-        have.links(), want.links(), (link, _) -> into.accept(new DeleteLink(name, link)));
+        have.links(), want.links(), (link, unused) -> into.accept(new DeleteLink(name, link)));
   }
 }

@@ -41,7 +41,8 @@ final class NftUpdatePlanner {
         want,
         (name, wanted) ->
             new NftUpdatePlanner(namespace, name, into).between(have.get(name), wanted));
-    SortedMapDiffer.surplus(have, want, (name, _) -> into.accept(new DeleteTable(namespace, name)));
+    SortedMapDiffer.surplus(
+        have, want, (name, table) -> into.accept(new DeleteTable(namespace, name)));
   }
 
   private void between(@Nullable NftTable now, NftTable want) {
@@ -61,9 +62,13 @@ final class NftUpdatePlanner {
     want.chains().forEach((name, chain) -> fill(name, chain, chains));
     want.sets().forEach((name, set) -> fill(name, set, sets));
     SortedMapDiffer.surplus(
-        chains, want.chains(), (name, _) -> into.accept(new FlushChain(namespace, table, name)));
+        chains,
+        want.chains(),
+        (name, chain) -> into.accept(new FlushChain(namespace, table, name)));
     SortedMapDiffer.surplus(
-        chains, want.chains(), (name, _) -> into.accept(new DeleteChain(namespace, table, name)));
+        chains,
+        want.chains(),
+        (name, chain) -> into.accept(new DeleteChain(namespace, table, name)));
   }
 
   /**

@@ -52,7 +52,7 @@ record SortedNetworkMembers(
     Map<ServiceId, List<NetworkEndpoint>> serving = new HashMap<>();
     for (NetworkEndpoint endpoint : endpoints) {
       if (endpoint.serves() && !endpoint.service().value().isEmpty()) {
-        serving.computeIfAbsent(endpoint.service(), _ -> new ArrayList<>()).add(endpoint);
+        serving.computeIfAbsent(endpoint.service(), key -> new ArrayList<>()).add(endpoint);
       }
     }
     return serving;

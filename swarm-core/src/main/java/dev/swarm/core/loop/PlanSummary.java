@@ -56,18 +56,18 @@ public final class PlanSummary {
 
   private static String verb(Command command) {
     return switch (command) {
-      case Command.Create _ -> "created";
-      case Command.Draw(Command.Placed _, Cause _) -> "created";
-      case Command.Make(Change.AdvanceTask advance, Cause _) -> verb(advance);
-      case Command.Make(Change.AssignTask _, Cause _) -> "assigned";
-      case Command.Make(Change.RemoveTask _, Cause _) -> "deleted";
-      case Command.Make(Change.PutService _, Cause _) -> "update status changed";
-      case Command.Make(Change.PutMove put, Cause _) ->
+      case Command.Create create -> "created";
+      case Command.Draw(Command.Placed drawing, Cause cause) -> "created";
+      case Command.Make(Change.AdvanceTask advance, Cause cause) -> verb(advance);
+      case Command.Make(Change.AssignTask change, Cause cause) -> "assigned";
+      case Command.Make(Change.RemoveTask change, Cause cause) -> "deleted";
+      case Command.Make(Change.PutService change, Cause cause) -> "update status changed";
+      case Command.Make(Change.PutMove put, Cause cause) ->
           put.move()
               .map(move -> move.started() ? "move started" : "move queued")
               .orElse("move ended");
-      case Command.Make _ -> "changed";
-      case Command.Draw _ -> "changed";
+      case Command.Make make -> "changed";
+      case Command.Draw draw -> "changed";
     };
   }
 

@@ -61,8 +61,8 @@ final class SystemServicePriority {
 
   private static boolean assignsAny(Plan plan) {
     for (Command command : plan.commands()) {
-      if (command instanceof Command.Make(Change.AssignTask _, Cause _)
-          || command instanceof Command.Draw(Command.Placed _, Cause _)) {
+      if (command instanceof Command.Make(Change.AssignTask change, Cause cause)
+          || command instanceof Command.Draw(Command.Placed drawing, Cause unused)) {
         return true;
       }
     }
@@ -73,12 +73,12 @@ final class SystemServicePriority {
   private static Set<NodeId> claimedNodes(Snapshot snapshot, Plan plan) {
     Set<NodeId> nodes = new LinkedHashSet<>();
     for (Command command : plan.commands()) {
-      if (command instanceof Command.Make(Change.AssignTask assign, Cause _)) {
+      if (command instanceof Command.Make(Change.AssignTask assign, Cause cause)) {
         Task task = snapshot.tasks().get(assign.id());
         if (task != null && !isSystem(snapshot, task.serviceId())) {
           nodes.add(assign.node());
         }
-      } else if (command instanceof Command.Draw(Command.Placed placed, Cause _)
+      } else if (command instanceof Command.Draw(Command.Placed placed, Cause unused)
           && !isSystem(snapshot, placed.create().service())) {
         nodes.add(placed.assign().node());
       }

@@ -36,7 +36,7 @@ public final class MaintenanceRecord {
   public static Decision<Boolean> commit(MaintenanceRun before, MaintenanceStep step) {
     return (draft, context) -> {
       if (!of(draft).equals(before)) {
-        return Verdict.accept(List.of(), _ -> false);
+        return Verdict.accept(List.of(), snapshot -> false);
       }
       List<Change> changes = new ArrayList<>();
       Optional<Node> node = draft.nodes().find(new NodeId(before.getCurrent().getNodeId()));
@@ -56,7 +56,7 @@ public final class MaintenanceRecord {
         }
       }
       changes.add(put(draft, step.run()));
-      return Verdict.accept(changes, _ -> true);
+      return Verdict.accept(changes, snapshot -> true);
     };
   }
 
@@ -87,7 +87,7 @@ public final class MaintenanceRecord {
   public static Decision<Boolean> agentStarted(NodeId node) {
     return (draft, context) -> {
       if (!watches(draft, node)) {
-        return Verdict.accept(List.of(), _ -> false);
+        return Verdict.accept(List.of(), snapshot -> false);
       }
       MaintenanceRun.Builder run = of(draft).toBuilder();
       NodeMaintenance.Builder step = run.getCurrentBuilder().setRestarted(true);
@@ -96,7 +96,7 @@ public final class MaintenanceRecord {
       }
       MaintenanceRun next = run.build();
       return Verdict.accept(
-          next.equals(of(draft)) ? List.of() : List.of(put(draft, next)), _ -> true);
+          next.equals(of(draft)) ? List.of() : List.of(put(draft, next)), snapshot -> true);
     };
   }
 

@@ -219,7 +219,7 @@ public record Node(
   /** Returns a copy with another spec. A spec that makes the node active ends its drain. */
   public Node withSpec(NodeSpec newSpec) {
     Optional<Drain> kept =
-        drain.filter(_ -> newSpec.getAvailability() != NodeSpec.Availability.ACTIVE);
+        drain.filter(drain -> newSpec.getAvailability() != NodeSpec.Availability.ACTIVE);
     return new Node(
         id, meta, newSpec, description, status, certificate, role, networks, issued, kept);
   }

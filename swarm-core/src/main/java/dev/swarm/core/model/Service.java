@@ -228,8 +228,8 @@ public record Service(
     return switch (mode()) {
       case ServiceMode.Replicated replicated -> replicated.replicas();
       case ServiceMode.ReplicatedJob replicated -> replicated.completions();
-      case ServiceMode.Global _ -> 0;
-      case ServiceMode.GlobalJob _ -> 0;
+      case ServiceMode.Global global -> 0;
+      case ServiceMode.GlobalJob job -> 0;
     };
   }
 

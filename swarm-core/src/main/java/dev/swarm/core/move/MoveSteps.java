@@ -33,17 +33,18 @@ public record MoveSteps(String id, int attempt) {
 
   /** Begins the next attempt. The tasks run again if an earlier leader had stopped them. */
   public Decision<VolumeOperation> restart() {
-    return (draft, _) ->
+    return (draft, context) ->
         current(draft)
             .map(VolumeOperation::nextAttempt)
-            .map(next -> Verdict.accept(List.of(VolumeOperations.put(next)), _ -> next))
+            .map(next -> Verdict.accept(List.of(VolumeOperations.put(next)), snapshot -> next))
             .orElseGet(() -> reject(SUPERSEDED));
   }
 
   /** Stops the tasks, after the passes that ran beside them. */
   public Decision<Snapshot> freeze() {
     return step(
-        Phase.COPYING, (_, move) -> List.of(VolumeOperations.put(move.in(Phase.FROZEN, ""))));
+        Phase.COPYING,
+        (snapshot, move) -> List.of(VolumeOperations.put(move.in(Phase.FROZEN, ""))));
   }
 
   /**
@@ -76,7 +77,7 @@ public record MoveSteps(String id, int attempt) {
   /** Ends the move or export, unless this attempt is over. The source stays current. */
   public Decision<Snapshot> fail(String why) {
     String message = Refuse.precondition(why).message();
-    return (draft, _) ->
+    return (draft, context) ->
         Verdict.accept(
             current(draft).map(one -> VolumeOperations.end(one, Phase.FAILED, message)).stream()
                 .toList(),
@@ -85,7 +86,7 @@ public record MoveSteps(String id, int attempt) {
 
   private Decision<Snapshot> step(
       Phase from, BiFunction<Snapshot, VolumeOperation, List<Change>> changes) {
-    return (draft, _) -> {
+    return (draft, context) -> {
       VolumeOperation move = current(draft).filter(one -> one.phase() == from).orElse(null);
       if (move == null) {
         return reject(SUPERSEDED);

@@ -38,7 +38,7 @@ public record VolumeControl(String name, NodeId node) {
           VolumeOperations.transferring(draft, name, node)
               .filter(one -> one.source().equals(node) && one.destination().equals(destination));
       if (same.isPresent()) {
-        return Verdict.accept(List.of(), _ -> same.get());
+        return Verdict.accept(List.of(), snapshot -> same.get());
       }
       VolumeGroup group = new VolumeGroup(draft, List.of(name), node);
       Optional<Rejection> refusal =
@@ -86,7 +86,7 @@ public record VolumeControl(String name, NodeId node) {
    * @param source {@link NodeId#NONE} if only one copy is being read
    */
   public static Decision<VolumeOperation> cancel(String name, NodeId source) {
-    return (draft, _) -> {
+    return (draft, context) -> {
       List<VolumeOperation> running =
           VolumeOperations.transferring(draft, name)
               .filter(one -> source.isNone() || one.source().equals(source))
@@ -99,7 +99,7 @@ public record VolumeControl(String name, NodeId node) {
       String why = "the move was cancelled";
       return Verdict.accept(
           List.of(VolumeOperations.end(running.getFirst(), Phase.CANCELLED, why)),
-          _ -> running.getFirst().in(Phase.CANCELLED, why));
+          snapshot -> running.getFirst().in(Phase.CANCELLED, why));
     };
   }
 
@@ -107,7 +107,7 @@ public record VolumeControl(String name, NodeId node) {
    * Chooses the current copy, unless {@code keep} is {@link NodeId#NONE}, and ends the warnings.
    */
   public static Decision<String> resolve(String name, NodeId keep) {
-    return (draft, _) -> {
+    return (draft, context) -> {
       if (VolumeOperations.transferring(draft, name).findAny().isPresent()) {
         return Verdict.reject(
             Refuse.precondition(
@@ -121,7 +121,7 @@ public record VolumeControl(String name, NodeId node) {
 
   /** Stops this copy's tasks for the export {@code id}, until {@link MoveSteps#fail} ends it. */
   public Decision<VolumeOperation> freezeForExport(String id) {
-    return (draft, _) -> {
+    return (draft, context) -> {
       Optional<String> obstacle =
           VolumeGroup.nodeObstacle(draft, node)
               .or(() -> busy(draft, List.of(name), node))
@@ -130,7 +130,7 @@ public record VolumeControl(String name, NodeId node) {
           VolumeOperation.of(id, List.of(name), node, NodeId.NONE, Phase.FROZEN);
       return obstacle.isPresent()
           ? Verdict.reject(refusal(draft, "export", obstacle.get()))
-          : Verdict.accept(List.of(VolumeOperations.put(export)), _ -> export);
+          : Verdict.accept(List.of(VolumeOperations.put(export)), snapshot -> export);
     };
   }
 
@@ -152,7 +152,7 @@ public record VolumeControl(String name, NodeId node) {
   private Optional<String> inUse(Snapshot snapshot) {
     // A node that is Down cannot report that its tasks have ended.
     return Volumes.tasksUsing(snapshot, name, node).stream()
-        .filter(_ -> !snapshot.down().contains(node))
+        .filter(task -> !snapshot.down().contains(node))
         .findFirst()
         .map(task -> "task %s uses it".formatted(describe(task)));
   }
@@ -176,12 +176,12 @@ public record VolumeControl(String name, NodeId node) {
 
   /** Records that the node has installed an imported archive. */
   public Decision<Snapshot> imported() {
-    return (draft, _) -> record(VolumeChanges.imported(draft, name, node));
+    return (draft, context) -> record(VolumeChanges.imported(draft, name, node));
   }
 
   /** Records that the copy no longer exists. */
   public Decision<Snapshot> removed() {
-    return (draft, _) -> record(VolumeChanges.removed(draft, name, node));
+    return (draft, context) -> record(VolumeChanges.removed(draft, name, node));
   }
 
   private static Verdict<Snapshot> record(List<Change> changes) {

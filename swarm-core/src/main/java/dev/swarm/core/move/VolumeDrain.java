@@ -35,7 +35,7 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
         .or(
             () ->
                 VolumeGroup.nodeObstacle(snapshot, node)
-                    .filter(_ -> !remaining().isEmpty())
+                    .filter(unused -> !remaining().isEmpty())
                     .map(why -> Refuse.precondition("cannot move volumes: " + why)));
   }
 

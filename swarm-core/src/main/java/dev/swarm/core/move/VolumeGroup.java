@@ -121,7 +121,7 @@ final class VolumeGroup {
     Stream<Replica> running =
         Volumes.tasksUsing(snapshot, name, source).stream()
             .filter(task -> task.isRunnable() && task.slot() instanceof Slot.Replica)
-            .filter(_ -> snapshot.nodes().find(source).filter(Node::isDrained).isEmpty())
+            .filter(task -> snapshot.nodes().find(source).filter(Node::isDrained).isEmpty())
             .map(task -> new Replica(task.template().service().getName(), task.slot()));
     return Stream.concat(
         running,
@@ -274,7 +274,8 @@ final class VolumeGroup {
       // An unfinished move may have left nothing. The node checks that.
       if (Volumes.find(snapshot, name, destination)
           .filter(copy -> copy.state() != NodeVolume.State.INCOMPLETE)
-          .filter(_ -> VolumeOperations.overwritten(snapshot, name, source, destination).isEmpty())
+          .filter(
+              volume -> VolumeOperations.overwritten(snapshot, name, source, destination).isEmpty())
           .isPresent()) {
         return Optional.of(
             "node %s has another copy of volume %s; remove that copy with 'swarm volume rm' first"
@@ -354,7 +355,7 @@ final class VolumeGroup {
     return Scheduler.dryRun(trial, service(replica), task, now).commands().stream()
         .flatMap(
             command ->
-                command instanceof Command.Make(Change.AssignTask assign, Cause _)
+                command instanceof Command.Make(Change.AssignTask assign, Cause cause)
                     ? Stream.of(assign.node())
                     : Stream.empty());
   }

@@ -131,6 +131,6 @@ record DnsRecords(
   }
 
   private SortedSet<Ipv4> known(String name) {
-    return addresses.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> new TreeSet<>());
+    return addresses.computeIfAbsent(name.toLowerCase(Locale.ROOT), key -> new TreeSet<>());
   }
 }

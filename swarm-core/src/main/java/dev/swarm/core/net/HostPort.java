@@ -118,7 +118,7 @@ public record HostPort(String host, int port) {
     }
     int zone = host.indexOf('%');
     try {
-      var _ = Inet6Address.ofLiteral(zone < 0 ? host : host.substring(0, zone));
+      var unused = Inet6Address.ofLiteral(zone < 0 ? host : host.substring(0, zone));
       return true;
     } catch (IllegalArgumentException e) {
       return false; // such as 127.0.0.1:2377:1, or an address of too many parts

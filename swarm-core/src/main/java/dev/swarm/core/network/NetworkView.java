@@ -39,7 +39,7 @@ public record NetworkView(long index, SortedMap<String, NetworkState> networks) 
     return switch (news) {
       case ViewChange.Whole whole -> Optional.of(whole.state());
       case ViewChange.Changed changed -> known.map(state -> state.apply(changed.change()));
-      case ViewChange.Gone _ -> Optional.empty();
+      case ViewChange.Gone gone -> Optional.empty();
     };
   }
 }

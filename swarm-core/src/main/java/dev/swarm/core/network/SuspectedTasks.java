@@ -75,7 +75,7 @@ public final class SuspectedTasks {
       return view;
     }
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
-    next.replaceAll((_, state) -> adjusted(state));
+    next.replaceAll((key, state) -> adjusted(state));
     return new NetworkView(view.index(), next);
   }
 

@@ -45,7 +45,7 @@ public final class Tombstones {
    */
   public static NetworkView removedFrom(NetworkView view) {
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
-    next.replaceAll((_, state) -> removedFrom(state));
+    next.replaceAll((key, state) -> removedFrom(state));
     return next.equals(view.networks()) ? view : new NetworkView(view.index(), next);
   }
 
@@ -68,7 +68,7 @@ public final class Tombstones {
     networks.keySet().retainAll(view.networks().keySet());
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
     next.replaceAll(
-        (id, state) -> networks.computeIfAbsent(id, _ -> new History(state)).next(state));
+        (id, state) -> networks.computeIfAbsent(id, key -> new History(state)).next(state));
     return new NetworkView(view.index(), next);
   }
 

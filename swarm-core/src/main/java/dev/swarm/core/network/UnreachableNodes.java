@@ -81,7 +81,8 @@ public final class UnreachableNodes {
   public boolean record(Set<NodeId> unanswered) {
     Set<NodeId> before = nodes();
     misses.keySet().retainAll(unanswered);
-    unanswered.forEach(node -> misses.merge(node, 1, (count, _) -> Math.min(count + 1, MISSES)));
+    unanswered.forEach(
+        node -> misses.merge(node, 1, (count, unused) -> Math.min(count + 1, MISSES)));
     return !before.equals(nodes());
   }
 
@@ -102,7 +103,7 @@ public final class UnreachableNodes {
       return view;
     }
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
-    next.replaceAll((_, state) -> state.withSilent(excluded(state, unreachable)));
+    next.replaceAll((key, state) -> state.withSilent(excluded(state, unreachable)));
     return new NetworkView(view.index(), next);
   }
 

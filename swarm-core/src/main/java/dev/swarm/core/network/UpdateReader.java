@@ -55,7 +55,8 @@ public final class UpdateReader {
   }
 
   private void collect(NetworkPiece piece) {
-    PartialUpdate into = collected.computeIfAbsent(piece.getNetworkId(), _ -> new PartialUpdate());
+    PartialUpdate into =
+        collected.computeIfAbsent(piece.getNetworkId(), key -> new PartialUpdate());
     into.anew |= piece.getAnew();
     into.gone |= piece.getGone();
     if (piece.hasDescription()) {

@@ -42,7 +42,7 @@ public final class UpdateWriter {
   private void network(String id, ViewChange.News news) {
     piece = NetworkPiece.newBuilder().setNetworkId(id);
     switch (news) {
-      case ViewChange.Gone _ -> piece.setGone(true);
+      case ViewChange.Gone gone -> piece.setGone(true);
       case ViewChange.Whole whole -> {
         piece.setAnew(true).setDescription(description(whole.state().shape()));
         whole(whole.state());

@@ -79,12 +79,12 @@ public final class NodeWaits {
         Kind kind = until.equals(Instant.MAX) ? Kind.NEVER : Kind.DELAY;
         yield Optional.of(one(snapshot, service, task, kind, until));
       }
-      case TaskReplacementVerdict.StrandedOnDownNode _ ->
+      case TaskReplacementVerdict.StrandedOnDownNode node ->
           Optional.of(one(snapshot, service, task, Kind.NO_OTHER_NODE, Instant.MAX));
-      case TaskReplacementVerdict.Stays _ -> Optional.empty();
-      case TaskReplacementVerdict.Draining _ -> Optional.empty();
-      case TaskReplacementVerdict.Ended _ -> Optional.empty();
-      case TaskReplacementVerdict.Evicted _ -> Optional.empty();
+      case TaskReplacementVerdict.Stays stays -> Optional.empty();
+      case TaskReplacementVerdict.Draining draining -> Optional.empty();
+      case TaskReplacementVerdict.Ended ended -> Optional.empty();
+      case TaskReplacementVerdict.Evicted evicted -> Optional.empty();
     };
   }
 

@@ -181,9 +181,9 @@ final class Rescheduler {
    * scheduling errors.
    */
   private void adopt(Command command) {
-    if (command instanceof Command.Make(Change.AssignTask assign, Cause _)) {
+    if (command instanceof Command.Make(Change.AssignTask assign, Cause cause)) {
       Optional.ofNullable(moves.get(assign.id())).ifPresent(move -> carryOut(move, assign));
-    } else if (command instanceof Command.Make(Change.PutNode _, Cause _)) {
+    } else if (command instanceof Command.Make(Change.PutNode change, Cause unused)) {
       plan.add(command);
     }
   }

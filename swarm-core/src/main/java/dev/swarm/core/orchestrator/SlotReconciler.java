@@ -118,8 +118,8 @@ public final class SlotReconciler {
     Cause because = Cause.Plain.NONE;
     for (Task task : runnable) {
       switch (TaskReplacementVerdict.of(snapshot, task, service, now)) {
-        case TaskReplacementVerdict.Stays _ -> staying.add(task);
-        case TaskReplacementVerdict.StrandedOnDownNode _ -> {
+        case TaskReplacementVerdict.Stays stays -> staying.add(task);
+        case TaskReplacementVerdict.StrandedOnDownNode node -> {
           staying.add(task);
           snapshot
               .nodes()

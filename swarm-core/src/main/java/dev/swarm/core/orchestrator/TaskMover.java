@@ -123,7 +123,7 @@ final class TaskMover {
   }
 
   private Optional<Drain> drain(MovingSlot moving) {
-    return DrainPolicy.of(snapshot, moving.move().from()).filter(_ -> moving.move().isDrain());
+    return DrainPolicy.of(snapshot, moving.move().from()).filter(drain -> moving.move().isDrain());
   }
 
   private boolean hasFreeCapacity() {
@@ -256,7 +256,9 @@ final class TaskMover {
     if (schedulerHasWork == null) {
       schedulerHasWork =
           Scheduler.reconcile(snapshot, service.id(), now).commands().stream()
-              .anyMatch(command -> command instanceof Command.Make(Change.AssignTask _, Cause _));
+              .anyMatch(
+                  command ->
+                      command instanceof Command.Make(Change.AssignTask change, Cause cause));
     }
     return schedulerHasWork;
   }

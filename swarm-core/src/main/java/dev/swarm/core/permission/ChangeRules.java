@@ -52,7 +52,7 @@ record ChangeRules(Scope scope) {
       case Change.SetDataVersion set ->
           requireData(set.kind() == DataKind.DATA_KIND_SECRET, set.id());
       case Change.PutStackRevision put -> scope.requireStack(put.revision().getStack());
-      case Change.RemoveStackRevision(String stack, long _) -> {
+      case Change.RemoveStackRevision(String stack, long number) -> {
         // Recording a revision also removes the revisions of stacks that no longer exist.
         if (!scope.ownership().ownsStack(stack) && hasServices(stack)) {
           scope.requireStack(stack);
@@ -121,7 +121,7 @@ record ChangeRules(Scope scope) {
       scope.requireOwn("network", annotations(stored(state.networks().find(remove.id()))));
     } else if (kind.equals(StoredKinds.VOLUME_OPERATIONS)) {
       // --move-volumes repeats a failed move.
-      var _ =
+      var unused =
           stored(
               state
                   .table(StoredKinds.VOLUME_OPERATIONS)

@@ -33,7 +33,7 @@ record Setting(String key, String field, String value, Optional<Grant> grant, St
         key,
         field,
         value,
-        Optional.of(Grant.SETTING).filter(_ -> Grant.SETTING_KEYS.contains(key)),
+        Optional.of(Grant.SETTING).filter(grant -> Grant.SETTING_KEYS.contains(key)),
         "");
   }
 

@@ -104,7 +104,8 @@ record VolumeRules(Scope scope) {
     return scope
         .ownership()
         .nameProblem(
-            rendered.replace(VARIES, "*"), Optional.of(name.text()).filter(_ -> name.isPrefix()))
+            rendered.replace(VARIES, "*"),
+            Optional.of(name.text()).filter(unused -> name.isPrefix()))
         .or(() -> administratorsUse(name));
   }
 

@@ -33,7 +33,7 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
   }
 
   NodeKeyManager(Keys keys) {
-    this(keys, _ -> keys);
+    this(keys, engine -> keys);
   }
 
   /** Creates a key manager for a single connection, whose server keys depend on the handshake. */

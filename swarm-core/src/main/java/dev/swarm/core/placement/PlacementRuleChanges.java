@@ -84,7 +84,7 @@ public final class PlacementRuleChanges {
     Map<ServiceId, Boolean> concerned = new HashMap<>();
     // The replica's earlier nodes count too: it keeps them until it is assigned again.
     return moves(delta)
-        .filter(task -> concerned.computeIfAbsent(task.serviceId(), _ -> isConcerned(now, task)))
+        .filter(task -> concerned.computeIfAbsent(task.serviceId(), key -> isConcerned(now, task)))
         .flatMap(
             task ->
                 Stream.concat(Stream.of(task), now.tasksIn(task.serviceId(), task.slot()).stream()))

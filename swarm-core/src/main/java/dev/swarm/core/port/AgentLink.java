@@ -129,7 +129,7 @@ public interface AgentLink extends AutoCloseable {
    * Opens a connection for pushed images, which must not delay heartbeats. Unsupported by default.
    */
   default BlobReader readBlobs() {
-    return _ ->
+    return request ->
         CompletableFuture.failedFuture(
             new UnsupportedOperationException("the node's connection cannot transfer images"));
   }

@@ -86,7 +86,7 @@ public final class PolledService {
     TaskStatus status = FromWire.status(wire.getStatus());
     Instant running =
         status.state() == TaskState.RUNNING
-            ? runningSince.computeIfAbsent(wire.getId(), _ -> now)
+            ? runningSince.computeIfAbsent(wire.getId(), key -> now)
             : Instant.EPOCH;
     return new Task(
         new TaskId(wire.getId()),

@@ -203,7 +203,7 @@ public final class ServiceConvergence {
     Map<Slot, List<Task>> bySlot = new HashMap<>();
     for (Task task : seen.tasks()) {
       if (task.desired() != TaskState.REMOVE) {
-        bySlot.computeIfAbsent(task.slot(), _ -> new ArrayList<>()).add(task);
+        bySlot.computeIfAbsent(task.slot(), key -> new ArrayList<>()).add(task);
       }
     }
     int nodes = 0;
@@ -224,8 +224,8 @@ public final class ServiceConvergence {
           case ServiceMode.Replicated(int count) ->
               update.hasCanary() ? service.canaries().size() : count;
           case ServiceMode.ReplicatedJob job -> job.completions();
-          case ServiceMode.Global _ -> nodes;
-          case ServiceMode.GlobalJob _ -> nodes;
+          case ServiceMode.Global global -> nodes;
+          case ServiceMode.GlobalJob job -> nodes;
         });
   }
 
@@ -349,7 +349,7 @@ public final class ServiceConvergence {
       return "another client requested the rollback";
     }
     return seen.taskNamedIn(update.getMessage())
-        .filter(_ -> update.getState() == UpdateState.ROLLBACK_STARTED)
+        .filter(unused -> update.getState() == UpdateState.ROLLBACK_STARTED)
         .or(
             () ->
                 newestSinceChange(

@@ -73,7 +73,7 @@ public final class AutoRebalanceController implements Controller<RebalanceKey> {
 
   private static Optional<Duration> delay(Service service) {
     return AutoRebalance.delay(service.spec())
-        .filter(_ -> Storage.of(service.spec().getTask()) != Storage.LOCAL);
+        .filter(duration -> Storage.of(service.spec().getTask()) != Storage.LOCAL);
   }
 
   @Override

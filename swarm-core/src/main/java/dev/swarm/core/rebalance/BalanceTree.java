@@ -55,7 +55,7 @@ final class BalanceTree {
     for (int index : members) {
       Leaf node = nodes.get(index);
       if (depth < node.groups().size()) {
-        groups.computeIfAbsent(node.groups().get(depth), _ -> new ArrayList<>()).add(index);
+        groups.computeIfAbsent(node.groups().get(depth), key -> new ArrayList<>()).add(index);
       } else {
         children.add(new BalanceTree(index, node));
       }

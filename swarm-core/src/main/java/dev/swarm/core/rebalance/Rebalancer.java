@@ -107,7 +107,7 @@ public final class Rebalancer {
       return;
     }
     List<PlannedMove> moves =
-        new ServiceBalancer(reserved, service, layout, now).plan(_ -> true, departing);
+        new ServiceBalancer(reserved, service, layout, now).plan(node -> true, departing);
     if (moves.isEmpty()) {
       return;
     }
@@ -139,7 +139,7 @@ public final class Rebalancer {
     // Only the operator knows whether a host directory is shared between nodes.
     boolean asked = named || AutoRebalance.delay(service.spec()).isPresent();
     return Storage.writtenHostPath(spec)
-        .filter(_ -> !asked)
+        .filter(unused -> !asked)
         .map(
             "its tasks write to the host path %s; name the service to move them anyway"::formatted);
   }
@@ -186,7 +186,7 @@ public final class Rebalancer {
           }
         });
     MovePlan reply = plan.build();
-    return Verdict.accept(dryRun ? List.of() : changes, _ -> reply);
+    return Verdict.accept(dryRun ? List.of() : changes, snapshot -> reply);
   }
 
   private static boolean isUnchanged(Snapshot draft, Service service, List<PlannedMove> moves) {

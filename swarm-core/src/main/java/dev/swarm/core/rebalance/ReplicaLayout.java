@@ -43,7 +43,7 @@ record ReplicaLayout(Map<NodeId, List<Task>> byNode, Optional<String> unsettled)
             "replica %s is on %s, which is not Ready"
                 .formatted(slot, snapshot.nodeName(task.node())));
       }
-      byNode.computeIfAbsent(task.node(), _ -> new ArrayList<>()).add(task);
+      byNode.computeIfAbsent(task.node(), key -> new ArrayList<>()).add(task);
     }
     return new ReplicaLayout(byNode, Optional.empty());
   }

@@ -109,6 +109,6 @@ public final class ServiceRestarter {
       }
     }
     MovePlan reply = plan.build();
-    return Verdict.accept(changes, _ -> reply);
+    return Verdict.accept(changes, unused -> reply);
   }
 }

@@ -70,7 +70,7 @@ public record Rollouts(Snapshot state, Service service, Instant now) {
    * Returns the last completed spec, if the replicas beside the canaries have an unfinished one.
    */
   public Optional<ServiceSpec> behindCanaries() {
-    return history().completed().filter(_ -> service.stable().isPresent());
+    return history().completed().filter(spec -> service.stable().isPresent());
   }
 
   /** Whether tasks of the current version have failed. */

@@ -98,7 +98,7 @@ public final class RunEditor {
       if (active().isPresent() && !schedule.replaces()) {
         skip(latest);
       } else {
-        var _ = queue(JobRun.newBuilder().setScheduledAt(Durations.toWire(latest)).build());
+        var unused = queue(JobRun.newBuilder().setScheduledAt(Durations.toWire(latest)).build());
       }
     }
     checked();

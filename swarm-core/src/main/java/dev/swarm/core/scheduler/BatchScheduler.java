@@ -115,8 +115,8 @@ final class BatchScheduler {
             Scheduler.explain(task, reason, now, plan);
           }
         }
-        case VolumeAffinity.Choice.TimedOut _ -> rest.add(task);
-        case VolumeAffinity.Choice.Anywhere _ -> rest.add(task);
+        case VolumeAffinity.Choice.TimedOut timed -> rest.add(task);
+        case VolumeAffinity.Choice.Anywhere anywhere -> rest.add(task);
       }
     }
     return rest;

@@ -126,10 +126,10 @@ final class VolumeAffinity {
     return switch (choose(task)) {
       case Choice.Return(Room room) ->
           room.node().id().equals(node.id()) ? Access.ALLOWED : Access.FORBIDDEN;
-      case Choice.Wait _ -> Access.FORBIDDEN;
-      case Choice.TimedOut _ ->
+      case Choice.Wait wait -> Access.FORBIDDEN;
+      case Choice.TimedOut timed ->
           rule.hasOlderCopy(task, node) ? Access.FORBIDDEN : released(task, node);
-      case Choice.Anywhere _ ->
+      case Choice.Anywhere anywhere ->
           rule.hasOlderCopy(task, node) ? Access.LAST_CHOICE : released(task, node);
     };
   }
@@ -140,7 +140,7 @@ final class VolumeAffinity {
             || (missed(task, node.id()).stream().noneMatch(rule::isShared)
                 && preferences
                     .computeIfAbsent(
-                        task.id(), _ -> new VolumePreferences(snapshot, service, task.slot()))
+                        task.id(), key -> new VolumePreferences(snapshot, service, task.slot()))
                     .test(node));
     return preferred ? Access.ALLOWED : Access.LAST_CHOICE;
   }
@@ -157,8 +157,8 @@ final class VolumeAffinity {
     return switch (concerns(task) ? choose(task) : ANYWHERE) {
       case Choice.Wait wait -> Optional.of(wait.reason());
       case Choice.TimedOut(Optional<String> reason) -> reason;
-      case Choice.Return _ -> Optional.empty();
-      case Choice.Anywhere _ -> Optional.empty();
+      case Choice.Return unused -> Optional.empty();
+      case Choice.Anywhere anywhere -> Optional.empty();
     };
   }
 
@@ -176,12 +176,12 @@ final class VolumeAffinity {
   }
 
   private List<Home> homes(Task task) {
-    return homes.computeIfAbsent(task.id(), _ -> rule.homes(task));
+    return homes.computeIfAbsent(task.id(), key -> rule.homes(task));
   }
 
   /** Decides once for each task, with the capacity that earlier tasks have left. */
   Choice choose(Task task) {
-    return choices.computeIfAbsent(task.id(), _ -> decide(task));
+    return choices.computeIfAbsent(task.id(), key -> decide(task));
   }
 
   private Choice decide(Task task) {
@@ -209,7 +209,7 @@ final class VolumeAffinity {
     }
     return byData instanceof Choice.Wait
         ? byData
-        : byWriters(task, _ -> true)
+        : byWriters(task, unused -> true)
             .or(() -> homes(task).isEmpty() ? byHostPath(task) : Optional.empty())
             .orElse(byData);
   }
@@ -313,7 +313,7 @@ final class VolumeAffinity {
   /** A replica stays with the host paths that it writes, unless the operator chose its node. */
   private Optional<Choice> byHostPath(Task task) {
     return Storage.writtenHostPath(task.template().spec())
-        .filter(_ -> task.node().isNone())
+        .filter(unused -> task.node().isNone())
         .flatMap(
             path ->
                 VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
@@ -434,7 +434,7 @@ final class VolumeAffinity {
             needs.networks(),
             needs.neighbors(),
             node.isDrained() || needs.system()),
-        _ -> wait);
+        unused -> wait);
   }
 
   private Choice place(Task task, Node node, Needs wanted, Function<String, Choice> otherwise) {

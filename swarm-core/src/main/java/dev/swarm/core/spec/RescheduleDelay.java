@@ -52,7 +52,7 @@ public record RescheduleDelay(Optional<Duration> limit) {
   public static RescheduleDelay of(
       Annotations service, Storage storage, Optional<RescheduleDelay> swarm) {
     return configured(service)
-        .or(() -> swarm.filter(_ -> storage == Storage.LOCAL))
+        .or(() -> swarm.filter(delay -> storage == Storage.LOCAL))
         .orElseGet(() -> after(defaultFor(storage)));
   }
 

@@ -38,20 +38,20 @@ public sealed interface ServiceMode {
   /** Whether tasks run to completion, and a new spec starts another run. */
   default boolean isJob() {
     return switch (this) {
-      case ReplicatedJob _ -> true;
-      case GlobalJob _ -> true;
-      case Replicated _ -> false;
-      case Global _ -> false;
+      case ReplicatedJob job -> true;
+      case GlobalJob job -> true;
+      case Replicated replicated -> false;
+      case Global global -> false;
     };
   }
 
   /** Whether the service runs one task on each eligible node, as a global service or global job. */
   default boolean isGlobal() {
     return switch (this) {
-      case Global _ -> true;
-      case GlobalJob _ -> true;
-      case Replicated _ -> false;
-      case ReplicatedJob _ -> false;
+      case Global global -> true;
+      case GlobalJob job -> true;
+      case Replicated replicated -> false;
+      case ReplicatedJob job -> false;
     };
   }
 

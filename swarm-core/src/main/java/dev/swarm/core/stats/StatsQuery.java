@@ -115,7 +115,7 @@ public final class StatsQuery {
                 Optional.ofNullable(sample.usage().get(task.id().value()))
                     .map(sent -> UsageTotal.amount(sent.getNanoCpus(), sent.getMemoryBytes()));
             total.add(task, usage);
-            byService.computeIfAbsent(task.serviceId(), _ -> new UsageTotal()).add(task, usage);
+            byService.computeIfAbsent(task.serviceId(), key -> new UsageTotal()).add(task, usage);
             if (request.getTasks()) {
               listed.add(new TaskUsage(task, usage));
             }

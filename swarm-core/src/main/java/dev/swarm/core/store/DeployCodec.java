@@ -54,6 +54,6 @@ final class DeployCodec {
         record.getServiceId(),
         FromWire.meta(record.getMeta()),
         record.getEndedList(),
-        Optional.of(record.getCompleted()).filter(_ -> record.hasCompleted()));
+        Optional.of(record.getCompleted()).filter(spec -> record.hasCompleted()));
   }
 }

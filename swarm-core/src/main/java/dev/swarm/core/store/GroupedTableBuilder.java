@@ -27,7 +27,7 @@ final class GroupedTableBuilder<G, K, V> {
     if (contains(id, key)) {
       Table.Builder<K, V> group = group(id).edit();
       group.remove(key);
-      groups.compute(id, _ -> group.isEmpty() ? null : group.build());
+      groups.compute(id, k -> group.isEmpty() ? null : group.build());
     }
   }
 

@@ -285,7 +285,7 @@ final class SnapshotEditor {
   private <T> Changed<T> store(StoredKind<T> kind, String id, @Nullable T made) {
     Table.Builder<String, T> table = table(kind).edit();
     T old = table.get(id);
-    table.compute(id, _ -> made);
+    table.compute(id, key -> made);
     kind.setTable(objects, table.build());
     indexObject(old, made);
     return changed(old, made);

@@ -25,7 +25,7 @@ final class StackRevisionEditor {
 
   void remove(String stack, long number) {
     List<StackRevision> revisions = without(stack, number);
-    byStack.compute(stack, _ -> revisions.isEmpty() ? null : List.copyOf(revisions));
+    byStack.compute(stack, key -> revisions.isEmpty() ? null : List.copyOf(revisions));
   }
 
   Table<String, List<StackRevision>> build() {

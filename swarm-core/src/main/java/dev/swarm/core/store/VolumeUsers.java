@@ -109,9 +109,9 @@ public final class VolumeUsers {
   private void add(User user) {
     String name = name(user, 1);
     if (name.equals(name(user, 2))) {
-      byName.computeIfAbsent(name, _ -> new ArrayList<>()).add(user);
+      byName.computeIfAbsent(name, key -> new ArrayList<>()).add(user);
     } else if (!user.service.mode().isGlobal()) {
-      bySlotPattern.computeIfAbsent(pattern(name), _ -> new ArrayList<>()).add(user);
+      bySlotPattern.computeIfAbsent(pattern(name), key -> new ArrayList<>()).add(user);
     }
   }
 

@@ -95,7 +95,7 @@ public final class UpdateControl {
     } catch (RejectedException e) {
       return Verdict.reject(e.rejection());
     }
-    return Verdict.accept(changes, _ -> reply.build());
+    return Verdict.accept(changes, snapshot -> reply.build());
   }
 
   private static boolean isPromoted(Service service) {

@@ -56,7 +56,7 @@ public final class UserAccessControl {
             .setPort(request.getPort() == 0 ? DEFAULT_PORT : request.getPort())
             .addAllNames(request.getNamesList().stream().distinct().toList())
             .build();
-    return Refuse.unless(check(spec), () -> (draft, _) -> set(spec, fresh, draft));
+    return Refuse.unless(check(spec), () -> (draft, context) -> set(spec, fresh, draft));
   }
 
   private static Verdict<UserAccessSpec> set(
@@ -85,7 +85,8 @@ public final class UserAccessControl {
                         spec,
                         ByteString.copyFrom(fresh.certificatePem()),
                         ByteString.copyFrom(fresh.keyPem())));
-    return Verdict.accept(List.of(new Change.Put<>(StoredKinds.USER_ACCESS, access)), _ -> spec);
+    return Verdict.accept(
+        List.of(new Change.Put<>(StoredKinds.USER_ACCESS, access)), snapshot -> spec);
   }
 
   private static Optional<Rejection> check(UserAccessSpec spec) {

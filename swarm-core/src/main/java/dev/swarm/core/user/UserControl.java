@@ -189,7 +189,7 @@ public final class UserControl {
               "renewals, and grants other than stacks and networks, need feature level %d, but the swarm is at level %d: upgrade all managers"
                   .formatted(FeatureLevel.USER_GRANTS, draft.featureLevel())));
     }
-    return Verdict.accept(List.of(new Change.Put<>(StoredKinds.USERS, user)), _ -> reply);
+    return Verdict.accept(List.of(new Change.Put<>(StoredKinds.USERS, user)), snapshot -> reply);
   }
 
   private static Optional<Rejection> checkCredential(
@@ -259,12 +259,12 @@ public final class UserControl {
 
   /** Removes a user, which revokes the credential. */
   public static Decision<RemoveUserResponse> remove(RemoveUserRequest request) {
-    return (draft, _) ->
+    return (draft, context) ->
         find(draft, request.getName()).isEmpty()
             ? Verdict.reject(Refuse.notFound("user", request.getName()))
             : Verdict.accept(
                 List.of(new Change.Remove(StoredKinds.USERS, request.getName())),
-                _ -> RemoveUserResponse.getDefaultInstance());
+                snapshot -> RemoveUserResponse.getDefaultInstance());
   }
 
   /** Applies {@code edit}, and drops duplicates and unknown fields. */

@@ -27,7 +27,7 @@ final class PerNodeHomes {
   Optional<NodeId> ofWriter(String service, int replica, String name) {
     return Optional.ofNullable(
         inheritances
-            .computeIfAbsent(List.of(service, name), _ -> inheritance(service, name))
+            .computeIfAbsent(List.of(service, name), key -> inheritance(service, name))
             .get(replica));
   }
 

@@ -323,7 +323,7 @@ public final class VolumeRule {
     return snapshot.featureLevel() >= FeatureLevel.VOLUMES
         ? writer(snapshot, task, mount).map(found -> new Home(found.volume(), found.node(), false))
         : VolumeNodes.of(snapshot, task.serviceId(), task.slot())
-            .filter(_ -> !mount.getReadonly())
+            .filter(id -> !mount.getReadonly())
             .map(node -> new Home(source, node, false));
   }
 
@@ -336,7 +336,7 @@ public final class VolumeRule {
     List<NodeVolume> data =
         copies.computeIfAbsent(
             name,
-            _ -> Volumes.isSingle(snapshot, name) ? Volumes.withData(snapshot, name) : List.of());
+            key -> Volumes.isSingle(snapshot, name) ? Volumes.withData(snapshot, name) : List.of());
     return data.size() == 1
         ? Optional.of(data.getFirst())
             .filter(copy -> !Volumes.isShared(snapshot, name, copy.node()))

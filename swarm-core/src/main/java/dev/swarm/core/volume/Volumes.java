@@ -87,7 +87,7 @@ public final class Volumes {
         .or(
             () ->
                 Optional.of("it has data on " + data.size() + " nodes")
-                    .filter(_ -> data.size() > 1));
+                    .filter(unused -> data.size() > 1));
   }
 
   /** Returns the kind of a volume that a service mounts. */

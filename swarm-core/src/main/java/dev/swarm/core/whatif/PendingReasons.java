@@ -50,7 +50,7 @@ final class PendingReasons {
           .formatted(move.get().volumes().getFirst(), move.get().message());
     }
     if (node.isDown() || node.isDrained()) {
-      return schedulingErrors.computeIfAbsent(service.id(), _ -> schedulingError(service, task));
+      return schedulingErrors.computeIfAbsent(service.id(), key -> schedulingError(service, task));
     }
     return StoppingTasks.before(snapshot, task).stream()
         .findFirst()
@@ -75,7 +75,7 @@ final class PendingReasons {
             TaskStatus.of(TaskState.PENDING, now, ""));
     for (Command command :
         Scheduler.dryRun(snapshot, service, List.of(replacement), now).commands()) {
-      if (command instanceof Command.Make(Change.AdvanceTask report, Cause _)
+      if (command instanceof Command.Make(Change.AdvanceTask report, Cause cause)
           && report.status().isPresent()) {
         return report.status().get().err();
       }

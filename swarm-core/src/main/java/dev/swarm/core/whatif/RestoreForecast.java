@@ -72,7 +72,7 @@ public final class RestoreForecast {
   private static Snapshot finished(Snapshot paused, List<Returned> nodes, Instant now) {
     Simulation simulation = new Simulation(Simulation.Start.of(paused, now));
     while (simulation.snapshot().holdsStill()) {
-      var _ = simulation.submit(Restoration.finish(nodes));
+      var unused = simulation.submit(Restoration.finish(nodes));
     }
     simulation.apply(
         paused.nodes().stream()
@@ -85,7 +85,7 @@ public final class RestoreForecast {
                             new Node.Status(
                                 Node.State.DOWN, "", node.status().addr(), simulation.now()))))
             .toList());
-    var _ = simulation.settle(() -> false);
+    var unused = simulation.settle(() -> false);
     return simulation.snapshot();
   }
 

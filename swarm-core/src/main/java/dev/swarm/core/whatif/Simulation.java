@@ -159,7 +159,7 @@ final class Simulation {
     next.ifPresent(
         move -> {
           MoveSteps steps = MoveSteps.of(move);
-          var _ =
+          var unused =
               submit(
                       move.phase() == VolumeOperation.Phase.COPYING
                           ? steps.freeze()

@@ -53,7 +53,7 @@ final class BoundsCheck {
 
   private Optional<String> fields(Descriptor type) throws IOException {
     int start = in.getTotalBytesRead();
-    @Nullable Rule[] seen = bounds.rules.computeIfAbsent(type, _ -> new Rule[FREQUENT_TAGS]);
+    @Nullable Rule[] seen = bounds.rules.computeIfAbsent(type, key -> new Rule[FREQUENT_TAGS]);
     for (int tag = in.readTag(); tag != 0; ) {
       Rule rule = rule(type, tag, seen);
       if (rule == null) {

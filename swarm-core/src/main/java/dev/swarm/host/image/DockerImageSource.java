@@ -82,7 +82,7 @@ final class DockerImageSource extends ImageSource {
       // The tag may name another image by now.
       Process docker = start(ProcessBuilder.Redirect.appendTo(file.toFile()), "image", "save", id);
       try {
-        return TarFile.temporary(file, _ -> await(docker));
+        return TarFile.temporary(file, channel -> await(docker));
       } finally {
         docker.destroy();
       }

@@ -26,7 +26,7 @@ record FilePart(FileChannel file, long offset, long size) {
     if (size == 0 || size > PushProtocol.CONFIG_BYTES_MAX) {
       throw new IOException("the image's config or manifest is empty or larger than 1 MiB");
     }
-    return ByteString.readFrom(read(_ -> {}));
+    return ByteString.readFrom(read(unused -> {}));
   }
 
   /** Returns the content. {@code progress} receives the number of bytes read so far. */

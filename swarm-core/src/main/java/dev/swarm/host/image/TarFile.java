@@ -53,7 +53,7 @@ final class TarFile implements Closeable {
     try (InputStream raw = new FileInputStream(file.toFile());
         InputStream in = uncompressed(raw)) {
       return Files.isRegularFile(file) && !(in instanceof GZIPInputStream)
-          ? new TarFile(FileChannel.open(file), _ -> {})
+          ? new TarFile(FileChannel.open(file), channel -> {})
           : temporary(
               Files.createTempFile("swarm-image", ".tar"),
               copy -> in.transferTo(Channels.newOutputStream(copy)));
@@ -86,7 +86,7 @@ final class TarFile implements Closeable {
     long offset = 0;
     String pax = "";
     for (int entries = 0; entries < ENTRIES_MAX; entries++) {
-      byte[] header = new FilePart(channel, offset, BLOCK).read(_ -> {}).readAllBytes();
+      byte[] header = new FilePart(channel, offset, BLOCK).read(unused -> {}).readAllBytes();
       if (header[0] == 0) {
         return;
       }
@@ -104,7 +104,9 @@ final class TarFile implements Closeable {
         // Docker links a layer that an image has twice.
         case '2' -> links.put(name, normalized(name + "/../" + field(header, 157, 100)));
         case 'x' ->
-            pax = new String(member.read(_ -> {}).readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8);
+            pax =
+                new String(
+                    member.read(unused -> {}).readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8);
         default -> {}
       }
       offset = member.offset() + Math.ceilDiv(member.size(), BLOCK) * BLOCK;

@@ -110,7 +110,7 @@ public final class DockerConfig {
     String source = file.toString();
     try (InputStream in = Files.newInputStream(file)) {
       return JsonObjectReader.parse(parser, TextDecoder.read(in, source, FILE_BYTES_MAX), source);
-    } catch (NoSuchFileException _) {
+    } catch (NoSuchFileException e) {
       return JsonObjectReader.EMPTY;
     }
   }
@@ -153,7 +153,7 @@ public final class DockerConfig {
       if (login.length == 2) {
         return login;
       }
-    } catch (IllegalArgumentException _) {
+    } catch (IllegalArgumentException ignored) {
       // Reported below.
     }
     throw new IOException(

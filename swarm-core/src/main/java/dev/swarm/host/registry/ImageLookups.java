@@ -50,7 +50,7 @@ public record ImageLookups(
       if (when != ResolveImage.NEVER
           && ImagePinning.isUnpinned(spec)
           && !ImagePinning.isUnchanged(spec, old)) {
-        unpinned.computeIfAbsent(image, _ -> new ArrayList<>()).add(service);
+        unpinned.computeIfAbsent(image, key -> new ArrayList<>()).add(service);
       }
       if (!image.isEmpty() && service.getRegistryAuth().isEmpty()) {
         service.setRegistryAuth(auth.computeIfAbsent(image, credentials));

@@ -16,7 +16,7 @@ record JsonObjectReader(Map<?, ?> fields) {
   static JsonObjectReader parse(JsonParser parser, String text, String source) throws IOException {
     try {
       return text.isBlank() ? EMPTY : new JsonObjectReader(parser.object(text));
-    } catch (IOException _) {
+    } catch (IOException e) {
       throw new IOException(source + " is not a valid JSON object");
     }
   }

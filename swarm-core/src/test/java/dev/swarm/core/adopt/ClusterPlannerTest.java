@@ -71,7 +71,8 @@ class ClusterPlannerTest {
       service = proxy.build();
       setAside = facts();
       record =
-          ClusterSurvey.begin(facts(), "n0", Optional.of("ssh://s").filter(_ -> spare), workers);
+          ClusterSurvey.begin(
+              facts(), "n0", Optional.of("ssh://s").filter(unused -> spare), workers);
     }
 
     static Node node(String id) {
@@ -119,7 +120,7 @@ class ClusterPlannerTest {
     int run(String stage, int limit) {
       for (int count = 0; count < limit; count++) {
         switch (ClusterPlanner.next(record.at(stage), facts())) {
-          case ClusterStep.Done _ -> {
+          case ClusterStep.Done done -> {
             return count;
           }
           case ClusterStep.OnHost step -> apply(step);

@@ -51,7 +51,7 @@ class CanaryDeployTest {
 
   private void awaitUser(DeployRequest.Builder request) {
     stack.start(request);
-    stack.runUntil(_ -> DeployReport.awaitsUser(stack.status("")));
+    stack.runUntil(deployment -> DeployReport.awaitsUser(stack.status("")));
   }
 
   @Test

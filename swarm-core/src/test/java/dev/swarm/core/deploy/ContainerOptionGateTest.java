@@ -68,7 +68,7 @@ class ContainerOptionGateTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {StackCluster.class},
-                (_, method, arguments) ->
+                (unused, method, arguments) ->
                     switch (method.getName()) {
                       case "featureLevel" -> level;
                       case "nodes" -> nodes;

@@ -30,12 +30,12 @@ class GossipCodecProperties {
 
   private static void read(byte[] bytes) {
     try {
-      var _ = MessageCodec.datagram(bytes);
+      var unused = MessageCodec.datagram(bytes);
     } catch (MalformedException e) {
       assertEquals(MalformedException.class, e.getClass());
     }
     try {
-      var _ = MessageCodec.stream(bytes);
+      var unused = MessageCodec.stream(bytes);
     } catch (MalformedException e) {
       assertEquals(MalformedException.class, e.getClass());
     }

@@ -58,7 +58,7 @@ final class GossipSimulation {
   }
 
   private SimulatedHost machine(int host) {
-    return machines.computeIfAbsent(address(host), _ -> new SimulatedHost(host, keys()));
+    return machines.computeIfAbsent(address(host), key -> new SimulatedHost(host, keys()));
   }
 
   void later(long delay, Runnable what) {
@@ -148,7 +148,7 @@ final class GossipSimulation {
   void change(int host, String network, int container, Optional<SimulatedHost.Container> next) {
     SimulatedHost machine = machine(host);
     SortedMap<Integer, SimulatedHost.Container> there =
-        machine.networks.computeIfAbsent(network, _ -> new TreeMap<>());
+        machine.networks.computeIfAbsent(network, key -> new TreeMap<>());
     next.ifPresentOrElse(how -> there.put(container, how), () -> there.remove(container));
     if (there.isEmpty()) {
       machine.networks.remove(network);
@@ -284,7 +284,8 @@ final class GossipSimulation {
       machine
           .rows()
           .forEach(
-              (network, rows) -> truth.computeIfAbsent(network, _ -> new HashSet<>()).addAll(rows));
+              (network, rows) ->
+                  truth.computeIfAbsent(network, key -> new HashSet<>()).addAll(rows));
     }
     if (behind.filter(machine -> !machine.knows(truth)).isEmpty()) {
       behind = machines.values().stream().filter(machine -> !machine.knows(truth)).findFirst();

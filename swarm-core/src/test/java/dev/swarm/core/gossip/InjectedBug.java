@@ -56,7 +56,7 @@ enum InjectedBug {
   List<Message> heard(Message said, String self, long now) {
     return switch (this) {
       case OLD_NAME, NEWEST_KEY -> List.of(said);
-      case STANDING_CLOCK -> changed(said, (event, _) -> Optional.of(event.setLTime(1)));
+      case STANDING_CLOCK -> changed(said, (event, unused) -> Optional.of(event.setLTime(1)));
       case STALE_ROW ->
           changed(
               said,
@@ -64,11 +64,13 @@ enum InjectedBug {
                   Optional.of(
                       bySync && event.getKey().hashCode() % 8 == 0 ? event.setLTime(now) : event));
       case HASTY_REAPING ->
-          changed(said, (event, bySync) -> Optional.of(event).filter(_ -> !bySync || lives(event)));
+          changed(
+              said,
+              (event, bySync) -> Optional.of(event).filter(builder -> !bySync || lives(event)));
       case ENDLESS_TOMBSTONE ->
           changed(
               said,
-              (event, _) ->
+              (event, unused) ->
                   Optional.of(lives(event) ? event : event.setResidualReapTime(TOMBSTONE_SECONDS)));
       case NO_REFUTATION -> unaccused(said, self);
       case UNSEEN_LEAVING -> List.of(said instanceof Exchange all ? withoutLeaving(all) : said);
@@ -95,15 +97,15 @@ enum InjectedBug {
                   all.joins(),
                   all.peers().stream().filter(peer -> !peer.name().equals(self)).toList(),
                   all.state()));
-      case Suspect _ -> List.of(said);
-      case Dead _ -> List.of(said);
-      case Alive _ -> List.of(said);
-      case Ack _ -> List.of(said);
-      case Nack _ -> List.of(said);
-      case Ping _ -> List.of(said);
-      case IndirectPing _ -> List.of(said);
-      case User _ -> List.of(said);
-      case Failure _ -> List.of(said);
+      case Suspect suspect -> List.of(said);
+      case Dead dead -> List.of(said);
+      case Alive alive -> List.of(said);
+      case Ack ack -> List.of(said);
+      case Nack nack -> List.of(said);
+      case Ping ping -> List.of(said);
+      case IndirectPing ping -> List.of(said);
+      case User user -> List.of(said);
+      case Failure failure -> List.of(said);
     };
   }
 

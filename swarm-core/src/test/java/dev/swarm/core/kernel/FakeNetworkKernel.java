@@ -51,7 +51,7 @@ final class FakeNetworkKernel {
       throw new AssertionError("there is no namespace for " + command);
     }
     switch (command) {
-      case KernelCommand.AddNamespace _ -> {}
+      case KernelCommand.AddNamespace namespace -> {}
       case KernelCommand.DeleteNamespace delete -> deleteNamespace(delete.namespace());
       case KernelCommand.PutSetting put -> putSetting(in, put);
       case KernelCommand.AddLink add -> addLink(in, add);
@@ -59,7 +59,7 @@ final class FakeNetworkKernel {
       case KernelCommand.SetPort set -> {
         Link link = in.links.get(set.name());
         check(link != null && !link.master().isEmpty(), command);
-        in.links.computeIfPresent(set.name(), (_, now) -> now.withPort(set.port()));
+        in.links.computeIfPresent(set.name(), (key, now) -> now.withPort(set.port()));
       }
       case KernelCommand.DeleteLink delete -> {
         check(in.links.containsKey(delete.name()), command);
@@ -97,8 +97,8 @@ final class FakeNetworkKernel {
       }
       case KernelCommand.DeleteTunnelRow delete ->
           check(in.tunnel.remove(delete.mac(), delete.node()), command);
-      case KernelCommand.ForgetFlows _ -> {}
-      case KernelCommand.DeleteFlows _ -> {}
+      case KernelCommand.ForgetFlows flows -> {}
+      case KernelCommand.DeleteFlows flows -> {}
       case KernelCommand.Nft nft -> nft(in, nft);
     }
   }
@@ -213,8 +213,8 @@ final class FakeNetworkKernel {
     SortedMap<String, NftSet> sets = new TreeMap<>(table.sets());
     SortedMap<String, NftChain> chains = new TreeMap<>(table.chains());
     switch (command) {
-      case KernelCommand.AddTable _ -> {}
-      case KernelCommand.DeleteTable _ -> {}
+      case KernelCommand.AddTable addTable -> {}
+      case KernelCommand.DeleteTable deleteTable -> {}
       case KernelCommand.AddSet add ->
           sets.putIfAbsent(add.set(), new NftSet(add.declared().isMap(), "", new TreeMap<>()));
       case AddChain add ->
@@ -244,12 +244,12 @@ final class FakeNetworkKernel {
         SortedMap<String, String> elements = elements(sets, add.set(), command);
         check(!elements.containsKey(add.key()), command);
         elements.put(add.key(), add.value());
-        sets.computeIfPresent(add.set(), (_, set) -> new NftSet(set.isMap(), "", elements));
+        sets.computeIfPresent(add.set(), (key, set) -> new NftSet(set.isMap(), "", elements));
       }
       case KernelCommand.DeleteElement delete -> {
         SortedMap<String, String> elements = elements(sets, delete.set(), command);
         check(elements.remove(delete.key()) != null, command);
-        sets.computeIfPresent(delete.set(), (_, set) -> new NftSet(set.isMap(), "", elements));
+        sets.computeIfPresent(delete.set(), (key, set) -> new NftSet(set.isMap(), "", elements));
       }
     }
     return new NftTable(sets, chains);

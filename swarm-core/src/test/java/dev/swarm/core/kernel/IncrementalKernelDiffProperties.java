@@ -91,7 +91,7 @@ class IncrementalKernelDiffProperties {
             (id, state) -> {
               SortedMap<Ipv4, String> plugged = new TreeMap<>();
               state.endpoints().stream()
-                  .filter(_ -> random.nextInt(3) == 0)
+                  .filter(endpoint -> random.nextInt(3) == 0)
                   .forEach(one -> plugged.put(one.address(), id + one.address()));
               cables.put(id, plugged);
             });

@@ -67,7 +67,7 @@ final class MaintenanceFixture implements MaintenanceFacts {
                         id,
                         id,
                         id.equals(leader),
-                        answer.filter(_ -> !unresponsive.contains(id)),
+                        answer.filter(unused -> !unresponsive.contains(id)),
                         ""))
             .toList();
     return HealthFacts.of(

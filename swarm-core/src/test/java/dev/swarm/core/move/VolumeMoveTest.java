@@ -158,7 +158,7 @@ class VolumeMoveTest {
     assertEquals(List.of(source), runsOn(db));
     assertEquals(fault != Fault.NEW_LEADER, onlyMove().isUnsuccessful());
     assertEquals(Optional.of(State.CURRENT), state("data", source));
-    assertEquals(Optional.of(State.INCOMPLETE).filter(_ -> done == 2), state("data", target));
+    assertEquals(Optional.of(State.INCOMPLETE).filter(state -> done == 2), state("data", target));
 
     perform(stepsOf(cluster.accept(data.move(target))));
     assertEquals(List.of(target), runsOn(db));

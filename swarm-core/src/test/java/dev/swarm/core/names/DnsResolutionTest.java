@@ -58,7 +58,7 @@ class DnsResolutionTest {
   }
 
   private void edit(int network, UnaryOperator<NetworkState> change) {
-    networks.computeIfPresent("id" + network, (_, state) -> change.apply(state));
+    networks.computeIfPresent("id" + network, (key, state) -> change.apply(state));
   }
 
   private void task(

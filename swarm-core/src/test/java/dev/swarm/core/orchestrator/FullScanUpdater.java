@@ -74,9 +74,9 @@ final class FullScanUpdater {
         tasks.stream()
             .filter(task -> task.isRunnable() && !task.state().isTerminal())
             .filter(service.template()::isCurrent)
-            .reduce((_, newer) -> newer);
+            .reduce((task, newer) -> newer);
     Optional<Task> failure =
-        tasks.stream().filter(this::failedWhileMonitored).reduce((_, newer) -> newer);
+        tasks.stream().filter(this::failedWhileMonitored).reduce((task, newer) -> newer);
     failure.map(Task::id).ifPresent(failures::add);
 
     boolean unreachable = old.stream().anyMatch(task -> snapshot.down().contains(task.node()));
@@ -89,7 +89,7 @@ final class FullScanUpdater {
       stopOld(old, skipped ? Optional.empty() : made);
     }
     if (skipped) {
-      made.filter(_ -> !old.isEmpty())
+      made.filter(task -> !old.isEmpty())
           .ifPresent(
               task ->
                   plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, Cause.Plain.SUPERSEDED)));
@@ -150,7 +150,7 @@ final class FullScanUpdater {
     Task serving =
         old.stream()
             .filter(task -> task.state() == TaskState.RUNNING)
-            .reduce((_, newer) -> newer)
+            .reduce((task, newer) -> newer)
             .orElseGet(old::getFirst);
     for (Task task : old) {
       if (!task.id().equals(serving.id())) {

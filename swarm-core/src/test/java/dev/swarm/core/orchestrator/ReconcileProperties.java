@@ -157,7 +157,7 @@ class ReconcileProperties {
               .filter(task -> !cluster.node(task.node()).isDown())
               .count();
       var request = ListServiceStatusesRequest.newBuilder().addServices(id.value()).build();
-      var response = cluster.accept((state, _) -> ServiceQueries.statuses(state, request));
+      var response = cluster.accept((state, context) -> ServiceQueries.statuses(state, request));
       assertEquals(running, response.getStatuses(0).getRunningTasks());
     }
   }

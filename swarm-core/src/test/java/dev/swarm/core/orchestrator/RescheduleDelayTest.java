@@ -139,7 +139,9 @@ class RescheduleDelayTest {
     var request =
         ListServiceStatusesRequest.newBuilder().addServices(task.serviceId().value()).build();
     var status =
-        clusterFixture.accept((state, _) -> ServiceQueries.statuses(state, request)).getStatuses(0);
+        clusterFixture
+            .accept((state, context) -> ServiceQueries.statuses(state, request))
+            .getStatuses(0);
     assertEquals(1, status.getDesiredTasks());
     assertEquals(0, status.getRunningTasks());
   }

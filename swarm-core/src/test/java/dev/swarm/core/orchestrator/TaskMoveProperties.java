@@ -162,7 +162,7 @@ class TaskMoveProperties {
       assertEquals(
           List.of(),
           TaskMoves.of(cluster.snapshot(), service, cluster.now()).stream()
-              .filter(_ -> !waitsForVolume(live))
+              .filter(progress -> !waitsForVolume(live))
               .toList());
       assertTrue(
           live.stream()

@@ -126,7 +126,8 @@ class DeployerFieldsTest {
             service.template(),
             Optional.empty());
     Decision<Boolean> put =
-        (_, _) -> Verdict.accept(List.of(new Change.PutService(changed)), _ -> true);
+        (snapshot, context) ->
+            Verdict.accept(List.of(new Change.PutService(changed)), unused -> true);
     return shop.api.decide(DEPLOYER.guard(put)) instanceof Verdict.Rejected<Boolean> rejected
         ? Optional.of(rejected.rejection().message())
         : Optional.empty();

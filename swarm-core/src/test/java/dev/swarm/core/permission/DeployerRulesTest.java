@@ -137,7 +137,8 @@ class DeployerRulesTest {
     shop.denied(
         "this change",
         (Decision<Boolean>)
-            (_, _) -> Verdict.accept(List.of(new Change.RemoveNode(new NodeId("n"))), _ -> true));
+            (snapshot, context) ->
+                Verdict.accept(List.of(new Change.RemoveNode(new NodeId("n"))), unused -> true));
     deniedCheck("WhatIfRequest", () -> admit(WhatIfRequest.getDefaultInstance()));
   }
 
@@ -385,7 +386,7 @@ class DeployerRulesTest {
 
     shop.allowed(shop.update("shop_web", spec -> container(spec).clearMounts()));
     Task plain = task(2);
-    var _ = admit(logs.build());
+    var unused = admit(logs.build());
     DEPLOYER.requireInside(plain, shop.api.snapshot);
     deniedCheck("mounts.type", () -> DEPLOYER.requireInside(privileged, shop.api.snapshot));
     SubscribeLogsMessage.Builder lines = SubscribeLogsMessage.newBuilder();

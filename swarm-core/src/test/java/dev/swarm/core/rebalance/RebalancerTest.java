@@ -91,7 +91,8 @@ class RebalancerTest {
             .setServiceId(web.value())
             .setSinceMillis(plan.getStartedAtMillis());
     ListMovesResponse progress =
-        cluster.accept((state, _) -> MoveRequests.list(state, request.build(), cluster.now()));
+        cluster.accept(
+            (state, context) -> MoveRequests.list(state, request.build(), cluster.now()));
     assertEquals(Map.of("a", 4), moves.counts(web));
     assertEquals(1, progress.getFailuresCount());
     assertTrue(progress.getFailures(0).contains("failed on b"), progress.toString());

@@ -429,7 +429,7 @@ public final class ClusterFixture {
 
   /** Whether the command only refreshes a pending task's error, which the scheduler does lazily. */
   private boolean isExplanation(Command command) {
-    return command instanceof Command.Make(Change.AdvanceTask advance, Cause _)
+    return command instanceof Command.Make(Change.AdvanceTask advance, Cause cause)
         && advance.status().filter(status -> status.state() == TaskState.PENDING).isPresent()
         && task(advance.id()).isUnscheduled()
         && !task(advance.id()).status().err().isEmpty();
@@ -532,7 +532,7 @@ public final class ClusterFixture {
 
   public docker.swarmkit.v1.Task apiTask(TaskId id) {
     GetTaskRequest request = GetTaskRequest.newBuilder().setTaskId(id.value()).build();
-    return accept((state, _) -> TaskControl.get(state, request)).getTask();
+    return accept((state, context) -> TaskControl.get(state, request)).getTask();
   }
 
   public Task task(TaskId id) {

@@ -171,7 +171,8 @@ final class RandomObjectChanges {
         id,
         Meta.NONE,
         "digest" + dice.nextInt(2),
-        Optional.of(Instant.ofEpochMilli(1 + dice.nextInt(1000))).filter(_ -> dice.nextBoolean()),
+        Optional.of(Instant.ofEpochMilli(1 + dice.nextInt(1000)))
+            .filter(time -> dice.nextBoolean()),
         dice.nextInt(5),
         dice.nextInt(5),
         NodeSpec.newBuilder()
@@ -189,7 +190,7 @@ final class RandomObjectChanges {
         "digest",
         "request",
         Optional.of(new User.Renewal(Instant.ofEpochMilli(1), "previous", Instant.ofEpochMilli(2)))
-            .filter(_ -> spec.getRoleValue() > 1));
+            .filter(renewal -> spec.getRoleValue() > 1));
   }
 
   private static UserAccess userAccess(Random dice) {

@@ -85,7 +85,7 @@ public final class ReadCounter {
 
         @Override
         public Iterator<Entry<Object, Object>> iterator() {
-          return map.entrySet().stream().peek(_ -> reads++).iterator();
+          return map.entrySet().stream().peek(entry -> reads++).iterator();
         }
       };
     }

@@ -243,7 +243,7 @@ class SnapshotProperties {
           tasks.stream()
               .filter(task -> task.isRunnable() && task.occupiesNode())
               .filter(task -> !service.template().runsLike(task.template()))
-              .collect(Collectors.toMap(Task::node, _ -> 1, Integer::sum)),
+              .collect(Collectors.toMap(Task::node, task -> 1, Integer::sum)),
           SnapshotToMapConverter.of(index.leaving()));
     }
     assertEquals(

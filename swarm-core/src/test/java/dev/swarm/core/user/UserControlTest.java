@@ -70,7 +70,7 @@ class UserControlTest {
 
   private void createCi() {
     enable(true);
-    swarm.accept(create("key-1", _ -> {}));
+    swarm.accept(create("key-1", builder -> {}));
   }
 
   private void removeCi() {
@@ -108,7 +108,7 @@ class UserControlTest {
     createCi();
     removeCi();
     assertDenied("has been revoked", CI);
-    swarm.accept(create("key-2", _ -> {}));
+    swarm.accept(create("key-2", builder -> {}));
     assertDenied("has been revoked", CI);
     assertEquals("ci", authenticate(new UserCertificate("ci", "key-2")).name());
   }
@@ -128,7 +128,7 @@ class UserControlTest {
 
   @Test
   void disablingAccessSuspendsTheUsersAndKeepsTheirCa() throws CredentialException {
-    assertRejected("user access is disabled", create("key-1", _ -> {}));
+    assertRejected("user access is disabled", create("key-1", builder -> {}));
     createCi();
     ByteString authority = authority();
     enable(false);
@@ -195,7 +195,7 @@ class UserControlTest {
     IntStream.range(0, UserControl.USERS_MAX)
         .forEach(
             n -> swarm.accept(create("key", request -> request.getSpecBuilder().setName("u" + n))));
-    assertInvalid("maximum of 1000 users", _ -> {});
+    assertInvalid("maximum of 1000 users", builder -> {});
   }
 
   @Test
@@ -242,7 +242,7 @@ class UserControlTest {
     older.apply(
         new Change.PutCluster(
             cluster.withObject(cluster.object().toBuilder().setFeatureLevel(6).build())));
-    assertTrue(older.reject(access(_ -> {})).message().contains("need feature level 7"));
+    assertTrue(older.reject(access(builder -> {})).message().contains("need feature level 7"));
     assertFalse(older.query(older.decide(access(spec -> spec.setEnabled(false)))).getEnabled());
   }
 
@@ -310,7 +310,7 @@ class UserControlTest {
   void aRenewalNeverExtendsTheOldKeyAndCanRevokeIt() {
     createCi();
     swarm.now = swarm.now.plus(Duration.ofDays(91));
-    swarm.accept(renew("key-2", _ -> {}));
+    swarm.accept(renew("key-2", builder -> {}));
     assertDenied("expired", CI);
     swarm.accept(renew("key-3", request -> request.setOverlap(Durations.toWire(Duration.ZERO))));
     assertDenied("revoked", new UserCertificate("ci", "key-2"));
@@ -338,7 +338,7 @@ class UserControlTest {
         new Change.PutCluster(
             cluster.withObject(cluster.object().toBuilder().setFeatureLevel(7).build())));
     createCi();
-    assertRejected("level 8", renew("key-2", _ -> {}));
+    assertRejected("level 8", renew("key-2", builder -> {}));
     assertRejected(
         "level 8",
         UserControl.update(

@@ -242,7 +242,7 @@ class VolumeRuleTest {
     ServiceId id = start(DB);
     drainAndActivate(home);
     assertEquals(State.LEFT_BEHIND, stateOn(home));
-    cluster.accept((now, _) -> VolumeChanges.resolve(now, "data", Optional.empty()));
+    cluster.accept((now, context) -> VolumeChanges.resolve(now, "data", Optional.empty()));
     assertEquals(List.of(), missing());
     cluster.state(SPARE, Node.State.DOWN);
     cluster.advanceTime(Duration.ofHours(1));
@@ -275,7 +275,7 @@ class VolumeRuleTest {
             + " data was left on node home; to accept that, run 'swarm volume resolve data'; to"
             + " return to that data, add '--keep home'",
         HealthRules.judge(facts).problems().getLast());
-    cluster.accept((now, _) -> VolumeChanges.resolve(now, "data", now.nodes().find(home)));
+    cluster.accept((now, context) -> VolumeChanges.resolve(now, "data", now.nodes().find(home)));
     assertRunsOn(home, id);
     assertEquals(State.LEFT_BEHIND, stateOn(SPARE));
     assertEquals(List.of(), missing());

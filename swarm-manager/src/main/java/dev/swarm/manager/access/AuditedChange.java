@@ -58,7 +58,7 @@ final class AuditedChange {
               .nodes()
               .find(new NodeId(it.getNodeId()))
               .map(old -> UpdateNodeRequest.newBuilder().setSpec(old.spec()).build());
-      case UpdateClusterRequest _ ->
+      case UpdateClusterRequest updateClusterRequest ->
           state
               .cluster()
               .map(

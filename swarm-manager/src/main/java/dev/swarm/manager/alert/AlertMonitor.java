@@ -91,7 +91,7 @@ public final class AlertMonitor implements CommitListener {
   @Override
   public void restored(Snapshot snapshot) {
     if (!snapshot.table(StoredKinds.ALERT_RECEIVERS).isEmpty() && !running.getAndSet(true)) {
-      var _ = events.schedule(PERIOD, this::check);
+      var unused = events.schedule(PERIOD, this::check);
     }
   }
 
@@ -147,9 +147,9 @@ public final class AlertMonitor implements CommitListener {
     AlertOutbox after = tracker.update(before, receiver);
     if (sending.add(id)) {
       store(id, before, after)
-          .thenComposeAsync(_ -> deliver(id, receiver, after), events::execute)
+          .thenComposeAsync(outbox -> deliver(id, receiver, after), events::execute)
           .whenCompleteAsync(
-              (_, error) -> {
+              (outbox, error) -> {
                 sending.remove(id);
                 if (error != null) {
                   LOG.info(

@@ -105,7 +105,7 @@ record WebhookClient(Map<String, String> environment, Duration timeout) {
             .map(entry -> entry.strip().toLowerCase(Locale.ROOT).replaceFirst("^\\*?\\.", ""))
             .anyMatch(entry -> entry.equals("*") || host.endsWith("." + entry));
     return variable(url.getScheme() + "_proxy")
-        .filter(_ -> !direct)
+        .filter(unused -> !direct)
         .map(text -> URI.create(text.contains("://") ? text : "http://" + text))
         .map(
             proxy ->

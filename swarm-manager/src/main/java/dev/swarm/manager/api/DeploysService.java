@@ -86,7 +86,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
       DeployRequest request, Permissions caller, RetriedRequest retried) {
     return upload(request, caller)
         .thenCompose(
-            _ ->
+            unused ->
                 requests.submit(
                     retried.whileExists(
                         state -> state.table(StoredKinds.DEPLOYS).contains(request.getStack()),
@@ -112,7 +112,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
             uploads ->
                 uploads.stream()
                     .map(requests::submit)
-                    .reduce(nothing, (all, next) -> all.thenCompose(_ -> next)));
+                    .reduce(nothing, (all, next) -> all.thenCompose(unused -> next)));
   }
 
   @Override

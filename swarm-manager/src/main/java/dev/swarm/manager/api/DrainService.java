@@ -49,7 +49,7 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
 
   @Override
   public void drainNode(DrainNodeRequest request, StreamObserver<DrainStatus> observer) {
-    var _ =
+    var unused =
         requests
             .read()
             .whenCompleteAsync(
@@ -71,7 +71,7 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
       startUnless(invalid, retried, request, observer);
       return;
     }
-    var _ =
+    var unused =
         whatIf
             .simulate(
                 (state, timedOut) ->

@@ -63,7 +63,7 @@ public final class RevisionsService extends RevisionsGrpc.RevisionsImplBase {
             : CompletableFuture.completedStage(true);
     Replies.answer(
         superseded.thenCompose(
-            _ -> requests.submit(caller.guard(StackRevisionControl.record(request)))),
+            unused -> requests.submit(caller.guard(StackRevisionControl.record(request)))),
         observer);
   }
 

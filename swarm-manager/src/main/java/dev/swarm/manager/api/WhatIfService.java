@@ -101,7 +101,7 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
               }
             },
             executor)
-        .whenComplete((_, _) -> admitted.release());
+        .whenComplete((unused, error) -> admitted.release());
   }
 
   private <R> R runAlone(Simulation<R> simulation, Snapshot snapshot, Context call)

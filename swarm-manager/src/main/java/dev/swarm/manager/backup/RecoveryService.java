@@ -95,7 +95,7 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
       DescribeRestoreRequest request, StreamObserver<DescribeRestoreResponse> observer) {
     // The forecast takes too long for the dispatcher's thread, which completes the stage.
     CompletableFuture<List<Returned>> nodes = returned.get().toCompletableFuture();
-    nodes.handle((_, _) -> true).join();
+    nodes.handle((unused, error) -> true).join();
     Replies.answer(nodes.thenApply(this::describe), observer);
   }
 
@@ -103,7 +103,7 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   public void readmitNode(
       ReadmitNodeRequest request, StreamObserver<ReadmitNodeResponse> observer) {
     Decision<JoinToken> asked =
-        (draft, _) -> Readmission.token(draft, new NodeId(request.getNodeId()), clock.now());
+        (draft, context) -> Readmission.token(draft, new NodeId(request.getNodeId()), clock.now());
     Replies.answer(
         requests
             .submit(asked)

@@ -53,7 +53,7 @@ final class AgentChangeBuffer {
         for (Changed<Task> changed : delta.tasks()) {
           if (SentAssignmentsTracker.changesAssignments(changed)) {
             Task task = changed.latest();
-            tasks.computeIfAbsent(task.node(), _ -> new ArrayList<>()).add(task.id());
+            tasks.computeIfAbsent(task.node(), key -> new ArrayList<>()).add(task.id());
           }
         }
       }

@@ -78,7 +78,7 @@ public final class AgentRequests {
         events.schedule(
             timeout,
             () -> session.removeRequest(id).ifPresent(late -> late.completeExceptionally(late())));
-    var _ = to.whenComplete((_, _) -> timer.cancel());
+    var unused = to.whenComplete((answer, error) -> timer.cancel());
     session.messages.next(
         SessionMessage.newBuilder().setSessionId(session.id).setRequest(request.setId(id)).build());
   }

@@ -44,7 +44,7 @@ final class AssignmentQueue {
       return changed.size();
     }
     changed.forEach(
-        (node, tasks) -> waiting.computeIfAbsent(node, _ -> new ArrayList<>()).addAll(tasks));
+        (node, tasks) -> waiting.computeIfAbsent(node, key -> new ArrayList<>()).addAll(tasks));
     if (idle) {
       sendBatch();
     }

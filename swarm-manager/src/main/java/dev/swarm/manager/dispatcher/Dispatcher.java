@@ -309,7 +309,7 @@ public final class Dispatcher implements CommitListener {
     failureDetector.registers(node);
     engineRestarts.registers(control.snapshot(), node, request);
     if (request.getSessionId().isEmpty() && MaintenanceRecord.watches(control.snapshot(), node)) {
-      var _ = control.submit(MaintenanceRecord.agentStarted(node));
+      var unused = control.submit(MaintenanceRecord.agentStarted(node));
     }
     control
         .submit(NodeDecisions.register(node, description, addr))
@@ -458,12 +458,12 @@ public final class Dispatcher implements CommitListener {
     return new Following() {
       @Override
       public void resume() {
-        var _ = feed.thenAccept(opened -> events.execute(() -> nativeUpdates.resume(opened)));
+        var unused = feed.thenAccept(opened -> events.execute(() -> nativeUpdates.resume(opened)));
       }
 
       @Override
       public void cancel() {
-        var _ = feed.thenAccept(opened -> events.execute(() -> stop(node, opened)));
+        var unused = feed.thenAccept(opened -> events.execute(() -> stop(node, opened)));
       }
     };
   }
@@ -552,7 +552,7 @@ public final class Dispatcher implements CommitListener {
     if (request.hasEnded()) {
       return control
           .submit(NodeDecisions.tasksEnded(node, request.getEnded()))
-          .thenApply(_ -> TakeBreakResponse.getDefaultInstance());
+          .thenApply(unused -> TakeBreakResponse.getDefaultInstance());
     }
     AgentSession session = sessions.get(node, request.getSessionId());
     if (session == null) {
@@ -640,7 +640,7 @@ public final class Dispatcher implements CommitListener {
           .submit(InventoryControl.record(node, request.getVolumes()))
           .thenCombine(
               control.report(node, statuses),
-              (recorded, _) ->
+              (recorded, unused) ->
                   UpdateTaskStatusResponse.newBuilder().setVolumesRecorded(recorded).build());
     }
     if (!news && leading) {

@@ -38,7 +38,7 @@ final class GossipPeerSelector {
   void update(Snapshot snapshot, NodeId id) {
     String former = members.remove(id);
     if (former != null) {
-      membersByAddress.computeIfPresent(former, (_, count) -> count == 1 ? null : count - 1);
+      membersByAddress.computeIfPresent(former, (key, count) -> count == 1 ? null : count - 1);
     }
     Node node = snapshot.nodes().get(id);
     if (node != null

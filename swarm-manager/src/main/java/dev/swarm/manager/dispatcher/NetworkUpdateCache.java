@@ -67,10 +67,10 @@ final class NetworkUpdateCache {
     remembered.put(
         network,
         new ArrayList<>(List.of(messagesFor(network, from, to, new ViewChange.Changed(change)))));
-    NetworkHistory history = histories.computeIfAbsent(network, _ -> new NetworkHistory());
+    NetworkHistory history = histories.computeIfAbsent(network, key -> new NetworkHistory());
     history.add(from, to, change);
     wholeStates.computeIfPresent(
-        network, (_, whole) -> whole.to != null && history.contains(whole.to) ? whole : null);
+        network, (key, whole) -> whole.to != null && history.contains(whole.to) ? whole : null);
   }
 
   void clear() {
@@ -106,7 +106,7 @@ final class NetworkUpdateCache {
         // A node reads a recent state and the changes since then as one whole state.
         TransitionMessages whole =
             wholeStates.computeIfAbsent(
-                network, _ -> messagesFor(network, null, to, new ViewChange.Whole(to)));
+                network, key -> messagesFor(network, null, to, new ViewChange.Whole(to)));
         news.add(whole);
         from = whole.to;
       }
@@ -130,7 +130,7 @@ final class NetworkUpdateCache {
 
   private TransitionMessages messagesFor(
       String network, @Nullable NetworkState from, @Nullable NetworkState to) {
-    List<TransitionMessages> known = remembered.computeIfAbsent(network, _ -> new ArrayList<>());
+    List<TransitionMessages> known = remembered.computeIfAbsent(network, key -> new ArrayList<>());
     for (TransitionMessages transitionMessages : known) {
       if (transitionMessages.from == from && transitionMessages.to == to) {
         return transitionMessages;

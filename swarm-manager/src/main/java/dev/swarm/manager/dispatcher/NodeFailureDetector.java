@@ -260,7 +260,7 @@ final class NodeFailureDetector {
             node.isOnBreak()
                 ? "the node's daemon stopped and did not restart in time"
                 : "the node did not register with the new leader in time";
-        missing.computeIfAbsent(why, _ -> new ArrayList<>()).add(id);
+        missing.computeIfAbsent(why, key -> new ArrayList<>()).add(id);
       }
     }
     missing.forEach((why, some) -> declareDown(some, why));

@@ -20,7 +20,7 @@ final class NodeUpdateEncoder {
           .executor(Runnable::run)
           .weakKeys()
           .maximumWeight(CACHED_BYTES_MAX)
-          .<NodeUpdate, byte[]>weigher((_, bytes) -> bytes.length)
+          .<NodeUpdate, byte[]>weigher((update, bytes) -> bytes.length)
           .build();
 
   NodeUpdateEncoder(boolean compresses) {

@@ -45,7 +45,7 @@ final class PendingRegistrations {
 
   /** Gives every node at least {@code within} from now, as if the election had just ended. */
   void restart(Duration within) {
-    deadlines.replaceAll((_, deadline) -> Collections.max(List.of(deadline.minus(time), within)));
+    deadlines.replaceAll((key, deadline) -> Collections.max(List.of(deadline.minus(time), within)));
     time = Duration.ZERO;
     mostSessions = 0;
   }
@@ -80,7 +80,7 @@ final class PendingRegistrations {
   /** Returns the time that each node has left to register. */
   Map<NodeId, Duration> left() {
     Map<NodeId, Duration> left = new HashMap<>(deadlines);
-    left.replaceAll((_, deadline) -> HeartbeatTimeoutChecker.less(deadline, time));
+    left.replaceAll((key, deadline) -> HeartbeatTimeoutChecker.less(deadline, time));
     return left;
   }
 }

@@ -101,7 +101,7 @@ final class TaskDrainTracker {
       return;
     }
     fresh.forEach(one -> leaving.put(one.task(), one));
-    Cancellable _ =
+    Cancellable unused =
         events.schedule(
             DRAIN_TIMEOUT, () -> notifyDrained(fresh.stream().filter(this::isAwaited).toList()));
   }
@@ -118,7 +118,7 @@ final class TaskDrainTracker {
     if (!checkScheduled && !leaving.isEmpty()) {
       checkScheduled = true;
       Duration delay = BATCH_DELAY.plusNanos(DELAY_NANOS_EACH * (leaving.size() + feeds.size()));
-      Cancellable _ = events.schedule(delay, this::check);
+      Cancellable unused = events.schedule(delay, this::check);
     }
   }
 
@@ -153,7 +153,8 @@ final class TaskDrainTracker {
     Map<NodeId, Withdrawn.Builder> news = new TreeMap<>();
     for (DrainingTask one : free) {
       leaving.remove(one.task());
-      news.computeIfAbsent(one.node(), _ -> Withdrawn.newBuilder()).addTaskIds(one.task().value());
+      news.computeIfAbsent(one.node(), key -> Withdrawn.newBuilder())
+          .addTaskIds(one.task().value());
     }
     news.forEach(
         (node, withdrawn) -> {

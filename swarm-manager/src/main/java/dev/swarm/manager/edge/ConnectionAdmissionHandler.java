@@ -60,7 +60,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
       switch (limiter.admit(remote.getAddress())) {
         case ConnectionLimiter.Admission.Refused(String why) -> {
           log.note(address, "was refused a connection: " + why);
-          var _ = ctx.close();
+          var unused = ctx.close();
         }
         case ConnectionLimiter.Admission.Admitted(
                 ConnectionLimiter.ConnectionPermit mine,
@@ -82,7 +82,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
                 onHandshakeDone(ctx, tls);
               }
             });
-    var _ =
+    var unused =
         ctx.executor()
             .schedule(
                 () -> closeIfUnauthenticated(ctx),
@@ -91,7 +91,8 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
     if (waitNanos == 0) {
       release(ctx);
     } else {
-      var _ = ctx.executor().schedule(() -> release(ctx), waitNanos, TimeUnit.NANOSECONDS);
+      var unusedFuture =
+          ctx.executor().schedule(() -> release(ctx), waitNanos, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -104,7 +105,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
 
   private void closeIfUnauthenticated(ChannelHandlerContext ctx) {
     if (kind == PeerKind.STRANGER) {
-      var _ = ctx.close();
+      var unused = ctx.close();
     }
   }
 
@@ -118,7 +119,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
     if (permit != null && peer.isPresent() && !permit.assignToNode(peer.get().nodeId())) {
       log.note(
           address, "was disconnected: node " + peer.get().nodeId() + " has too many connections");
-      var _ = ctx.close();
+      var unused = ctx.close();
       return;
     }
     // A revoked or expired user keeps a stranger's limits, which suffice to read the error.
@@ -129,7 +130,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
       if (!permit.assignToUser(quotaKey(user.get()))) {
         log.note(
             address, "was disconnected: user " + user.get().name() + " has too many connections");
-        var _ = ctx.close();
+        var unused = ctx.close();
         return;
       }
     }
@@ -174,14 +175,14 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
+    try (var ignored = MDC.putCloseable(RemoteLog.REMOTE, address)) {
       ctx.fireChannelRead(message);
     }
   }
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
+    try (var ignored = MDC.putCloseable(RemoteLog.REMOTE, address)) {
       ctx.fireChannelReadComplete();
     }
   }
@@ -191,7 +192,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
     if (permit != null) {
       permit.release();
     }
-    try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
+    try (var ignored = MDC.putCloseable(RemoteLog.REMOTE, address)) {
       ctx.fireChannelInactive();
     }
   }

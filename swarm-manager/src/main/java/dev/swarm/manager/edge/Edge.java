@@ -63,7 +63,7 @@ public final class Edge {
       Clock clock,
       RemoteLog log,
       DirectCalls directCalls) {
-    this(nodeAddresses, pool, clock, log, directCalls, _ -> false);
+    this(nodeAddresses, pool, clock, log, directCalls, certificate -> false);
   }
 
   /** Creates the limits for a port on which {@code validUsers} get a worker's limits. */

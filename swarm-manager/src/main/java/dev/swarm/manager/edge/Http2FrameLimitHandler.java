@@ -52,7 +52,7 @@ final class Http2FrameLimitHandler extends ChannelInboundHandlerAdapter {
       return;
     }
     // Later handlers log protocol errors, which should name the client's address.
-    try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
+    try (var ignored = MDC.putCloseable(RemoteLog.REMOTE, address)) {
       ctx.fireChannelRead(message);
     }
   }
@@ -83,7 +83,7 @@ final class Http2FrameLimitHandler extends ChannelInboundHandlerAdapter {
     if (!ended) {
       ended = true;
       log.note(address, why + " and was disconnected");
-      var _ = ctx.close();
+      var unused = ctx.close();
     }
   }
 }

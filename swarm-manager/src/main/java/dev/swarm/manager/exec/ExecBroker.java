@@ -130,7 +130,7 @@ public final class ExecBroker implements CommitListener {
     agents
         .ask(session.task.node(), ExecProtocol.INVITE, invitation, INVITATION_TIMEOUT)
         .whenComplete(
-            (_, failure) -> {
+            (answer, failure) -> {
               if (failure != null) {
                 events.execute(() -> declined(session, failure));
               }

@@ -112,7 +112,7 @@ public final class OwnCheckup {
     long start = clock.nanoTime();
     String failure = "";
     try {
-      var _ =
+      var unused =
           call.to(
               ClusterCheckupGrpc.newBlockingStub(leader)
                   .withDeadlineAfter(TRIAL_MILLIS_MAX, TimeUnit.MILLISECONDS));

@@ -53,7 +53,7 @@ record ImageQuorum(
   /** Returns the failure, if there is one. */
   private Optional<String> hold(Peer peer, ImageContent image) {
     try {
-      var _ =
+      var unused =
           peers
               .stub(peer, ImageReplica.COPY_TIMEOUT)
               .holdImage(
@@ -84,7 +84,7 @@ record ImageQuorum(
             .toList();
     return Stream.concat(
             replica.complete().stream(), answers.stream().flatMap(answer -> answer.join().stream()))
-        .collect(Collectors.toMap(digest -> digest, _ -> 1, Integer::sum));
+        .collect(Collectors.toMap(digest -> digest, unused -> 1, Integer::sum));
   }
 
   /** Whether a reachable manager has an image that no majority of the other reachable ones has. */

@@ -64,7 +64,7 @@ final class ImageReplica {
 
   /** Keeps blobs, present or not, until {@link #unpin}. */
   synchronized void pin(Object owner, Collection<String> blobs) {
-    pins.computeIfAbsent(owner, _ -> new HashSet<>()).addAll(blobs);
+    pins.computeIfAbsent(owner, key -> new HashSet<>()).addAll(blobs);
   }
 
   synchronized void unpin(Object owner) {

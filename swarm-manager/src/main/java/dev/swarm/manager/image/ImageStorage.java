@@ -137,7 +137,7 @@ public final class ImageStorage implements CommitListener {
   <R> CompletionStage<R> call(String operation, Work<R> work) {
     return CompletableFuture.completedFuture(work)
         .thenApplyAsync(
-            _ -> {
+            unused -> {
               try {
                 return work.run();
               } catch (RejectedException e) {

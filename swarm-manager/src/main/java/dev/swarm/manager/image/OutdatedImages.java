@@ -63,6 +63,7 @@ public final class OutdatedImages {
                         .toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     // A node that cannot answer is skipped.
-    return CompletableFuture.allOf(asked).handleAsync((_, _) -> query.warnings(answers), executor);
+    return CompletableFuture.allOf(asked)
+        .handleAsync((unused, error) -> query.warnings(answers), executor);
   }
 }

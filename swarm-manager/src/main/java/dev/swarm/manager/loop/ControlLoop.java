@@ -379,7 +379,7 @@ public final class ControlLoop implements Requests {
     Snapshot state = snapshot();
     try {
       // An entry that throws would stop every manager.
-      var _ = TimeRewind.apply(state, to);
+      var unused = TimeRewind.apply(state, to);
     } catch (RuntimeException | Error fault) {
       faults.contain("cannot move the swarm's stored times back to the leader's clock", fault);
       return;
@@ -388,7 +388,7 @@ public final class ControlLoop implements Requests {
     rewinding = true;
     committed(TimeRewind.entry(state, to))
         .whenComplete(
-            (_, _) ->
+            (unused, error) ->
                 events.execute(
                     () -> {
                       rewinding = false;

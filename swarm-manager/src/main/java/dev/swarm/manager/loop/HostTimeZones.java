@@ -48,7 +48,7 @@ public final class HostTimeZones implements TimeZones {
       recent.clear();
       clearedAt = now;
     }
-    return recent.computeIfAbsent(zone, _ -> newest(zone, now));
+    return recent.computeIfAbsent(zone, key -> newest(zone, now));
   }
 
   private ZoneOffsets newest(ZoneId zone, Instant now) {

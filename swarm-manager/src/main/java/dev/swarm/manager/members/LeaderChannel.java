@@ -82,7 +82,7 @@ public final class LeaderChannel implements AutoCloseable {
     // If the leader has just changed again, the caller waits for that change to be reported.
     return leader
         .filter(peer -> peer.equals(to))
-        .map(peer -> channels.computeIfAbsent(bulk, _ -> (bulk ? dialBulk : dial).apply(peer)));
+        .map(peer -> channels.computeIfAbsent(bulk, key -> (bulk ? dialBulk : dial).apply(peer)));
   }
 
   private static Channel forwarding(ManagedChannel connection) {

@@ -85,7 +85,7 @@ public final class LevelKeeper implements CommitListener {
                         ? CompletableFuture.completedFuture(known)
                         : ask.apply(peer).toCompletableFuture())
             .toList();
-    var _ =
+    var unused =
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
             .thenApply(all -> answers.stream().map(CompletableFuture::join).toList())
             .whenComplete(

@@ -161,7 +161,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
   private Optional<String> probe(Peer peer) {
     ManagedChannel channel = dial.apply(peer);
     try {
-      var _ =
+      var unused =
           HealthGrpc.newBlockingStub(channel)
               .withDeadlineAfter(DIAL_SECONDS_MAX, TimeUnit.SECONDS)
               .check(HealthCheckRequest.getDefaultInstance());
@@ -200,7 +200,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
 
   private static Optional<Rejection> malformed(String address) {
     try {
-      var _ = HostPort.exact(address);
+      var unused = HostPort.exact(address);
       return Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.of(

@@ -77,8 +77,8 @@ final class EarlyElectionTrigger {
   void watch(ScheduledExecutorService timer) {
     long waitMillis = Math.max(CHECK_INTERVAL.toMillis(), leaderTimeout.toMillis() - checkLeader());
     try {
-      var _ = timer.schedule(() -> watch(timer), waitMillis, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException _) {
+      var unused = timer.schedule(() -> watch(timer), waitMillis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException ignored) {
       // The log is closed.
     }
   }
@@ -135,7 +135,7 @@ final class EarlyElectionTrigger {
     AtomicBoolean begun = new AtomicBoolean();
     for (RaftPeerId peer : successors) {
       if (!peer.equals(server.getId())) {
-        var _ =
+        var unused =
             transport
                 .vote(preVoteRequest(peer, last))
                 .thenAccept(
@@ -185,7 +185,7 @@ final class EarlyElectionTrigger {
       return;
     }
     try {
-      var _ =
+      var unused =
           server.startLeaderElection(
               StartLeaderElectionRequestProto.newBuilder()
                   .setServerRequest(from(lost, server.getId()))

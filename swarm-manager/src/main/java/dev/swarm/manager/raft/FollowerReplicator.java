@@ -179,7 +179,7 @@ final class FollowerReplicator extends LogAppenderBase {
     Timestamp sent = Timestamp.currentTime();
     onReply(
         transport.append(request),
-        _ -> true,
+        appendEntriesReplyProto -> true,
         () -> entriesUnderWay = false,
         reply -> handleEntries(request, reply, sent),
         this::failed);
@@ -211,7 +211,7 @@ final class FollowerReplicator extends LogAppenderBase {
     getFollower().updateLastRpcSendTime(false);
     onReply(
         transport.install(newInstallSnapshotNotificationRequest(firstAvailable)),
-        _ -> true,
+        installSnapshotReplyProto -> true,
         () -> snapshotUnderWay = false,
         this::handleSnapshotNotice,
         this::failed);
@@ -336,7 +336,7 @@ final class FollowerReplicator extends LogAppenderBase {
       Runnable first,
       Consumer<R> handle,
       Consumer<Throwable> fail) {
-    CompletableFuture<R> _ =
+    CompletableFuture<R> unused =
         future.whenComplete(
             (reply, failure) -> {
               if (failure == null) {

@@ -40,7 +40,7 @@ final class LogSegmentVerifier {
   private int position;
   private long lastIndex = -1;
   private long lastTerm;
-  private Consumer<LogEntryProto> reader = _ -> {};
+  private Consumer<LogEntryProto> reader = logEntryProto -> {};
 
   private LogSegmentVerifier(Path file) throws IOException {
     this.file = file;
@@ -78,7 +78,7 @@ final class LogSegmentVerifier {
   static void read(Path file, Consumer<LogEntryProto> reader) throws IOException {
     var scan = new LogSegmentVerifier(file);
     scan.reader = reader;
-    var _ = scan.readablePrefixEnd();
+    var unused = scan.readablePrefixEnd();
   }
 
   private int readablePrefixEnd() {

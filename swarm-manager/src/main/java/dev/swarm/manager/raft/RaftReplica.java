@@ -74,8 +74,8 @@ final class RaftReplica {
     RatisTimers.stop(server, division);
     new EarlyElectionTrigger(server, division, transport, options.electionTimeoutMin())
         .watch(executors.timer());
-    CompletableFuture<Void> _ = state.failure().thenAccept(this::stopAfterFailure);
-    CompletableFuture<Void> _ =
+    CompletableFuture<Void> unused = state.failure().thenAccept(this::stopAfterFailure);
+    CompletableFuture<Void> unusedFuture =
         state
             .end()
             .whenComplete(
@@ -228,7 +228,7 @@ final class RaftReplica {
       LOG.warn(
           "Raft entry {} was not written to disk in time: this manager is giving up leadership",
           log.getFlushIndex());
-      CompletableFuture<Void> _ =
+      CompletableFuture<Void> unused =
           members
               .transfer("")
               .whenComplete(

@@ -115,7 +115,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
     CompletableFuture<?> previous = raft.equals(lastServer) ? lastAppend : done(raft);
     CompletableFuture<AppendEntriesReplyProto> reply =
         previous.thenComposeAsync(
-            _ -> {
+            unused -> {
               try {
                 return append(raft, request);
               } catch (IOException e) {
@@ -124,7 +124,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
             },
             executors.bulk());
     lastServer = raft;
-    lastAppend = reply.handle((_, _) -> raft);
+    lastAppend = reply.handle((appendEntriesReplyProto, error) -> raft);
     return reply;
   }
 
@@ -218,7 +218,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
                           new IOException(
                               "this manager's Raft log is closed because the manager is starting or"
                                   + " stopping"));
-          CompletableFuture<?> _ =
+          CompletableFuture<?> unused =
               call.to(raft)
                   .whenComplete(
                       (result, failure) -> {

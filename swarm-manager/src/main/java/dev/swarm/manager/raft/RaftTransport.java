@@ -168,7 +168,7 @@ final class RaftTransport implements RaftServerRpc {
     if (!peerId.equals(self.toString())) {
       try {
         for (TrafficClass trafficClass : TrafficClass.values()) {
-          var _ = connections.to(peerId, trafficClass).getState(true);
+          var unused = connections.to(peerId, trafficClass).getState(true);
         }
       } catch (IOException e) {
         LOG.debug("cannot connect to manager {} yet", peerId, e);
@@ -286,7 +286,7 @@ final class RaftTransport implements RaftServerRpc {
   private <R> CompletableFuture<R> parsed(
       String peerId, CompletableFuture<RaftMessage> sent, Parser<R> parser) {
     return sent.whenComplete(
-            (_, failure) -> {
+            (message, failure) -> {
               if (failure != null) {
                 electionTimeouts.remove(peerId); // it may come back with an older release
               }

@@ -241,9 +241,9 @@ public final class RatisLog implements ReplicatedLog {
     connections.close();
     executors.close();
     state.ended(false);
-    var _ =
+    var unused =
         ratisClosed.whenComplete(
-            (_, _) -> {
+            (ignored, error) -> {
               directory.ifPresent(RaftLogDirectory::close);
               released.complete(null);
             });

@@ -121,7 +121,7 @@ final class RatisRequestTracker {
               () -> outcomes.execute(() -> expire(result, timeout)),
               timeout.toMillis(),
               TimeUnit.MILLISECONDS);
-      CompletableFuture<Void> _ =
+      CompletableFuture<Void> unused =
           result.whenComplete(
               (done, failure) -> {
                 inFlight.remove(key);
@@ -131,7 +131,7 @@ final class RatisRequestTracker {
       if (cause != null) {
         throw new IOException("the Raft log has stopped", cause);
       }
-      CompletableFuture<RaftClientReply> _ =
+      CompletableFuture<RaftClientReply> unusedFuture =
           submission
               .submit()
               .whenComplete(

@@ -117,7 +117,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
     this.learn = learn;
     this.listener = listener;
     this.catchUpTracker = catchUpTracker;
-    var _ = catchUpTracker.reached().thenRun(() -> loop.execute(machine::current));
+    var unused = catchUpTracker.reached().thenRun(() -> loop.execute(machine::current));
   }
 
   @Override

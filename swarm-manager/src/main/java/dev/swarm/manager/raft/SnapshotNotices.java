@@ -64,7 +64,7 @@ final class SnapshotNotices {
       return;
     }
     try {
-      var _ =
+      var unused =
           deliver(
               raft,
               InstallSnapshotRequestProto.newBuilder()

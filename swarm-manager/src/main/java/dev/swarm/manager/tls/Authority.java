@@ -132,9 +132,9 @@ public final class Authority {
               Optional<PeerCertificate> origin) ->
           refusal(forwarder, stateFreshness)
               .orElseGet(() -> authorize(method, origin, stateFreshness));
-      case CallerCredentials.User(Optional<PeerCertificate> forwarder, var _) ->
+      case CallerCredentials.User(Optional<PeerCertificate> forwarder, var claim) ->
           forwarder
-              .flatMap(_ -> refusal(forwarder, stateFreshness))
+              .flatMap(certificate -> refusal(forwarder, stateFreshness))
               .orElseGet(() -> authorizeUser(method, forwarder));
     };
   }

@@ -77,7 +77,7 @@ public final class ForwardedCaller implements ClientInterceptor {
   static String encode(Caller caller) {
     return switch (caller) {
       case Caller.Anonymous.INSTANCE -> ANONYMOUS;
-      case Caller.User _ -> USER;
+      case Caller.User user -> USER;
       case Caller.Node node ->
           String.join(
               SEPARATOR,
@@ -89,8 +89,8 @@ public final class ForwardedCaller implements ClientInterceptor {
 
   static String serial(Caller caller) {
     return switch (caller) {
-      case Caller.Anonymous _ -> "";
-      case Caller.User _ -> "";
+      case Caller.Anonymous anonymous -> "";
+      case Caller.User user -> "";
       case Caller.Node node -> node.certificate().serial();
     };
   }

@@ -73,7 +73,7 @@ public final class ManagerChannels {
         .executor(callbacks)
         .offloadExecutor(lookups.orElse(null))
         // Managers are on the cluster's network, so ignore any web proxy in the environment.
-        .proxyDetector(_ -> null)
+        .proxyDetector(address -> null)
         .disableServiceConfigLookUp()
         .disableRetry()
         .maxInboundMessageSize(MessageLimits.ANSWERED_BYTES_MAX)

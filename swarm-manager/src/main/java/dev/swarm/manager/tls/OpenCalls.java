@@ -111,7 +111,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
                     stream.end(
                         (why.retry() ? Status.UNAVAILABLE : Status.UNAUTHENTICATED)
                             .withDescription(why.message())));
-    context.addListener(_ -> watch.cancel(), Runnable::run);
+    context.addListener(unused -> watch.cancel(), Runnable::run);
   }
 
   /** Returns the number of open streams that {@code node} started or forwarded. */
@@ -174,7 +174,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
 
   private void reauthorize(RevocableStream<?, ?> revocableStream) {
     switch (authority.decide(revocableStream.method(), revocableStream.presented)) {
-      case Authority.Verdict.Granted _ -> {
+      case Authority.Verdict.Granted granted -> {
         // The stream keeps its original caller: no stream offers more to a manager than to a
         // worker.
       }
@@ -220,7 +220,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
             case CallerCredentials.Direct(var peer) -> Stream.of(peer);
             case CallerCredentials.Forwarded(var forwarder, var origin) ->
                 Stream.of(forwarder, origin);
-            case CallerCredentials.User(var forwarder, var _) -> Stream.of(forwarder);
+            case CallerCredentials.User(var forwarder, var claim) -> Stream.of(forwarder);
           };
       return certificates
           .flatMap(Optional::stream)

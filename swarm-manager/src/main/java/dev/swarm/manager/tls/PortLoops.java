@@ -57,7 +57,8 @@ public final class PortLoops implements AutoCloseable {
   public static void afterNextPoll(EventExecutor loop, Runnable task) {
     loop.execute(
         () -> {
-          var _ = loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS).addListener(_ -> task.run());
+          var unused =
+              loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS).addListener(future -> task.run());
         });
   }
 
@@ -73,7 +74,7 @@ public final class PortLoops implements AutoCloseable {
 
   @Override
   public void close() {
-    var _ = accepting.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
-    var _ = reading.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    var unused = accepting.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    var unusedFuture = reading.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
   }
 }

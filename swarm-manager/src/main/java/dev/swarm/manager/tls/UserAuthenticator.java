@@ -140,10 +140,10 @@ public final class UserAuthenticator implements CommitListener {
    */
   public AuthenticatedUser authenticate(UserCertificate certificate) throws CredentialException {
     if (!accepts(certificate)) {
-      var _ =
+      var unused =
           upToDate
               .get()
-              .handle((_, _) -> true)
+              .handle((snapshot, error) -> true)
               .toCompletableFuture()
               .completeOnTimeout(false, CATCH_UP_SECONDS_MAX, TimeUnit.SECONDS)
               .join();
@@ -160,7 +160,7 @@ public final class UserAuthenticator implements CommitListener {
   /** Whether this manager's state has a valid user with this certificate. Never blocks. */
   public boolean accepts(UserCertificate certificate) {
     try {
-      var _ = lookUp(certificate);
+      var unused = lookUp(certificate);
       return true;
     } catch (CredentialException e) {
       return false;
@@ -182,7 +182,7 @@ public final class UserAuthenticator implements CommitListener {
   private synchronized void startPolling() {
     if (!polling && !watches.isEmpty()) {
       polling = true;
-      var _ = timers.schedule(CHECK_PERIOD, this::poll);
+      var unused = timers.schedule(CHECK_PERIOD, this::poll);
     }
   }
 

@@ -74,7 +74,7 @@ record ArchiveSession(
             .setRole(Role.EXPORT)
             .setExclusive(request.getStopWriters())
             .setSparse(request.getSparse());
-    TransferBroker.relay(start(copy, invitation), client.frames, _ -> {});
+    TransferBroker.relay(start(copy, invitation), client.frames, unused -> {});
     LOG.info("exported volume {} from node {}", copy.name(), nodeName(copy));
   }
 
@@ -86,7 +86,7 @@ record ArchiveSession(
     VolumeControl copy = finder.onlyCopy(snapshot, volume);
     checkImport(copy, snapshot);
     VolumeStream node = start(copy, VolumeInvitation.newBuilder().setRole(Role.IMPORT));
-    TransferBroker.relay(client.frames, node, _ -> {});
+    TransferBroker.relay(client.frames, node, unused -> {});
     node.receive(KindCase.DONE);
     checkImport(copy, finder.read());
     node.send(VolumeProtocol.INSTALL);

@@ -160,7 +160,7 @@ public final class MoveRunner implements CommitListener {
    * Has no effect on a finished move. If it is not committed, the next commit or leader retries.
    */
   private void end(MoveSteps steps, String failure) {
-    state.submit(steps.fail(failure)).whenComplete((_, _) -> running.remove(steps.id()));
+    state.submit(steps.fail(failure)).whenComplete((snapshot, error) -> running.remove(steps.id()));
   }
 
   private void move(VolumeOperation move, Transfer transfer) throws IOException {
@@ -219,7 +219,7 @@ public final class MoveRunner implements CommitListener {
           transfer.invite(move.destination(), invitation.setCompares(volume.getCompares()));
       VolumeTransferStarted receiver = destination.receive(KindCase.STARTED).getStarted();
       if (receiver.getCompares()) {
-        TransferBroker.relay(destination, source, _ -> {});
+        TransferBroker.relay(destination, source, unused -> {});
       }
       Progress counter = new Progress(volume.getSizeBytes(), new AtomicLong());
       counters.put(name, counter);
@@ -242,7 +242,7 @@ public final class MoveRunner implements CommitListener {
     running.put(id, transfer);
     MoveSteps steps = new MoveSteps(id, 0);
     CompletionStage<VolumeOperation> frozen = state.submit(copy.freezeForExport(id));
-    frozen.whenComplete((_, _) -> transfer.ended().thenAccept(why -> end(steps, why)));
+    frozen.whenComplete((operation, error) -> transfer.ended().thenAccept(why -> end(steps, why)));
     VolumeOperation export = frozen.toCompletableFuture().join();
     abortWhenOver(steps, transfer);
     awaitQuiet(export, transfer);

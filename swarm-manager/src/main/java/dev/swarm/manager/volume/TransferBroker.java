@@ -198,8 +198,8 @@ public final class TransferBroker implements CommitListener {
                   abort(prefix + "the node did not start the transfer in time");
                 }
               });
-      var _ = stream.frames.ended().thenAccept(this::abort);
-      var _ =
+      var unused = stream.frames.ended().thenAccept(this::abort);
+      var unusedFuture =
           ended.thenAccept(
               why -> {
                 timer.cancel();
@@ -218,7 +218,7 @@ public final class TransferBroker implements CommitListener {
       agents
           .ask(node, VolumeProtocol.INVITE, invitation, ATTACH_TIMEOUT)
           .whenComplete(
-              (_, failure) -> {
+              (answer, failure) -> {
                 if (failure == null) {
                   return;
                 }
@@ -247,7 +247,7 @@ public final class TransferBroker implements CommitListener {
     /** Waits for {@code stage}, unless the transfer ends first. */
     <T> T await(CompletionStage<T> stage) throws IOException {
       CompletableFuture<T> result = stage.toCompletableFuture().copy();
-      var _ = ended.thenAccept(why -> result.completeExceptionally(new IOException(why)));
+      var unused = ended.thenAccept(why -> result.completeExceptionally(new IOException(why)));
       try {
         return result.get();
       } catch (ExecutionException e) {

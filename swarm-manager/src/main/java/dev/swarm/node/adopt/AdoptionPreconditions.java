@@ -27,9 +27,9 @@ final class AdoptionPreconditions {
           request
               .from()
               .filter(path -> !DockerSource.names(path, source))
-              .filter(_ -> new SetAsideDirectory(source.from()).exists())
+              .filter(path -> new SetAsideDirectory(source.from()).exists())
               .map(
-                  _ ->
+                  path ->
                       ("the adoption of %s was interrupted: run 'swarm adopt' without --from to"
                               + " continue it, or run 'swarm adopt --revert'")
                           .formatted(source.from()));

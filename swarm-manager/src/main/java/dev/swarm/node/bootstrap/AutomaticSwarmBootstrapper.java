@@ -174,8 +174,8 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
         }
       }
       case Try.State.Asking() -> logMissingPeers(peerResponses);
-      case Try.State.Overtaken _ -> logMissingPeers(peerResponses);
-      case Try.State.Chosen _ -> logMissingPeers(peerResponses);
+      case Try.State.Overtaken overtaken -> logMissingPeers(peerResponses);
+      case Try.State.Chosen chosen -> logMissingPeers(peerResponses);
     }
   }
 

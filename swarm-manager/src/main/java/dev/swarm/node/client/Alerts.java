@@ -50,7 +50,7 @@ public final class Alerts {
    */
   public void add(ReceiverSpec receiver) {
     Arguments.notNull("receiver", receiver);
-    var _ = call(alerts -> alerts.addReceiver(receiver));
+    var unused = call(alerts -> alerts.addReceiver(receiver));
   }
 
   /**
@@ -79,7 +79,7 @@ public final class Alerts {
    */
   public void test(String name) {
     ReceiverName request = named(name);
-    var _ = call(alerts -> alerts.testReceiver(request));
+    var unused = call(alerts -> alerts.testReceiver(request));
   }
 
   /** Holds back all alerts for up to 30 days. Zero ends a silence. */
@@ -92,7 +92,7 @@ public final class Alerts {
     Arguments.notNull("name", name, "length", length);
     SilenceRequest request =
         SilenceRequest.newBuilder().setName(name).setLength(Durations.toWire(length)).build();
-    var _ = call(alerts -> alerts.silenceReceivers(request));
+    var unused = call(alerts -> alerts.silenceReceivers(request));
   }
 
   private static ReceiverName named(String name) {

@@ -72,11 +72,11 @@ record DeployCalls(RetryingManagerConnection connection) {
                   stub.getChannel(), method, stub.getCallOptions());
           try {
             for (DeployRequest part : parts) {
-              var _ = call.write(part); // if the call has ended, the read reports why
+              var unused = call.write(part); // if the call has ended, the read reports why
             }
             call.halfClose();
             R response = call.read();
-            var _ = call.hasNext(); // receives the call's status
+            var unused = call.hasNext(); // receives the call's status
             return Objects.requireNonNull(response);
           } catch (StatusException e) {
             throw e.getStatus().asRuntimeException();

@@ -77,7 +77,7 @@ public final class Jobs {
 
   private void setSuspended(String job, boolean suspended) {
     Arguments.notNull("job", job);
-    var _ =
+    var unused =
         new Services(connection)
             .update(job, spec -> spec.label(Schedule.SUSPENDED_LABEL, String.valueOf(suspended)));
   }

@@ -186,7 +186,7 @@ public final class Nodes extends SwarmObjects<Node> {
   public void awaitDrained(String nameOrId, Duration timeout) {
     Arguments.notNull("nameOrId", nameOrId, "timeout", timeout);
     Node before = get(nameOrId);
-    var _ =
+    var unused =
         ConditionPoller.await(
             connection,
             timeout,

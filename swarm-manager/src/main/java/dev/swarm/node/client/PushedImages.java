@@ -58,7 +58,7 @@ public final class PushedImages {
 
   /** Pushes an image under {@code name}, without progress reports. */
   public PushedImageInfo push(String name, ImageSource source) {
-    return push(name, source, _ -> {});
+    return push(name, source, progress -> {});
   }
 
   /**

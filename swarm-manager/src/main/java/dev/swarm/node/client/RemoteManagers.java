@@ -81,7 +81,7 @@ final class RemoteManagers extends Channel implements Supplier<Channel>, AutoClo
               return users.getCaller(GetCallerRequest.getDefaultInstance());
             }));
     long period = refreshPeriod.toMillis();
-    var _ = loops.scheduleWithFixedDelay(this::refresh, period, period, TimeUnit.MILLISECONDS);
+    var unused = loops.scheduleWithFixedDelay(this::refresh, period, period, TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -225,7 +225,7 @@ final class RemoteManagers extends Channel implements Supplier<Channel>, AutoClo
     if (last != null) {
       last.channel().shutdownNow();
     }
-    var _ =
+    var unused =
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 }

@@ -118,7 +118,7 @@ public final class Rollout {
           poll ->
               obstacle(
                   last.updateAndGet(
-                      _ ->
+                      progress ->
                           follow(new DeployCalls(poll), request)
                               .orElseGet(() -> compute(poll, polled, request)))));
     } catch (WaitTimeoutException e) {

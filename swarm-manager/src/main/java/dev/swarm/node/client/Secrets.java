@@ -123,9 +123,9 @@ public final class Secrets extends SwarmObjects<Secret> {
    */
   private boolean hasData(Secret secret, ByteString data) {
     try {
-      var _ = write(secret.getId(), spec -> spec.setData(data));
+      var unused = write(secret.getId(), spec -> spec.setData(data));
       return true;
-    } catch (InvalidRequestException _) {
+    } catch (InvalidRequestException e) {
       return false;
     }
   }

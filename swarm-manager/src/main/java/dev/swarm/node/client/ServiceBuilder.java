@@ -206,7 +206,7 @@ public final class ServiceBuilder {
   }
 
   private ServiceBuilder option(ContainerOption option, String value) {
-    container(_ -> spec.getAnnotationsBuilder().removeLabels(option.label()));
+    container(builder -> spec.getAnnotationsBuilder().removeLabels(option.label()));
     return value.isEmpty() ? this : label(option.label(), value);
   }
 

@@ -192,7 +192,7 @@ public final class Stacks {
             .setNumber(revision)
             .setSucceeded(succeeded)
             .build();
-    var _ = calls.call(stub -> stub.finishRevision(request));
+    var unused = calls.call(stub -> stub.finishRevision(request));
   }
 
   /**
@@ -263,7 +263,7 @@ public final class Stacks {
     client.secrets().list(label).forEach(each -> client.secrets().remove(each.getId()));
     client.configs().list(label).forEach(each -> client.configs().remove(each.getId()));
     client.networks().list(label).forEach(each -> client.networks().remove(each.getId()));
-    var _ =
+    var unused =
         ConditionPoller.await(
             connection,
             timeout,
@@ -281,7 +281,7 @@ public final class Stacks {
   public void removeHistory(String stack) {
     Arguments.notNull("stack", stack);
     var request = RemoveRevisionsRequest.newBuilder().setStack(stack).build();
-    var _ = calls.call(stub -> stub.removeRevisions(request));
+    var unused = calls.call(stub -> stub.removeRevisions(request));
   }
 
   private ListRevisionsResponse list(String stack) {

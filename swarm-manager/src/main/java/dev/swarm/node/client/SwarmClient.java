@@ -256,7 +256,7 @@ public final class SwarmClient implements AutoCloseable {
    * @throws InvalidRequestException if no restore is in progress
    */
   public void finishRestore() {
-    var _ =
+    var unused =
         retryingManagerConnection.callService(
             RecoveryGrpc::newBlockingStub,
             recovery -> recovery.finishRestore(FinishRestoreRequest.getDefaultInstance()));
@@ -316,7 +316,7 @@ public final class SwarmClient implements AutoCloseable {
             .setWorkerJoinToken(role == NodeRole.WORKER)
             .setManagerJoinToken(role == NodeRole.MANAGER)
             .build();
-    return JoinTokens.of(updateCluster(_ -> {}, rotation));
+    return JoinTokens.of(updateCluster(builder -> {}, rotation));
   }
 
   /**

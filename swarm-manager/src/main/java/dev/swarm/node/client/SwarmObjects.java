@@ -77,7 +77,7 @@ public abstract sealed class SwarmObjects<T extends Message>
     }
     try {
       return Optional.of(byId(nameOrId));
-    } catch (NotFoundException _) {
+    } catch (NotFoundException e) {
       return byName(nameOrId);
     }
   }
@@ -143,7 +143,8 @@ public abstract sealed class SwarmObjects<T extends Message>
     String id = idOf.apply(get(nameOrId));
     AtomicBoolean maybeRemoved = new AtomicBoolean();
     try {
-      var _ = connection.call(control -> request.apply(control, id), () -> maybeRemoved.set(true));
+      var unused =
+          connection.call(control -> request.apply(control, id), () -> maybeRemoved.set(true));
     } catch (NotFoundException e) {
       if (!maybeRemoved.get()) {
         throw e;

@@ -28,7 +28,7 @@ class WhatIfServiceTest {
       manager.ready().toCompletableFuture().join();
       WhatIfService service =
           new WhatIfService(
-              manager.requests(), _ -> Optional.empty(), new SystemClock(), queued::add);
+              manager.requests(), id -> Optional.empty(), new SystemClock(), queued::add);
 
       for (int i = 0; i < 9; i++) {
         service.predict(REQUEST, new Recorder());

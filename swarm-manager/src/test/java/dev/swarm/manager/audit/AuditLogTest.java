@@ -156,9 +156,10 @@ class AuditLogTest {
                   role,
                   List.of("bank"),
                   List.of()));
-      var _ = revisions.listRevisions(ListRevisionsRequest.newBuilder().setStack("shop").build());
+      var unused =
+          revisions.listRevisions(ListRevisionsRequest.newBuilder().setStack("shop").build());
       if (role == Role.ADMIN) {
-        var _ = revisions.applyData(apply.build());
+        var unusedResponse = revisions.applyData(apply.build());
       } else {
         assertThrows(StatusRuntimeException.class, () -> revisions.applyData(apply.build()));
       }

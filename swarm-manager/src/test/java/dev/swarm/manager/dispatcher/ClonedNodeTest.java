@@ -57,7 +57,7 @@ class ClonedNodeTest {
     }
 
     void beat() {
-      var _ =
+      var unused =
           manager.dispatcher.heartbeat(
               node, HeartbeatRequest.newBuilder().setSessionId(session).build());
     }

@@ -97,7 +97,7 @@ final class DispatcherFixture {
   NetworkView view(NodeId node, long index) {
     Snapshot at = requireNonNull(index == 0 ? Snapshot.EMPTY : history.get(index));
     return networkStates
-        .computeIfAbsent(index, _ -> NetworkStates.of(at))
+        .computeIfAbsent(index, key -> NetworkStates.of(at))
         .view(node, NetworkStates.partsOf(at, node));
   }
 

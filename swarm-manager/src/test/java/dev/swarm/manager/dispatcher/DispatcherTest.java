@@ -148,14 +148,14 @@ class DispatcherTest {
 
   private RecordingReceiver<SessionMessage> register(NodeId node, SessionRequest request) {
     RecordingReceiver<SessionMessage> session = new RecordingReceiver<>();
-    Cancellable _ = dispatcher.session(node, "192.0.2.9", request, session);
+    Cancellable unused = dispatcher.session(node, "192.0.2.9", request, session);
     time.pass(SOON);
     return session;
   }
 
   private RecordingReceiver<AssignmentsMessage> assignments(NodeId node, String session) {
     RecordingReceiver<AssignmentsMessage> stream = new RecordingReceiver<>();
-    Cancellable _ =
+    Cancellable unused =
         dispatcher.assignments(
             node, AssignmentsRequest.newBuilder().setSessionId(session).build(), stream);
     time.pass(SOON);
@@ -465,7 +465,7 @@ class DispatcherTest {
     }
     commit(others.stream().map(DispatcherTest::node).toList());
     for (NodeId other : others) {
-      Cancellable _ =
+      Cancellable unused =
           dispatcher.session(
               other, "192.0.2.9", SessionRequest.getDefaultInstance(), new RecordingReceiver<>());
     }
@@ -492,7 +492,7 @@ class DispatcherTest {
     register(NODE);
     register(OTHER);
     for (int i = 0; i < others.size(); i++) {
-      Cancellable _ =
+      Cancellable unused =
           dispatcher.session(
               others.get(i),
               "192.0.2.9",
@@ -587,7 +587,7 @@ class DispatcherTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ClusterSecrets.class},
-                (_, method, _) -> fail("unexpected call of " + method));
+                (proxy, method, arguments) -> fail("unexpected call of " + method));
     assertTrue(result(control.submit(ClusterControl.update(request.build(), unused))).hasCluster());
   }
 

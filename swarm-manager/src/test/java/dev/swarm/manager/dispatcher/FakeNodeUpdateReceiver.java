@@ -76,7 +76,7 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
 
   FakeNodeUpdateReceiver connect() {
     SessionRequest.Builder request = SessionRequest.newBuilder().setDescription(description());
-    Cancellable _ =
+    Cancellable unused =
         world.dispatcher.session(
             node,
             addr,
@@ -176,7 +176,7 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
   }
 
   void apply(long index) {
-    var _ =
+    var unused =
         world.dispatcher.applied(
             node, AppliedRequest.newBuilder().setSessionId(session).setIndex(index).build());
   }

@@ -70,8 +70,8 @@ class HeartbeatTimeoutCheckerTest {
     return !HeartbeatTimeoutChecker.findTimedOut(
             List.of(session),
             pauses.measure(HeartbeatTimeoutChecker.CHECK_INTERVAL, nanos(), time()),
-            _ -> relayIsHeard,
-            _ -> Optional.of(Duration.ofMillis(Math.max(0, nowMillis - raftRepliesUntil))))
+            id -> relayIsHeard,
+            id -> Optional.of(Duration.ofMillis(Math.max(0, nowMillis - raftRepliesUntil))))
         .isEmpty();
   }
 

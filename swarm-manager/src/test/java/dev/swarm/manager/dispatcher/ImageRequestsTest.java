@@ -78,7 +78,7 @@ final class ImageRequestsTest {
               .setSessionId(requests.getLast().getSessionId())
               .setRequestId(requests.getLast().getRequest().getId())
               .setPayload(payload.toByteString());
-      var _ = manager.dispatcher.requests().answer(node, answer.build());
+      var unused = manager.dispatcher.requests().answer(node, answer.build());
       manager.time.pass(SOON);
     }
   }
@@ -139,7 +139,7 @@ final class ImageRequestsTest {
     var images =
         new OutdatedImages(
             manager.dispatcher.requests(),
-            _ -> {
+            work -> {
               throw new RejectedExecutionException();
             });
     assertEquals(

@@ -96,7 +96,7 @@ class MaliciousStatusReportTest {
         .getPlatformBuilder()
         .setOs("linux")
         .setArchitecture("amd64");
-    var _ =
+    var unused =
         dispatcher.session(
             NODE,
             "192.0.2.9",

@@ -45,7 +45,7 @@ class NetworkUpdateCacheProperties {
       nodes.put(
           id,
           Optional.of(new NetworkNode(id, address, Optional.empty(), false))
-              .filter(_ -> random.nextInt(10) > 0));
+              .filter(node -> random.nextInt(10) > 0));
     }
     NetworkChange change =
         new NetworkChange(Optional.empty(), new TreeMap<>(), new TreeMap<>(), nodes);

@@ -47,10 +47,12 @@ class DirectCallsTest {
         new DirectCalls.Method<>(
             DispatcherGrpc.getHeartbeatMethod(),
             HeartbeatRequest.parser(),
-            (_, _) -> handler.get());
+            (id, request) -> handler.get());
     server =
         new GuardedServer(
-            pool, new DirectCalls(List.of(heartbeat), (_, _) -> caller), List.of(new Heartbeats()));
+            pool,
+            new DirectCalls(List.of(heartbeat), (session, unused) -> caller),
+            List.of(new Heartbeats()));
   }
 
   @AfterEach

@@ -22,10 +22,10 @@ class EmptyFlushFilterTest {
                 ctx.flush();
               }
             });
-    var _ = channel.write("before the filter");
+    var unused = channel.write("before the filter");
     channel.pipeline().addLast(new EmptyFlushFilter());
     channel.flush().flush().flush();
-    var _ = channel.write("after");
+    var unusedFuture = channel.write("after");
     channel.flush().flush();
     assertEquals(2, flushes);
     assertEquals(List.of("before the filter", "after"), List.copyOf(channel.outboundMessages()));

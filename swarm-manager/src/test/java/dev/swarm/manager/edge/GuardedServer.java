@@ -73,6 +73,6 @@ final class GuardedServer {
     channel.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
     server.shutdownNow().awaitTermination();
     loops.close();
-    var _ = clientLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var unused = clientLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 }

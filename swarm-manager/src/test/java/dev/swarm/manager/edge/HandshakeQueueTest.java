@@ -113,7 +113,7 @@ class HandshakeQueueTest {
     EmbeddedChannel connection = new EmbeddedChannel(new HandshakeStartHandler(handshakes));
     ByteBuf hello = Unpooled.buffer().writeInt(1);
     connection.writeInbound(hello);
-    var _ = connection.close();
+    var unused = connection.close();
     assertEquals(0, hello.refCnt());
 
     run(threads);

@@ -53,16 +53,17 @@ class JoinRefundInterceptorTest {
             .chain()
             .toArray(Certificate[]::new);
     return (SSLSession)
-        Proxy.newProxyInstance(null, new Class<?>[] {SSLSession.class}, (_, _, _) -> chain);
+        Proxy.newProxyInstance(
+            null, new Class<?>[] {SSLSession.class}, (unused, method, ignored) -> chain);
   }
 
   private <Q, R> void call(MethodDescriptor<Q, R> method, SSLSession session, Status outcome) {
-    var _ =
+    var unused =
         new JoinRefundInterceptor(refunds::incrementAndGet)
             .interceptCall(
                 new StubCall<>(method, session),
                 new Metadata(),
-                (call, _) -> {
+                (call, metadata) -> {
                   call.close(outcome, new Metadata());
                   return new ServerCall.Listener<>() {};
                 });

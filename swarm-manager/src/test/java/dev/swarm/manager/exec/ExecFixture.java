@@ -231,7 +231,7 @@ final class ExecFixture {
   }
 
   void commit(Change change) {
-    control.submit((_, _) -> Verdict.accept(List.of(change), _ -> true));
+    control.submit((snapshot, context) -> Verdict.accept(List.of(change), unused -> true));
     settle();
   }
 

@@ -28,7 +28,8 @@ class ClockCorrectionTest {
 
   private final VirtualTime time = new VirtualTime();
   private final MemoryLog log = new MemoryLog(new Peer("m", "m:2377"), time::execute);
-  private final ClusterStateMachine follower = new ClusterStateMachine(new Faults(), (_, _) -> {});
+  private final ClusterStateMachine follower =
+      new ClusterStateMachine(new Faults(), (snapshot, unused) -> {});
   private Duration ahead = Duration.ZERO;
 
   private final Clock clock =
@@ -49,7 +50,7 @@ class ClockCorrectionTest {
           Proxy.newProxyInstance(
               ReplicatedLog.class.getClassLoader(),
               new Class<?>[] {ReplicatedLog.class},
-              (_, method, arguments) -> {
+              (unused, method, arguments) -> {
                 if (method.getName().equals("propose")) {
                   follower.committed((byte[]) arguments[0]);
                 }
@@ -64,7 +65,8 @@ class ClockCorrectionTest {
     time.passMillis(50);
     var object = docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(level).build();
     Change create = new Change.PutCluster(new Cluster("c", Meta.NONE, object));
-    var _ = control.submit((_, _) -> Verdict.accept(List.of(create), _ -> true));
+    var unused =
+        control.submit((snapshot, context) -> Verdict.accept(List.of(create), ignored -> true));
     time.pass(Duration.ofMinutes(1));
     ahead = ERROR;
     time.pass(Duration.ofMinutes(2));

@@ -332,7 +332,7 @@ class InternalErrorIsolationTest {
   @Test
   void onlyFatalJvmErrorsStopTheManager() {
     start();
-    var _ =
+    var unused =
         control.submit(
             (draft, context) -> {
               throw new OutOfMemoryError("planted");

@@ -51,7 +51,7 @@ final class FakeRaftLog implements ReplicatedLog {
   }
 
   void assertOpen(String what) {
-    var _ = open(what);
+    var unused = open(what);
   }
 
   @Override

@@ -45,7 +45,7 @@ class LocalCallDeadlockTest {
   /** Returns the plain channel, because these calls have no caller identity to forward. */
   private Optional<Channel> lookUpLeader() {
     beforeLeaderLookup.run();
-    return leader.get().map(_ -> dialled.getLast());
+    return leader.get().map(channel -> dialled.getLast());
   }
 
   private static InProcessServerBuilder unresponsiveServer(String name) {

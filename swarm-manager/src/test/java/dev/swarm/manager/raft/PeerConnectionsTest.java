@@ -14,7 +14,7 @@ class PeerConnectionsTest {
   void heartbeatsAndEntriesUseTheirOwnChannelFactories() throws IOException {
     ManagedChannel control = InProcessChannelBuilder.forName("control").build();
     ManagedChannel bulk = InProcessChannelBuilder.forName("bulk").build();
-    try (PeerConnections connections = new PeerConnections(_ -> control, _ -> bulk)) {
+    try (PeerConnections connections = new PeerConnections(peer -> control, peer -> bulk)) {
       connections.updateAddress(new Peer("other", "127.0.0.1:2377"));
 
       assertSame(control, connections.to("other", TrafficClass.CONTROL));

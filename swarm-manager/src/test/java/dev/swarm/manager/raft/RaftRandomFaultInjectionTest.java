@@ -92,7 +92,7 @@ class RaftRandomFaultInjectionTest {
       case 1 -> restart(raftTestCluster);
       case 2 -> {
         for (Manager manager : up.values()) {
-          var _ = manager.log().transferLeadership(random.nextBoolean() ? "" : id);
+          var unused = manager.log().transferLeadership(random.nextBoolean() ? "" : id);
         }
       }
       case 3 -> {

@@ -301,7 +301,7 @@ class RaftReplicationTest {
     Manager one = three().getFirst();
     raftTestCluster.makeUnreachable("two");
     raftTestCluster.makeUnreachable("three");
-    var _ = one.log().removePeer("three");
+    var unused = one.log().removePeer("three");
     while (one.log().peers().size() > 2) {
       RaftTestCluster.waitALittle(one.stateMachine());
     }

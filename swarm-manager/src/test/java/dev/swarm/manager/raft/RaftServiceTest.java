@@ -27,7 +27,7 @@ class RaftServiceTest {
             Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(),
                 new Class<?>[] {RaftServer.class},
-                (_, _, _) -> {
+                (unused, method, ignored) -> {
                   entered.release();
                   return diskWrite.get(1, TimeUnit.MINUTES);
                 });

@@ -32,7 +32,7 @@ final class UsageFanOutTest {
     BlockingQueue<CompletableFuture<SampleUsageResponse>> asked = new LinkedBlockingQueue<>();
     AtomicInteger open = new AtomicInteger();
     UsageFanOut.Agents agents =
-        (_, _, _) -> {
+        (id, request, duration) -> {
           assertTrue(open.incrementAndGet() <= 3);
           CompletableFuture<SampleUsageResponse> answer = new CompletableFuture<>();
           asked.add(answer);
@@ -60,7 +60,7 @@ final class UsageFanOutTest {
   void nodesShareOneTimeLimitAndTheRestAreReportedAsFailed() throws Exception {
     List<Long> timeouts = new ArrayList<>();
     UsageFanOut.Agents agents =
-        (_, _, timeout) -> {
+        (id, request, timeout) -> {
           timeouts.add(timeout.toSeconds());
           time.pass(Duration.ofSeconds(5));
           return CompletableFuture.completedFuture(SampleUsageResponse.getDefaultInstance());

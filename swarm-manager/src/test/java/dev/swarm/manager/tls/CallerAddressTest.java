@@ -95,7 +95,7 @@ class CallerAddressTest {
   }
 
   private static void call(Attributes connection, Metadata headers, Runnable method) {
-    var _ =
+    var unused =
         new CallerAddress("192.0.2.77")
             .interceptCall(
                 new StubServerCall(connection),

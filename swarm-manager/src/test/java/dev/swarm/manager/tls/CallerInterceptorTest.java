@@ -152,7 +152,7 @@ class CallerInterceptorTest {
     }
     Call call = new Call(method, session);
     AtomicReference<Caller> seen = new AtomicReference<>();
-    var _ =
+    var unused =
         outer.interceptCall(
             call,
             headers,
@@ -198,8 +198,8 @@ class CallerInterceptorTest {
 
   private static Caller plain(Caller caller) {
     return switch (caller) {
-      case Caller.Anonymous _ -> caller;
-      case Caller.User _ -> caller;
+      case Caller.Anonymous anonymous -> caller;
+      case Caller.User user -> caller;
       case Caller.Node node ->
           new Caller.Node(new PeerCertificate(node.identity(), "1f"), node.role());
     };

@@ -42,10 +42,10 @@ class PortLoopsTest {
                 }
               });
       EventLoop loop = group.next();
-      var _ = loop.register(connection).sync();
+      var unused = loop.register(connection).sync();
       CompletableFuture<Integer> readsBeforeTask = new CompletableFuture<>();
 
-      var _ =
+      var unusedFuture =
           loop.submit(
                   () -> {
                     client.write(ByteBuffer.allocate(1));
@@ -59,7 +59,7 @@ class PortLoopsTest {
 
       assertEquals(1, readsBeforeTask.get(1, TimeUnit.MINUTES));
     } finally {
-      var _ = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+      var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
   }
 }

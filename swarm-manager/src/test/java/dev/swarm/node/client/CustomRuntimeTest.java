@@ -127,7 +127,7 @@ class CustomRuntimeTest {
   @Test
   void timeoutNamesATaskThatIgnoresItsInterrupt() throws Exception {
     CompletableFuture<Void> released = new CompletableFuture<>();
-    worker(_ -> released.join());
+    worker(context -> released.join());
     try {
       String stuck =
           client

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class DrainsTest {
-  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, node -> new ImageEngine());
   private final Drains drains = cluster.client().drains();
 
   @Test

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 
 class FeedTest {
   private final BlockingQueue<String> output = new LinkedBlockingQueue<>();
-  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine(output));
+
+  @AutoClose
+  private final TestCluster cluster = TestCluster.start(0, node -> new ImageEngine(output));
+
   private final FaultyChannel faults = new FaultyChannel(cluster.channel());
   private final SwarmClient client = SwarmClient.of(faults);
 
@@ -108,10 +111,10 @@ class FeedTest {
   void resumedLogsSkipOnlyDeliveredLinesIfTimestampsAreEqual() {
     LogLineSource source =
         new LogLineSource(LogSelector.getDefaultInstance(), LogQuery.all(), Instant.EPOCH);
-    var _ = source.request();
+    var unused = source.request();
     assertEquals(2, source.items(simultaneous("a", "b")).size());
 
-    var _ = source.request();
+    var unusedRequest = source.request();
 
     assertEquals(
         List.of("c"),

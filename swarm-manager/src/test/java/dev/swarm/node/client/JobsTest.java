@@ -23,12 +23,12 @@ class JobsTest {
   void jobRunsOnItsScheduleAndOnRequest() {
     AtomicBoolean fails = new AtomicBoolean();
     SimpleEngine.Body body =
-        _ -> {
+        context -> {
           if (fails.get()) {
             throw new IllegalStateException("no disk");
           }
         };
-    try (TestCluster cluster = TestCluster.start(1, _ -> SimpleEngine.of("report", body))) {
+    try (TestCluster cluster = TestCluster.start(1, node -> SimpleEngine.of("report", body))) {
       Jobs jobs = cluster.client().jobs();
       ServiceBuilder job =
           Specs.generic("job", "report", "")

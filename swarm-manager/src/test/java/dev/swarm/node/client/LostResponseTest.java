@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class LostResponseTest {
   private static final byte[] DATA = {1, 2, 3};
 
-  @AutoClose private final TestCluster cluster = TestCluster.start(1, _ -> new ImageEngine());
+  @AutoClose private final TestCluster cluster = TestCluster.start(1, node -> new ImageEngine());
   private final FaultyChannel faults = new FaultyChannel(cluster.channel());
   private final SwarmClient client = SwarmClient.of(faults);
 
@@ -198,7 +198,7 @@ class LostResponseTest {
     assertThrows(
         ConflictException.class, () -> client.nodes().setAvailability(node, Availability.PAUSE));
     faults.loseResponse("DrainNode", undo);
-    var _ = client.drains().start(node, DrainOptions.defaults());
+    var unused = client.drains().start(node, DrainOptions.defaults());
     assertEquals(Availability.ACTIVE, client.nodes().get(node).getSpec().getAvailability());
   }
 

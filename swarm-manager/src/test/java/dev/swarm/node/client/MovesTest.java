@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class MovesTest {
-  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, node -> new ImageEngine());
   private final SwarmClient client = cluster.client();
 
   private List<Task> start(ServiceBuilder service) {

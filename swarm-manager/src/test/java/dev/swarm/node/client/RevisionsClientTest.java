@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class RevisionsClientTest {
   private static final String STACK_LABEL = "com.docker.stack.namespace";
 
-  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, node -> new ImageEngine());
   private final FaultyChannel faults = new FaultyChannel(cluster.channel());
   private final SwarmClient client = SwarmClient.of(faults);
 

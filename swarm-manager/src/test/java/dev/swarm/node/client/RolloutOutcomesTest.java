@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class RolloutOutcomesTest {
-  @AutoClose private final TestCluster cluster = TestCluster.start(1, _ -> new ImageEngine());
+  @AutoClose private final TestCluster cluster = TestCluster.start(1, node -> new ImageEngine());
 
   @Test
   void eachHandleKeepsTheOutcomeOfItsOwnVersion() {

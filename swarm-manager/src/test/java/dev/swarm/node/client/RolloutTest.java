@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class RolloutTest {
-  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, node -> new ImageEngine());
   private final SwarmClient client = cluster.client();
   private final String first = cluster.addNode("first").id();
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StacksTest {
   private static final DeployOptions OPTIONS = DeployOptions.defaults();
-  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, node -> new ImageEngine());
   private final FaultyChannel faults = new FaultyChannel(cluster.channel());
   private final SwarmClient client = SwarmClient.of(faults);
   private final Stacks stacks = client.stacks();

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class StatsAndStackLogsTest {
   private final BlockingQueue<String> output = new LinkedBlockingQueue<>();
-  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine(output));
+
+  @AutoClose
+  private final TestCluster cluster = TestCluster.start(0, node -> new ImageEngine(output));
+
   private final SwarmClient client = cluster.client();
 
   @Test

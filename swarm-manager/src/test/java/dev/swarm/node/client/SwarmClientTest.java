@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class SwarmClientTest {
   private static final byte[] DATA = {1, 2, 3};
 
-  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, node -> new ImageEngine());
   private final SwarmClient client = cluster.client();
 
   @Test
@@ -121,7 +121,7 @@ class SwarmClientTest {
             .update(
                 "web",
                 web -> {
-                  var _ = settings.apply(web).env("A", "1");
+                  var unused = settings.apply(web).env("A", "1");
                 })
             .service();
 

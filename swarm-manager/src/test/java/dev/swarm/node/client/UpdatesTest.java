@@ -17,17 +17,17 @@ class UpdatesTest {
 
   @Test
   void canariesAreAwaitedPausedResumedAndPromoted() {
-    SimpleEngine.Body idle = _ -> new CountDownLatch(1).await();
-    try (TestCluster cluster = TestCluster.start(1, _ -> SimpleEngine.of("idle", idle))) {
+    SimpleEngine.Body idle = context -> new CountDownLatch(1).await();
+    try (TestCluster cluster = TestCluster.start(1, node -> SimpleEngine.of("idle", idle))) {
       Services services = cluster.client().services();
       Updates updates = cluster.client().updates();
-      var _ =
+      var unused =
           services
               .create(Specs.generic("web", "idle", "").replicas(2).canaries(1))
               .awaitRunning(TIMEOUT);
       assertThrows(InvalidRequestException.class, () -> updates.promote("web"));
 
-      var _ =
+      var unusedRollout =
           services.update(
               "web",
               web ->
@@ -37,7 +37,7 @@ class UpdatesTest {
                               spec.getUpdateBuilder()
                                   .setMonitor(Durations.toWire(Duration.ofMillis(1)))));
       updates.pause("web");
-      var _ = updates.resume("web");
+      var ignored = updates.resume("web");
       updates.awaitCanaries("web", TIMEOUT);
 
       assertEquals(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class WhatIfQueryTest {
   @Test
   void predictionFollowsTheClusterAndChangesNothing() {
-    try (TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine())) {
+    try (TestCluster cluster = TestCluster.start(0, node -> new ImageEngine())) {
       SwarmClient client = cluster.client();
       cluster.addNode("first");
       client.services().create(container("web", "run")).awaitRunning(ImageEngine.TIMEOUT);

@@ -80,7 +80,8 @@ public final class LeasedEngine extends ForwardingEngine {
         (value, error) -> {
           CompletableFuture<T> waiting = target.result;
           if (waiting != null) {
-            var _ = error == null ? waiting.complete(value) : waiting.completeExceptionally(error);
+            var unused =
+                error == null ? waiting.complete(value) : waiting.completeExceptionally(error);
           }
         });
     return result;

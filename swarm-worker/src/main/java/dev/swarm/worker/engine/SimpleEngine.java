@@ -80,7 +80,7 @@ public abstract class SimpleEngine implements Engine {
   private final Map<String, PreparedFiles> prepared = new ConcurrentHashMap<>();
   private volatile boolean closed;
   private volatile Runnable offerChanged = () -> {};
-  private Consumer<EndedTasks> endReceiver = _ -> {};
+  private Consumer<EndedTasks> endReceiver = tasks -> {};
   private @Nullable EndedTasks endAtClose;
   private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
 
@@ -172,7 +172,7 @@ public abstract class SimpleEngine implements Engine {
                   + " engine was restarted"));
     }
     runs.computeIfAbsent(
-        task.getId(), _ -> launch(task, files == null ? PreparedFiles.NONE : files));
+        task.getId(), key -> launch(task, files == null ? PreparedFiles.NONE : files));
     return CompletableFuture.completedFuture(Unit.NONE);
   }
 
@@ -188,7 +188,7 @@ public abstract class SimpleEngine implements Engine {
 
   @Override
   public final CompletionStage<Unit> stop(Task task) {
-    return interrupt(task.getId()).thenApply(_ -> Unit.NONE);
+    return interrupt(task.getId()).thenApply(unused -> Unit.NONE);
   }
 
   @Override
@@ -246,7 +246,7 @@ public abstract class SimpleEngine implements Engine {
     Consumer<EndedTasks> receiver;
     synchronized (this) {
       receiver = endReceiver;
-      endReceiver = _ -> {};
+      endReceiver = tasks -> {};
       endAtClose = closed ? ended.build() : null;
     }
     receiver.accept(ended.build());

@@ -106,7 +106,7 @@ public final class DispatcherChannels implements AutoCloseable {
   /** Stops the network thread; channels still open fail. */
   @Override
   public void close() {
-    var _ =
+    var unused =
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 
@@ -122,7 +122,7 @@ public final class DispatcherChannels implements AutoCloseable {
         .executor(callbacks)
         .offloadExecutor(callbacks)
         // Ignore proxy settings: managers are on the cluster's own network.
-        .proxyDetector(_ -> null)
+        .proxyDetector(address -> null)
         .disableServiceConfigLookUp()
         .disableRetry()
         .maxInboundMessageSize(MessageLimits.ANSWERED_BYTES_MAX)

@@ -88,7 +88,8 @@ public final class NodeDirectory {
    * never locked.
    */
   public void storeIdentity(NodeIdentity node, Optional<KeyPassphrase> unlock) throws IOException {
-    identity.lock(unlock.filter(_ -> node.role() == NodeRole.MANAGER).map(KeyPassphrase::text));
+    identity.lock(
+        unlock.filter(passphrase -> node.role() == NodeRole.MANAGER).map(KeyPassphrase::text));
     identity.store(node);
   }
 

@@ -30,7 +30,8 @@ final class LibraryTrials {
 
   /** The servers are never started, and the channel would connect only at its first call. */
   static void grpc() {
-    var _ = BlockingClientCall.class.getName(); // the newest API that Swarm uses, from gRPC 1.70
+    var unused =
+        BlockingClientCall.class.getName(); // the newest API that Swarm uses, from gRPC 1.70
     GrpcProviders.registerMissing();
     EventLoopGroup loop = eventLoop();
     try {
@@ -71,6 +72,6 @@ final class LibraryTrials {
   }
 
   private static void close(EventLoopGroup loop) {
-    var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 }

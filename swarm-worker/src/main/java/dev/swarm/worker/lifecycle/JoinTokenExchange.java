@@ -128,13 +128,13 @@ final class JoinTokenExchange {
     if (issued.identity().role() != NodeRole.MANAGER) {
       return;
     }
-    var _ = Thread.interrupted();
+    var unused = Thread.interrupted();
     String nodeId = issued.identity().nodeId();
     try (DispatcherChannels channels = new DispatcherChannels(callbacks, clock)) {
       ManagedChannel channel =
           channels.open(issued.manager(), new IdentityHolder(issued.identity(), clock));
       try {
-        var _ =
+        var unusedResponse =
             ControlGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(WITHDRAW_SECONDS_MAX, TimeUnit.SECONDS)
                 .removeNode(RemoveNodeRequest.newBuilder().setNodeId(nodeId).build());

@@ -116,7 +116,7 @@ public final class Membership implements AutoCloseable {
     networks.ifPresent(own -> own.join(new NodeId(initial.nodeId()), advertisedHost()));
     FileDisk disk = new FileDisk(directory.worker());
     engines = host.runtime().openEngines(initial.nodeId(), directory, clock);
-    engines.inProcess().forEach(engine -> TaskThreads.whenEnded(engine, _ -> {}));
+    engines.inProcess().forEach(engine -> TaskThreads.whenEnded(engine, tasks -> {}));
     channels = new DispatcherChannels(blocking, clock);
     former =
         host.runtime()
@@ -183,7 +183,7 @@ public final class Membership implements AutoCloseable {
           && !keepsFiles.getAsBoolean()
           && membership.manager.isReady()) {
         // The caller deletes the Raft log, and a voter without one would count against the quorum.
-        var _ = Thread.interrupted();
+        var unused = Thread.interrupted();
         membership.manager.leaveRaftGroup();
       }
       membership.close();
@@ -298,7 +298,7 @@ public final class Membership implements AutoCloseable {
     @Override
     public void registered(String sessionId) {
       registered.complete(null);
-      var _ = checkAddresses();
+      var unused = checkAddresses();
       if (manager.awaitsRole()) {
         Membership.this.renewCertificate();
       }
@@ -367,14 +367,14 @@ public final class Membership implements AutoCloseable {
    * Waits up to 20 s for the agent to register with a manager. After that, the agent keeps trying.
    */
   public void awaitRegistered() {
-    var _ = awaitRegistered(REGISTRATION_TIMEOUT);
+    var unused = awaitRegistered(REGISTRATION_TIMEOUT);
   }
 
   /** Waits until the agent has registered and the local manager, if any, is ready for requests. */
   boolean awaitRegistered(Duration timeout) {
     try {
       Waits.await(
-          manager.settled().thenCompose(_ -> registered),
+          manager.settled().thenCompose(unused -> registered),
           timeout,
           "registration continues in the background (see 'swarm info'): this node did not register"
               + " with the managers");
@@ -398,7 +398,7 @@ public final class Membership implements AutoCloseable {
           REGISTRATION_TIMEOUT,
           "no manager at the given address accepted this node");
     } catch (IOException e) {
-      var _ = worker.seek(before);
+      var unused = worker.seek(before);
       throw e;
     }
   }

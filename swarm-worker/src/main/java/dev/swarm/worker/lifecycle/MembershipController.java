@@ -63,7 +63,7 @@ final class MembershipController {
     }
     directory.forgetJoin();
     try {
-      var _ = start(identity.get(), state.get(), startup(Startup.Kind.RESUME, unlock));
+      var unused = start(identity.get(), state.get(), startup(Startup.Kind.RESUME, unlock));
     } catch (IOException | RuntimeException e) {
       fail(CANNOT_RESUME + Reason.of(e));
     }
@@ -146,7 +146,7 @@ final class MembershipController {
     } catch (IOException e) {
       throw new SwarmException("cannot write to the data directory: " + Reason.of(e), e);
     }
-    var _ = create(identity, state, startup(Startup.Kind.JOIN, Optional.empty()));
+    var unused = create(identity, state, startup(Startup.Kind.JOIN, Optional.empty()));
   }
 
   /** See {@link NodeLifecycle#abandon}. */
@@ -160,7 +160,8 @@ final class MembershipController {
     } catch (RuntimeException e) {
       if (member.isPresent()) {
         member.get().close();
-        var _ = restart(member.get().identity(), member.get().state(), member.get().unlockKey());
+        var unused =
+            restart(member.get().identity(), member.get().state(), member.get().unlockKey());
       }
       throw e;
     }
@@ -195,7 +196,7 @@ final class MembershipController {
                     task ->
                         engine
                             .stop(task)
-                            .handle((_, _) -> task.getId())
+                            .handle((unused, error) -> task.getId())
                             .thenCompose(engine::remove)
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new);

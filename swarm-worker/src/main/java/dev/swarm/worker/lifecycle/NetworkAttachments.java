@@ -59,7 +59,7 @@ public final class NetworkAttachments {
   /** Asks a manager to free a container's unused network address. On failure, it expires later. */
   public void release(ContainerAttachment attachment) {
     if (docker.isPresent() && !attachment.id().isEmpty()) {
-      var _ =
+      var unused =
           atManager(
               manager -> {
                 release(manager, attachment);
@@ -122,7 +122,7 @@ public final class NetworkAttachments {
 
   private static void release(Channel manager, ContainerAttachment attachment) {
     try {
-      var _ =
+      var unused =
           ResourceAllocatorGrpc.newBlockingStub(manager)
               .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
               .detachNetwork(
@@ -146,7 +146,7 @@ public final class NetworkAttachments {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new SwarmException(String.valueOf(cause.getMessage()));
     } catch (TimeoutException e) {
-      var _ = engine.remove(id);
+      var unused = engine.remove(id);
       throw new UnavailableException(
           "attaching to network %s timed out: is the swarm's manager reachable?"
               .formatted(network));

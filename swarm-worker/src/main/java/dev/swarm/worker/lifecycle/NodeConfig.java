@@ -30,7 +30,7 @@ public final class NodeConfig {
   /** Adds an engine that the caller owns. The node never closes it. */
   public void addEngine(Engine engine) {
     borrowed.add(engine);
-    engines.add((_, _) -> new LeasedEngine(engine));
+    engines.add((unused, path) -> new LeasedEngine(engine));
   }
 
   public void addEngineFactory(EngineFactory factory) {

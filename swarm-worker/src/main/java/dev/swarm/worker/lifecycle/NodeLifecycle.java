@@ -244,7 +244,7 @@ public final class NodeLifecycle implements AutoCloseable {
       return membershipController.start(
           identity, after, new Startup(Startup.Kind.BOOTSTRAP, unlock, manager));
     } catch (IOException | RuntimeException e) {
-      var _ = membershipController.restart(identity, before, unlock);
+      var unused = membershipController.restart(identity, before, unlock);
       throw e instanceof SwarmException typed
           ? typed
           : new SwarmException("cannot force a new cluster on this manager: " + Reason.of(e), e);
@@ -365,17 +365,17 @@ public final class NodeLifecycle implements AutoCloseable {
     machine.run(
         () -> {
           switch (machine.current()) {
-            case NodeState.Opened _ -> throw new NodeStateException(NO_SWARM);
-            case NodeState.Inactive _ -> throw new NodeStateException(NO_SWARM);
-            case NodeState.Initializing _ -> throw new NodeStateException(NO_SWARM);
-            case NodeState.Closed _ -> throw new NodeStateException(NO_SWARM);
-            case NodeState.Joining _ -> {}
-            case NodeState.Locked _ ->
+            case NodeState.Opened opened -> throw new NodeStateException(NO_SWARM);
+            case NodeState.Inactive inactive -> throw new NodeStateException(NO_SWARM);
+            case NodeState.Initializing initializing -> throw new NodeStateException(NO_SWARM);
+            case NodeState.Closed closed -> throw new NodeStateException(NO_SWARM);
+            case NodeState.Joining joining -> {}
+            case NodeState.Locked locked ->
                 requireForce(
                     force,
                     "Swarm is encrypted and locked. Please unlock it first or use `--force` to"
                         + " ignore this message.");
-            case NodeState.Failed _ ->
+            case NodeState.Failed failed ->
                 requireForce(force, status().error() + " (use --force to leave anyway)");
             case NodeState.Member(Membership now) -> now.leave(force);
           }

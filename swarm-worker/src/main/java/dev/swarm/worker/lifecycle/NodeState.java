@@ -23,31 +23,31 @@ sealed interface NodeState {
 
   default NodePhase phase() {
     return switch (this) {
-      case Opened _ -> NodePhase.OPENED;
-      case Inactive _ -> NodePhase.INACTIVE;
-      case Initializing _ -> NodePhase.INITIALIZING;
+      case Opened opened -> NodePhase.OPENED;
+      case Inactive inactive -> NodePhase.INACTIVE;
+      case Initializing initializing -> NodePhase.INITIALIZING;
       case Joining(JoinAttempt attempt) ->
           attempt.isRefused() ? NodePhase.JOIN_REFUSED : NodePhase.JOINING;
-      case Member _ -> NodePhase.MEMBER;
-      case Locked _ -> NodePhase.LOCKED;
+      case Member member -> NodePhase.MEMBER;
+      case Locked locked -> NodePhase.LOCKED;
 
-      case Failed _ -> NodePhase.FAILED;
-      case Closed _ -> NodePhase.CLOSED;
+      case Failed failed -> NodePhase.FAILED;
+      case Closed closed -> NodePhase.CLOSED;
     };
   }
 
   default LocalNodeStatus status() {
     return switch (this) {
-      case Opened _ -> LocalNodeStatus.inactive();
-      case Inactive _ -> LocalNodeStatus.inactive();
-      case Closed _ -> LocalNodeStatus.inactive();
-      case Initializing _ -> LocalNodeStatus.pending("");
+      case Opened opened -> LocalNodeStatus.inactive();
+      case Inactive inactive -> LocalNodeStatus.inactive();
+      case Closed closed -> LocalNodeStatus.inactive();
+      case Initializing initializing -> LocalNodeStatus.pending("");
       case Joining(JoinAttempt attempt) ->
           attempt.isRefused()
               ? LocalNodeStatus.failed(attempt.lastError())
               : LocalNodeStatus.pending(attempt.lastError());
       case Member(Membership membership) -> membership.status();
-      case Locked _ -> LocalNodeStatus.locked();
+      case Locked locked -> LocalNodeStatus.locked();
 
       case Failed(String error) -> LocalNodeStatus.failed(error);
     };

@@ -82,7 +82,7 @@ final class NodeStateMachine {
   }
 
   void run(Runnable action) {
-    var _ =
+    var unused =
         call(
             () -> {
               action.run();

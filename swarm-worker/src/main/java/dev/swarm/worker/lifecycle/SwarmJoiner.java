@@ -100,10 +100,10 @@ final class SwarmJoiner {
     InetSocketAddress listen = NodeAddresses.listen(defaults.get().listenFor(request.listenAddr()));
     String advertise = defaults.get().advertiseFor(request.advertiseAddr());
     if (!advertise.isEmpty()) {
-      var _ = NodeAddresses.advertise(advertise, listen);
+      var unused = NodeAddresses.advertise(advertise, listen);
     }
-    var _ = NodeAddresses.dataPath(request.dataPathAddr(), "");
-    var _ = JoinTokenExchange.token(request.joinToken());
+    var unused = NodeAddresses.dataPath(request.dataPathAddr(), "");
+    var unusedOptional = JoinTokenExchange.token(request.joinToken());
   }
 
   /** Starts to join in the background, with a request that is already saved. */
@@ -175,7 +175,7 @@ final class SwarmJoiner {
     Lock operation = machine.operationLock();
     operation.lockInterruptibly();
     try {
-      var _ =
+      var unused =
           membershipController.create(
               issuedIdentity.identity(),
               AddressMonitor.now()
@@ -273,11 +273,11 @@ final class SwarmJoiner {
     before.close();
     Optional<KeyPassphrase> unlock = before.unlockKey();
     try (MembershipFiles files = new MembershipFiles(directory, before.identity(), unlock)) {
-      files.storeRenewed(issuedIdentity.identity(), _ -> clusterKey);
+      files.storeRenewed(issuedIdentity.identity(), identity -> clusterKey);
       unlock = files.unlockKey();
     } catch (IOException e) {
       // The node was stopped above, and continues with its previous certificate.
-      var _ = membershipController.resume(before.identity(), before.state(), unlock);
+      var unused = membershipController.resume(before.identity(), before.state(), unlock);
       throw new SwarmException(
           "cannot save this node's new certificate to the data directory: " + e.getMessage(), e);
     }

@@ -42,7 +42,7 @@ final class AttachedContainers {
     SortedMap<String, SortedMap<Ipv4, String>> ports = new TreeMap<>();
     for (Outlet outlet : outlets.values()) {
       ports
-          .computeIfAbsent(outlet.network(), _ -> new TreeMap<>())
+          .computeIfAbsent(outlet.network(), key -> new TreeMap<>())
           .put(outlet.address(), outlet.suffix());
     }
     return ports;

@@ -30,7 +30,7 @@ public final class ContainerInterfaces {
             """
                 .formatted(unique, name));
     if (!renamed.succeeded()) {
-      var _ = ip(namespace, "link set dev " + unique + " up\n");
+      var unused = ip(namespace, "link set dev " + unique + " up\n");
       throw new KernelException("ip " + renamed.failure());
     }
   }

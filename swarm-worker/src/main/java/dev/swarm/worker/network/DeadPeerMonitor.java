@@ -117,7 +117,7 @@ final class DeadPeerMonitor {
       probing = false;
       return;
     }
-    var _ =
+    var unused =
         probe
             .unanswered(targets)
             .thenAccept(

@@ -135,7 +135,7 @@ final class GossipMerger {
       return HeardNetwork.unheard(told, before);
     }
     HeardNetwork network =
-        heard.computeIfAbsent(id, _ -> new HeardNetwork(told.shape(), self, others));
+        heard.computeIfAbsent(id, key -> new HeardNetwork(told.shape(), self, others));
     return alone.map(known -> network.instead(told, known)).orElseGet(() -> network.beside(told));
   }
 }

@@ -49,6 +49,7 @@ final class IngressVethPairMatcher {
   private static void mark(Namespace.Builder in, String name, Link.Uplink kind) {
     in.links.computeIfPresent(
         name,
-        (_, link) -> new Link(kind, link.mtu(), link.mac(), link.master(), link.port(), link.up()));
+        (key, link) ->
+            new Link(kind, link.mtu(), link.mac(), link.master(), link.port(), link.up()));
   }
 }

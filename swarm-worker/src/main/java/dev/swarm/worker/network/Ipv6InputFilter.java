@@ -61,7 +61,8 @@ final class Ipv6InputFilter implements AutoCloseable {
   void run() {
     try {
       while (true) {
-        var _ = changes.tryAcquire(NetworkKeeper.AUDIT_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        var unused =
+            changes.tryAcquire(NetworkKeeper.AUDIT_EVERY.toMillis(), TimeUnit.MILLISECONDS);
         changes.drainPermits();
         if (closed) {
           return;
@@ -127,7 +128,7 @@ final class Ipv6InputFilter implements AutoCloseable {
     changes.release();
     synchronized (writing) {
       if (hasRules || !lastFailure.isEmpty()) {
-        var _ = writeRules();
+        var unused = writeRules();
       }
     }
   }

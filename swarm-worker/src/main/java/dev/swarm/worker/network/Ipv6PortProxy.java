@@ -29,7 +29,7 @@ final class Ipv6PortProxy implements AutoCloseable {
     filter = new Ipv6InputFilter(programs, onFiltered);
     threads =
         task -> {
-          var _ =
+          var unused =
               programs.runAsync(
                   () -> {
                     task.run();

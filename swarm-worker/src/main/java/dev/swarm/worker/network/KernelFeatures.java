@@ -34,7 +34,7 @@ record KernelFeatures(Path root) {
     try {
       Files.readAllLines(root.resolve("proc/modules"))
           .forEach(line -> parts.add(line.split(" ", 2)[0]));
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       // The kernel has no loadable modules.
     }
     return parts;

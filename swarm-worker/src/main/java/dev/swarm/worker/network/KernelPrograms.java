@@ -110,7 +110,7 @@ public final class KernelPrograms {
     // Killing the process on timeout also unblocks the threads that read its pipes.
     CompletableFuture<Void> watch =
         end.handle(
-            (_, late) -> {
+            (unused, late) -> {
               if (late != null) {
                 process.destroyForcibly();
               }

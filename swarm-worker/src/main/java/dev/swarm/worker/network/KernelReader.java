@@ -148,7 +148,7 @@ public final class KernelReader {
       // A sysctl file must be read in one call.
       try (InputStream file = Files.newInputStream(Path.of("/proc/sys", name.replace('.', '/')))) {
         values.put(name, new String(file.readNBytes(64), StandardCharsets.US_ASCII).strip());
-      } catch (NoSuchFileException _) {
+      } catch (NoSuchFileException ignored) {
         // Its device or kernel module is absent.
       }
     }

@@ -69,7 +69,7 @@ final class KernelWatch implements AutoCloseable {
     }
     try {
       return prefix.equals(wantedPrefix) && polled.equals(Optional.of(poll()));
-    } catch (IOException _) {
+    } catch (IOException e) {
       return false;
     }
   }

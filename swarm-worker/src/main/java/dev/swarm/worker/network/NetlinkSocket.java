@@ -55,7 +55,9 @@ final class NetlinkSocket implements AutoCloseable {
 
   private NetlinkSocket(int protocol) throws IOException {
     descriptor =
-        (int) call(_ -> (int) SOCKET.invokeExact(AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, protocol));
+        (int)
+            call(
+                arena -> (int) SOCKET.invokeExact(AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, protocol));
     if (descriptor < 0) {
       throw new IOException("cannot open a netlink socket");
     }
@@ -130,8 +132,8 @@ final class NetlinkSocket implements AutoCloseable {
 
   /** Waits until events arrive or are lost, and discards them. */
   void awaitEvents() {
-    var _ = poll(-1);
-    var _ =
+    var unused = poll(-1);
+    var ignored =
         call(
             arena -> {
               MemorySegment memory = arena.allocate(1);
@@ -142,7 +144,7 @@ final class NetlinkSocket implements AutoCloseable {
 
   /** Ends another thread's wait for nftables events, by a request that the kernel answers. */
   void wake() {
-    var _ =
+    var unused =
         call(
             arena ->
                 (long)
@@ -168,7 +170,7 @@ final class NetlinkSocket implements AutoCloseable {
     try (NetlinkSocket socket = new NetlinkSocket(NETLINK_NETFILTER)) {
       long generation = call(socket::askGeneration);
       return generation < 0 ? OptionalLong.empty() : OptionalLong.of(generation);
-    } catch (IOException _) {
+    } catch (IOException e) {
       return OptionalLong.empty();
     }
   }
@@ -198,7 +200,7 @@ final class NetlinkSocket implements AutoCloseable {
 
   @Override
   public void close() {
-    var _ = call(_ -> (int) CLOSE.invokeExact(descriptor));
+    var unused = call(arena -> (int) CLOSE.invokeExact(descriptor));
   }
 
   private interface NativeCall {

@@ -123,7 +123,7 @@ final class NetlinkWriter {
       case KernelCommand.PutTunnelRow put -> tunnelEntry(RTM_NEWNEIGH, put.mac(), put.node());
       case KernelCommand.DeleteTunnelRow delete ->
           tunnelEntry(RTM_DELNEIGH, delete.mac(), delete.node());
-      case KernelCommand _ -> {
+      case KernelCommand kernelCommand -> {
         return false;
       }
     }

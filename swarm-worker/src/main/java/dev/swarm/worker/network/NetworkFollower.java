@@ -194,11 +194,11 @@ public final class NetworkFollower {
         withoutEnded(overheard.map(gossip -> gossip.merge(usable, plane.wanted())).orElse(usable));
     NetworkView wanted = peers.map(monitor -> monitor.adjust(known)).orElse(known);
     long mine = ++asked;
-    var _ =
+    var unused =
         plane
             .want(wanted)
             .whenComplete(
-                (_, error) -> {
+                (ignored, error) -> {
                   if (error == null) {
                     loop.execute(() -> inPlace(mine, view));
                   }
@@ -222,7 +222,7 @@ public final class NetworkFollower {
       return view;
     }
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
-    next.replaceAll((_, state) -> state.withSilent(ended));
+    next.replaceAll((key, state) -> state.withSilent(ended));
     return new NetworkView(view.index(), next);
   }
 

@@ -91,7 +91,7 @@ public final class NetworkedEngine implements Engine {
                   + " is encrypted, but this node cannot encrypt traffic: "
                   + networks.plane().encryptionUnsupported()));
     }
-    return networks.placed(task).thenCompose(_ -> engine.prepare(task, dependencies));
+    return networks.placed(task).thenCompose(unused -> engine.prepare(task, dependencies));
   }
 
   @Override
@@ -99,7 +99,7 @@ public final class NetworkedEngine implements Engine {
     return engine
         .start(task)
         .whenComplete(
-            (_, failure) -> {
+            (unused, failure) -> {
               if (failure == null) {
                 loop.execute(() -> networks.begun(task.getId()));
               }
@@ -110,7 +110,7 @@ public final class NetworkedEngine implements Engine {
   public CompletionStage<Exit> await(Task task) {
     return engine
         .await(task)
-        .whenComplete((_, _) -> loop.execute(() -> networks.ended(task.getId())));
+        .whenComplete((exit, error) -> loop.execute(() -> networks.ended(task.getId())));
   }
 
   /**
@@ -124,7 +124,7 @@ public final class NetworkedEngine implements Engine {
         task.getDesiredStateValue() >= TaskState.SHUTDOWN_VALUE
             && task.getStatus().getStateValue() <= TaskState.RUNNING_VALUE;
     return serves
-        ? networks.withdrawn(task).thenCompose(_ -> engine.stop(task))
+        ? networks.withdrawn(task).thenCompose(unused -> engine.stop(task))
         : engine.stop(task);
   }
 

@@ -29,7 +29,7 @@ final class NftJsonParser {
         if (object.path(entry.has("table") ? "name" : "table").asText().equals(KernelNames.TABLE)) {
           String family = object.path("family").asText();
           String key = family.equals("ip") ? KernelNames.TABLE : family + " " + KernelNames.TABLE;
-          entries.computeIfAbsent(key, _ -> new ArrayList<>()).add(entry);
+          entries.computeIfAbsent(key, k -> new ArrayList<>()).add(entry);
         }
       }
     }
@@ -55,7 +55,7 @@ final class NftJsonParser {
       } else if (entry.has("rule")) {
         JsonNode rule = entry.get("rule");
         rules
-            .computeIfAbsent(rule.path("chain").asText(), _ -> new ArrayList<>())
+            .computeIfAbsent(rule.path("chain").asText(), key -> new ArrayList<>())
             .add(rule.path("comment").asText("not ours"));
       }
     }

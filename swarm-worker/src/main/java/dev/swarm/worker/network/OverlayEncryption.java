@@ -65,7 +65,7 @@ public final class OverlayEncryption {
     Set<String> before = testedWith;
     testedWith = features.fingerprint();
     if (before == null) {
-      var _ = unsupported();
+      var unused = unsupported();
     } else if (!before.equals(testedWith)) {
       String result = probe(); // outside the lock, for which the agent would wait
       synchronized (this) {

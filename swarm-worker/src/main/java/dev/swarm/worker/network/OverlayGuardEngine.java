@@ -75,7 +75,7 @@ public final class OverlayGuardEngine extends ForwardingEngine {
     rejectIfUnavailable(result);
     if (!result.isDone()) {
       preparing.add(result);
-      var _ =
+      var unused =
           super.prepare(task, dependencies)
               .whenComplete(
                   (unit, failure) -> {

@@ -121,13 +121,13 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     int mtu = findUnderlay(dataPath()).mtu();
     // Concurrent plugin calls wait for this method's lock.
     for (Outlet outlet : connect.get()) {
-      var _ = cables.add(outlet, mtu);
+      var unused = cables.add(outlet, mtu);
       if (!outlet.ports().isEmpty()) {
         locals.put(outlet.address(), outlet.ports());
       }
     }
     if (!now.view().networks().isEmpty()) {
-      var _ = follow();
+      var unused = follow();
     }
     loop.execute(this::lookAtPorts);
     loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkHost);
@@ -150,7 +150,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
                 applied -> !settings.equals(before) || !applied.equals(findUnderlay(dataPath())))
             .isPresent();
     if (changed && !now.view().networks().isEmpty()) {
-      var _ = follow();
+      var unused = follow();
     }
   }
 
@@ -162,7 +162,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     synchronized (this) {
       boolean otherwise = !now.view().networks().isEmpty() && toldStock != watcher.tellsStock();
       if (otherwise || (!taken.isEmpty() && !taken.equals(hold()))) {
-        var _ = follow();
+        var unused = follow();
       }
     }
     loop.schedule(PORTS_LOOKED_AT, this::lookAtPorts);
@@ -185,7 +185,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   private synchronized void openFilteredPorts() {
     if (!taken.equals(hold())) {
-      var _ = follow();
+      var unused = follow();
     }
   }
 
@@ -199,7 +199,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   public synchronized void vxlanPort(int port) {
     if (now.vxlanPort() != port) {
       now = new NetworkStateFile.SavedState(now.node(), port, now.view());
-      var _ = follow();
+      var unused = follow();
     }
   }
 
@@ -207,7 +207,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   public synchronized void keys(List<EncryptionKey> keys) {
     encryption.keys(keys);
     if (now.view().networks().values().stream().anyMatch(state -> state.shape().encrypted())) {
-      var _ = follow();
+      var unused = follow();
     }
   }
 
@@ -340,7 +340,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
                 other -> other.isHost() && other.sameFamily(dataPath) && !other.equals(dataPath))
             .findFirst()
             .orElse(dataPath);
-    return underlays.computeIfAbsent(List.of(dataPath, peer), _ -> Underlay.find(dataPath, peer));
+    return underlays.computeIfAbsent(List.of(dataPath, peer), key -> Underlay.find(dataPath, peer));
   }
 
   private IpAddress dataPath() {
@@ -399,7 +399,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   @Override
   public synchronized void unplug(String network, Ipv4 address, String suffix) {
     if (cables.remove(network, address, suffix)) {
-      var _ = follow();
+      var unused = follow();
     }
   }
 
@@ -425,7 +425,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   @Override
   public synchronized void revoke(String network, Ipv4 address) {
     if (locals.remove(address) != null) {
-      var _ = follow();
+      var unused = follow();
     }
   }
 

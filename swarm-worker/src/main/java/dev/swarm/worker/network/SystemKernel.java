@@ -125,7 +125,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
         nftEvents = Optional.of(new NftEvents(changed));
       }
       return nftEvents.isPresent();
-    } catch (IOException _) {
+    } catch (IOException e) {
       return false;
     }
   }
@@ -150,7 +150,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   @Override
   public String probe() {
     try {
-      var _ = settings();
+      var unused = settings();
       ProcessResult processResult = programs.run(List.of("nft", "-c", "-f", "-"), PROBE);
       if (!processResult.succeeded()) {
         return "nft " + processResult.failure();

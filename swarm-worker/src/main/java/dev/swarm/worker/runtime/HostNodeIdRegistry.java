@@ -41,7 +41,8 @@ final class HostNodeIdRegistry {
     }
 
     void setDataDir(Path dataDir) throws IOException {
-      var _ = channel.truncate(0).write(ByteBuffer.wrap(dataDir.toString().getBytes(UTF_8)), 0);
+      var unused =
+          channel.truncate(0).write(ByteBuffer.wrap(dataDir.toString().getBytes(UTF_8)), 0);
     }
 
     void delete() throws IOException {

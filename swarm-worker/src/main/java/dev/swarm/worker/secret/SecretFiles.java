@@ -45,7 +45,7 @@ public final class SecretFiles {
   private final Predicate<Path> isInMemory;
 
   public SecretFiles(Path root) {
-    this(List.of(root), _ -> true);
+    this(List.of(root), path -> true);
   }
 
   /** Writes below the first of {@code roots} that is in memory at the time, or else the last. */

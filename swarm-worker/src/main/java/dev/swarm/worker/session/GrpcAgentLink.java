@@ -123,7 +123,7 @@ public final class GrpcAgentLink implements AgentLink {
     ManagedChannel channel = fresh.get();
     CompletableFuture<HeartbeatResponse> reply =
         unary(channel, DispatcherGrpc.getHeartbeatMethod(), request, BEAT_TIMEOUT_MILLIS);
-    var _ = reply.whenComplete((response, error) -> channel.shutdownNow());
+    var unused = reply.whenComplete((response, error) -> channel.shutdownNow());
     return reply;
   }
 
@@ -197,7 +197,7 @@ public final class GrpcAgentLink implements AgentLink {
   @Override
   public BlobReader readBlobs() {
     ManagedChannel channel = fresh.get();
-    Context.CancellationListener end = _ -> channel.shutdownNow();
+    Context.CancellationListener end = context -> channel.shutdownNow();
     execs.addListener(end, Runnable::run);
     return new BlobReader() {
       @Override

@@ -29,7 +29,7 @@ public final class ImageHandlers {
                 InspectImagesResponse.getDefaultInstance()));
     requests.register(
         ImageRequests.LIST,
-        _ -> ask(engine, ImageStore::listImages, NodeImages.getDefaultInstance()));
+        request -> ask(engine, ImageStore::listImages, NodeImages.getDefaultInstance()));
     requests.register(
         ImageRequests.REMOVE,
         request ->

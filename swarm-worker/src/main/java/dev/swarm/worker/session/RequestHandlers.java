@@ -32,7 +32,7 @@ public final class RequestHandlers {
   /** Adds a handler. If its stage fails, the leader receives the exception's message. */
   public <Q extends Message, R extends Message> void register(
       AgentMethod<Q, R> method, Function<Q, CompletionStage<R>> handler) {
-    registerWithLink(method, (_, request) -> handler.apply(request));
+    registerWithLink(method, (link, request) -> handler.apply(request));
   }
 
   /** Adds a handler that also needs the connection on which the request arrived. */
@@ -49,10 +49,10 @@ public final class RequestHandlers {
         AgentAnswer.newBuilder().setSessionId(sessionId).setRequestId(request.getId());
     Handler handler = handlers.get(request.getMethod());
     if (handler == null) {
-      var _ = link.answer(answer.setUnknownMethod(true).build());
+      var unused = link.answer(answer.setUnknownMethod(true).build());
       return;
     }
-    var _ =
+    var unused =
         run(handler, link, request)
             .handle((result, failure) -> complete(answer, result, failure))
             .thenCompose(link::answer);

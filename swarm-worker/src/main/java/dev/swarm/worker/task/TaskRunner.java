@@ -335,7 +335,7 @@ final class TaskRunner {
    */
   private CompletionStage<Unit> stopped() {
     CompletionStage<Unit> stopped = begin(() -> engine.stop(task));
-    var _ =
+    var unused =
         stopped.thenRun(
             () ->
                 loop.execute(
@@ -432,7 +432,7 @@ final class TaskRunner {
    * does not delay the failure report.
    */
   private void sweep(int attempt) {
-    var _ =
+    var unused =
         loop.schedule(
             attempt == 0 ? Duration.ZERO : wait(attempt),
             () -> {

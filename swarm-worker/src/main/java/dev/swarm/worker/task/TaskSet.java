@@ -181,7 +181,7 @@ public final class TaskSet {
               "waiting for the removal of leftover containers that may use this task's ports or"
                   + " resources")
           .filter(
-              _ ->
+              unused ->
                   orphanContainerCleaner.mayRun()
                       && (task.getEndpoint().getPortsCount() > 0
                           || task.getSpec().getResources().hasReservations()));
@@ -401,7 +401,7 @@ public final class TaskSet {
           @Override
           public Optional<String> obstacleToStart(TaskRunner runner) {
             Optional<String> obstacle = volumeInUse(runner);
-            obstacle.ifPresent(_ -> waitingForVolumes.add(runner.task().getId()));
+            obstacle.ifPresent(unused -> waitingForVolumes.add(runner.task().getId()));
             return obstacle;
           }
         });

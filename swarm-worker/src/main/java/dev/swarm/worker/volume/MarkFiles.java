@@ -69,7 +69,7 @@ record MarkFiles(VolumeStore volumes) implements MarkStore {
         VolumeMark mark = VolumeMark.parseFrom(in.readNBytes(BYTES_MAX));
         return mark.getDataId() != 0
             ? Optional.of(mark)
-            : digest().filter(now -> now == mark.getImageFiles()).map(_ -> VolumeMarks.NONE);
+            : digest().filter(now -> now == mark.getImageFiles()).map(unused -> VolumeMarks.NONE);
       } catch (NoSuchFileException | InvalidProtocolBufferException e) {
         return Optional.empty();
       }

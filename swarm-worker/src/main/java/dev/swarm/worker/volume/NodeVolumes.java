@@ -67,7 +67,7 @@ final class NodeVolumes {
   /** Removes a volume, if it exists. */
   void remove(String name) throws IOException {
     if (store.find(name).isPresent()) {
-      requireUnused(name, _ -> true);
+      requireUnused(name, unused -> true);
       store.remove(name);
     }
   }
@@ -129,8 +129,8 @@ final class NodeVolumes {
       throw new IOException(
           "a volume of that name has other data; remove it with 'swarm volume rm' first");
     }
-    requireUnused(name, _ -> true);
-    return existing.filter(_ -> hasFiles);
+    requireUnused(name, unused -> true);
+    return existing.filter(volume -> hasFiles);
   }
 
   /**
@@ -139,7 +139,8 @@ final class NodeVolumes {
    * @param overwrites the mark of an old copy whose files the transfer starts with, if any
    */
   Staging stage(String name, long bytes, VolumeMark overwrites) throws IOException {
-    Optional<Volume> old = requireVacant(name, overwrites).filter(_ -> overwrites.getDataId() != 0);
+    Optional<Volume> old =
+        requireVacant(name, overwrites).filter(volume -> overwrites.getDataId() != 0);
     removeLeftovers();
     Staging staging = new Staging(name);
     try {

@@ -45,7 +45,7 @@ final class VolumeGuardEngine extends ForwardingEngine {
             () -> marks.beforeCreation(task.getVolumeClaimsList()), threads);
     return after(empty, task, () -> super.prepare(task, dependencies))
         .whenCompleteAsync(
-            (_, _) -> {
+            (unused, error) -> {
               if (empty.isCompletedExceptionally()) {
                 changed.run();
               } else {
@@ -62,7 +62,7 @@ final class VolumeGuardEngine extends ForwardingEngine {
     }
     return after(
         CompletableFuture.runAsync(() -> marks.beforeStart(task.getVolumeClaimsList()), threads)
-            .whenComplete((_, _) -> changed.run()),
+            .whenComplete((unused, error) -> changed.run()),
         task,
         () -> super.start(task));
   }
@@ -71,7 +71,7 @@ final class VolumeGuardEngine extends ForwardingEngine {
       CompletableFuture<?> check, Task task, Supplier<CompletionStage<Unit>> next) {
     checks.put(task.getId(), check);
     return check.thenComposeAsync(
-        _ ->
+        unused ->
             checks.remove(task.getId(), check)
                 ? next.get()
                 : CompletableFuture.failedStage(new EngineException("the task was stopped")),

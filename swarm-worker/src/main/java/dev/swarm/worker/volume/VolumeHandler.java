@@ -126,7 +126,7 @@ public final class VolumeHandler {
     StreamReceiver<VolumeFrame> call = link.attachVolume(stream);
     opened.complete(call);
     calls.add(call);
-    var _ = stream.ended().thenRun(() -> calls.remove(call));
+    var unused = stream.ended().thenRun(() -> calls.remove(call));
     call.next(VolumeFrame.newBuilder().setAttach(invitation.getTransferId()).build());
     threads.execute(() -> run(new VolumeTransfer(present, invitation, stream), call));
     return CompletableFuture.completedFuture(VolumeAnswer.getDefaultInstance());

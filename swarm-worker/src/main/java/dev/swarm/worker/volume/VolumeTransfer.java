@@ -81,10 +81,10 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
         sender.sendPass(out, false);
         out.close();
       }
-      volumes.requireUnused(name, _ -> true);
+      volumes.requireUnused(name, unused -> true);
       OutputStream out = leader.output();
       sender.sendPass(out, true);
-      volumes.requireUnused(name, _ -> true);
+      volumes.requireUnused(name, unused -> true);
       out.close();
     }
     if (invitation.getMarks()) {

@@ -50,13 +50,13 @@ class SimpleEngineTest {
 
   @Test
   void customEngineAcceptsOnlyTasksThatRequestItsRuntime() {
-    try (Engine engine = SimpleEngine.of("DEMO", _ -> {})) {
+    try (Engine engine = SimpleEngine.of("DEMO", context -> {})) {
       assertTrue(engine.runs(TASK.getSpec()));
       assertFalse(
           engine.runs(TaskSpec.newBuilder().setContainer(ContainerSpec.newBuilder()).build()));
       assertEquals("demo", join(engine.describe()).engine().getPlugins(0).getName());
     }
-    assertThrows(IllegalArgumentException.class, () -> SimpleEngine.of("not valid", _ -> {}));
+    assertThrows(IllegalArgumentException.class, () -> SimpleEngine.of("not valid", context -> {}));
   }
 
   @Test
@@ -80,7 +80,7 @@ class SimpleEngineTest {
   @Test
   void stopCompletesOnlyAfterTheTaskHasEnded() {
     CompletableFuture<Void> cleanedUp = new CompletableFuture<>();
-    try (Engine engine = SimpleEngine.of("demo", _ -> cleanedUp.join())) {
+    try (Engine engine = SimpleEngine.of("demo", context -> cleanedUp.join())) {
       join(engine.start(TASK));
       CompletableFuture<Unit> stopped = engine.stop(TASK).toCompletableFuture();
       assertFalse(stopped.isDone());
@@ -95,7 +95,7 @@ class SimpleEngineTest {
 
   @Test
   void closeInterruptsTasksAndRejectsNewOnes() {
-    Engine engine = SimpleEngine.of("demo", _ -> new CountDownLatch(1).await());
+    Engine engine = SimpleEngine.of("demo", context -> new CountDownLatch(1).await());
     join(engine.start(TASK));
     engine.close();
     assertEquals("the node's application shut down", join(engine.await(TASK)).failure());

@@ -78,8 +78,8 @@ class DeadPeerMonitorTest {
 
   private NetworkFollower start() {
     NetworkFollower started =
-        new NetworkFollower(plane, Optional.empty(), () -> "a", time, (_, _) -> {});
-    started.begin(_ -> {});
+        new NetworkFollower(plane, Optional.empty(), () -> "a", time, (unused, ignored) -> {});
+    started.begin(unused -> {});
     return started;
   }
 
@@ -112,7 +112,7 @@ class DeadPeerMonitorTest {
           new NetworkNode(
               id,
               Ipv4.of("192.168.0." + (i + 1)),
-              Optional.of(Ipv4.of("10.0.1." + (200 + i))).filter(_ -> !gossiped),
+              Optional.of(Ipv4.of("10.0.1." + (200 + i))).filter(unused -> !gossiped),
               i == 2));
     }
     Table.Builder<TaskId, NetworkEndpoint> endpoints =
@@ -197,7 +197,7 @@ class DeadPeerMonitorTest {
     follower.disconnected();
     time.pass(SEVERAL_ROUNDS);
 
-    follower.begin(_ -> {});
+    follower.begin(unused -> {});
     time.pass(SEVERAL_ROUNDS);
     assertEquals(Set.of("local"), serving());
 

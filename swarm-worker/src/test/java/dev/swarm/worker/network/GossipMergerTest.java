@@ -53,7 +53,7 @@ final class GossipMergerTest {
 
   private static final class FakeGossip implements Hearsay {
     private Set<Ipv4> partners = Set.of();
-    private Consumer<SortedMap<String, List<TableRow>>> heard = _ -> {};
+    private Consumer<SortedMap<String, List<TableRow>>> heard = sortedMap -> {};
 
     @Override
     public boolean listen(

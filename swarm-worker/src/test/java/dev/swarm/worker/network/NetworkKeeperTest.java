@@ -96,7 +96,7 @@ class NetworkKeeperTest {
 
   private void want(NetworkView view) {
     kernel.next = new DesiredKernel().of(view, FACTS);
-    var _ = keeper.want(view, FACTS).thenRun(() -> applied.add(view.index()));
+    var unused = keeper.want(view, FACTS).thenRun(() -> applied.add(view.index()));
   }
 
   @Test

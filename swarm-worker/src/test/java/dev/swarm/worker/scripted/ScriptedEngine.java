@@ -277,7 +277,7 @@ public final class ScriptedEngine implements Engine {
 
   private <T> CompletableFuture<T> after(long millis, Supplier<T> result) {
     CompletableFuture<T> future = new CompletableFuture<>();
-    var _ =
+    var unused =
         loop.schedule(
             Duration.ofMillis(millis),
             () -> {

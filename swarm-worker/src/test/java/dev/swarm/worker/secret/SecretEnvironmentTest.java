@@ -101,8 +101,8 @@ public final class SecretEnvironmentTest {
       var exit =
           engine
               .prepare(task, key("hush"))
-              .thenCompose(_ -> engine.start(task))
-              .thenCompose(_ -> engine.await(task));
+              .thenCompose(unused -> engine.start(task))
+              .thenCompose(unused -> engine.await(task));
       assertEquals("", exit.toCompletableFuture().join().failure());
     }
   }

@@ -79,12 +79,12 @@ class AgentInternalErrorRecoveryTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {AgentLink.class},
-                (_, _, _) -> (Cancellable) () -> {});
+                (unused, method, ignored) -> (Cancellable) () -> {});
     new Agent(
             time,
             time,
             new SplittableRandom(1),
-            _ -> unresponsive,
+            unused -> unresponsive,
             new Managers(List.of("192.0.2.1:2377")),
             () -> CompletableFuture.completedFuture(NodeDescription.getDefaultInstance()),
             new RecordingWork(),

@@ -31,7 +31,7 @@ final class UsageSamplerTest {
         sample(
             tasks ->
                 CompletableFuture.completedFuture(
-                    tasks.stream().collect(Collectors.toMap(Task::getId, _ -> halfACore()))));
+                    tasks.stream().collect(Collectors.toMap(Task::getId, task -> halfACore()))));
 
     assertEquals(
         Map.of("a", ResourceAmount.newBuilder().setNanoCpus(500_000_000).setMemoryBytes(7).build()),
@@ -40,10 +40,10 @@ final class UsageSamplerTest {
 
   @Test
   void engineThatHangsOrThrowsFailsTheSample() {
-    assertTrue(sample(_ -> new CompletableFuture<>()).isCompletedExceptionally());
+    assertTrue(sample(unused -> new CompletableFuture<>()).isCompletedExceptionally());
     assertTrue(
         sample(
-                _ -> {
+                unused -> {
                   throw new IllegalStateException("broken");
                 })
             .isCompletedExceptionally());

@@ -158,7 +158,7 @@ final class ClusterSpecValidator {
   private static Optional<Rejection> rescheduleDelay(Cluster old, Annotations labels) {
     return changed(old, labels, RescheduleDelay.LABEL)
         .flatMap(
-            _ ->
+            unused ->
                 level(old, FeatureLevel.VOLUMES, "a default for --reschedule-after")
                     .or(
                         () ->

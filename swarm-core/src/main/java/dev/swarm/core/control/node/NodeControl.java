@@ -138,7 +138,7 @@ public final class NodeControl {
    * alive requires force.
    */
   public static Decision<RemoveNodeResponse> remove(RemoveNodeRequest request) {
-    return remove(request, _ -> true);
+    return remove(request, id -> true);
   }
 
   /** Also removes a manager that is left over from a failed join, unless it {@code votes}. */
@@ -153,7 +153,7 @@ public final class NodeControl {
       boolean leftOver = RoleDecisions.isUnfinishedJoin(node) && !votes.test(node.id());
       return irremovable(node, request.getForce())
           .or(() -> request.getForce() ? Checks.OK : mayRunFencedTask(node, draft, context.now()))
-          .filter(_ -> !leftOver)
+          .filter(rejection -> !leftOver)
           .map(Verdict::<RemoveNodeResponse>reject)
           .orElseGet(
               () ->
@@ -169,7 +169,7 @@ public final class NodeControl {
       Optional<Node> node = draft.nodes().find(id).filter(RoleDecisions::isUnfinishedJoin);
       return Verdict.accept(
           node.map(found -> removal(found, draft, context)).orElse(List.of()),
-          _ -> node.isPresent());
+          snapshot -> node.isPresent());
     };
   }
 

@@ -302,7 +302,7 @@ public final class NodeDecisions {
                               completed.contains(task.id().value()) ? finished : interrupted),
                           Cause.Plain.NONE))
               .toList();
-      return Verdict.accept(changes, _ -> changes.size());
+      return Verdict.accept(changes, snapshot -> changes.size());
     };
   }
 

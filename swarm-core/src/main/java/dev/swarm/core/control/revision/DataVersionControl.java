@@ -51,7 +51,7 @@ public final class DataVersionControl {
   /** Makes a stored secret or config match a spec from a Compose file. Updates no service. */
   public static Decision<ApplyDataResponse> apply(ApplyDataRequest request) {
     if (!request.hasSecret() && !request.hasConfig()) {
-      return (_, _) ->
+      return (snapshot, context) ->
           Verdict.reject(Refuse.invalid("the spec of the secret or config is missing"));
     }
     PayloadType type = request.hasSecret() ? PayloadType.SECRET : PayloadType.CONFIG;
@@ -83,7 +83,9 @@ public final class DataVersionControl {
     if (!dryRun || old.filter(before -> before.id().equals(current.id())).isPresent()) {
       reply.setId(current.id());
     }
-    return dryRun ? Verdict.accept(List.of(), _ -> reply.build()) : staged.accept(reply.build());
+    return dryRun
+        ? Verdict.accept(List.of(), snapshot -> reply.build())
+        : staged.accept(reply.build());
   }
 
   private Optional<Rejection> edit(

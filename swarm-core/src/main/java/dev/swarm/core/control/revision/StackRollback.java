@@ -82,7 +82,7 @@ final class StackRollback {
   private void recordBaseline() {
     RevisionRecorder.interrupt(staged, stack, ServiceRollout.Outcome.ABORTED);
     StackRevision newest = RevisionRecorder.revisions(staged.snapshot(), stack).getLast();
-    var _ =
+    var unused =
         RevisionRecorder.record(
             staged,
             StackRevision.newBuilder()
@@ -123,9 +123,12 @@ final class StackRollback {
           .filter(owner -> other != step && PortHandover.blocks(owner, step.spec()))
           .ifPresent(
               owner -> {
-                var _ =
+                var unused =
                     staged.update(
-                        owner, PortHandover.release(owner, step.spec()), Origin.REVISION, _ -> {});
+                        owner,
+                        PortHandover.release(owner, step.spec()),
+                        Origin.REVISION,
+                        ignored -> {});
               });
     }
   }

@@ -51,7 +51,7 @@ public final class StagedChanges {
   /** Adds the changes of another request, or returns its rejection. */
   Optional<Rejection> run(Decision<?> decision) {
     try {
-      var _ = submit(decision);
+      var unused = submit(decision);
       return Checks.OK;
     } catch (Rejection.RejectedException e) {
       return Optional.of(e.rejection());
@@ -108,6 +108,6 @@ public final class StagedChanges {
   }
 
   <R> Verdict<R> accept(R reply) {
-    return Verdict.accept(changes, _ -> reply);
+    return Verdict.accept(changes, snapshot -> reply);
   }
 }

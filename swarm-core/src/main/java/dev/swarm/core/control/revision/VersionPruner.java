@@ -83,7 +83,7 @@ final class VersionPruner {
             reference ->
                 unused.computeIfPresent(
                     reference.id(),
-                    (_, version) -> version.dataVersion().getRevoked() ? version : null));
+                    (key, version) -> version.dataVersion().getRevoked() ? version : null));
   }
 
   private static void keepForTasks(

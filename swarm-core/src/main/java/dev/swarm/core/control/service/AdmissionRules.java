@@ -48,7 +48,7 @@ final class AdmissionRules {
         .state()
         .serviceNamed(name)
         .map(
-            _ ->
+            service ->
                 Refuse.exists(
                     "name conflicts with an existing object: service %s already exists"
                         .formatted(name)));

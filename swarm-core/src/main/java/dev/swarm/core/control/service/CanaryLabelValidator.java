@@ -78,7 +78,7 @@ final class CanaryLabelValidator {
     }
     return OnDisconnect.of(spec.getAnnotations())
         .map(
-            _ ->
+            onDisconnect ->
                 COUNT
                     + " cannot be used with --on-disconnect, which forbids a second copy of a task:"
                     + " set it to 0");

@@ -43,7 +43,7 @@ final class HostAddressValidator {
     ServiceSpec spec = field.requested();
     return field.check(
         PublishSettings::of,
-        _ ->
+        settings ->
             label(spec)
                 .or(() -> Checks.each(HostAddresses.ports(spec), port -> address(spec, port)))
                 .or(() -> distinct(HostAddresses.ports(spec))));
@@ -81,7 +81,7 @@ final class HostAddressValidator {
     }
     boolean ipv6 =
         Subnet.address(text)
-            .filter(_ -> !text.startsWith("["))
+            .filter(address -> !text.startsWith("["))
             .filter(address -> address instanceof Inet6Address && !address.isMulticastAddress())
             .isPresent();
     return Checks.refuseIf(

@@ -66,7 +66,7 @@ public final class JobControl {
                       .filter(run -> !id.isEmpty() && run.getRequestId().equals(id))
                       .findAny();
               if (started.isPresent()) {
-                return Verdict.accept(List.of(), _ -> started.get());
+                return Verdict.accept(List.of(), snapshot -> started.get());
               }
               Optional<String> obstacle = obstacle(draft, job);
               if (obstacle.isPresent()) {
@@ -74,7 +74,7 @@ public final class JobControl {
               }
               RunEditor runs = new RunEditor(draft, job, context.now());
               JobRun run = runs.queue(JobRun.newBuilder().setRequestId(id).build());
-              return Verdict.accept(List.of(runs.change(context.index())), _ -> run);
+              return Verdict.accept(List.of(runs.change(context.index())), snapshot -> run);
             });
   }
 
@@ -87,7 +87,7 @@ public final class JobControl {
         .or(
             () ->
                 JobRuns.active(job)
-                    .filter(_ -> Schedule.of(job.spec()).filter(Schedule::replaces).isEmpty())
+                    .filter(run -> Schedule.of(job.spec()).filter(Schedule::replaces).isEmpty())
                     .map(
                         run ->
                             "cannot run job %s: run %d has not ended; wait for it, or set --schedule-overlap replace"
@@ -121,6 +121,6 @@ public final class JobControl {
                     .toList())
             .setSuspended(Schedule.of(job.spec()).filter(Schedule::suspended).isPresent());
     JobRuns.next(job).map(Durations::toWire).ifPresent(list::setNextAt);
-    return Verdict.accept(List.of(), _ -> list.build());
+    return Verdict.accept(List.of(), unused -> list.build());
   }
 }

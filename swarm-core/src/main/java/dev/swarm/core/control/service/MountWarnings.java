@@ -33,7 +33,7 @@ public final class MountWarnings {
         update && rollback
             ? "--update-order stop-first and --rollback-order stop-first"
             : "--%s-order stop-first".formatted(update ? "update" : "rollback");
-    return written(spec, _ -> true)
+    return written(spec, mount -> true)
         .map(
             mounts ->
                 ("service %s uses the order start-first, so an old and a new task can write to %s"

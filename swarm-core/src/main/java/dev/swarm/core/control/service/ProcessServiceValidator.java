@@ -30,7 +30,7 @@ final class ProcessServiceValidator {
     SpecFieldChange<TaskSpec> task = spec.at(ServiceSpec::getTask);
     return spec.checkEach(
             all -> References.networks(all).toList(),
-            _ ->
+            unused ->
                 Checks.refuseIf(
                     true,
                     "the process runtime does not support networks: a process uses the network of"
@@ -47,7 +47,7 @@ final class ProcessServiceValidator {
         .or(
             () ->
                 task.check(
-                    all -> Optional.of(all.getLogDriver()).filter(_ -> all.hasLogDriver()),
+                    all -> Optional.of(all.getLogDriver()).filter(driver -> all.hasLogDriver()),
                     driver ->
                         Checks.refuseIf(
                             driver.isPresent(),

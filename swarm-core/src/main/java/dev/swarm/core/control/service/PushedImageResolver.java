@@ -125,7 +125,7 @@ public final class PushedImageResolver {
   static Optional<String> warning(Snapshot state, ServiceSpec spec) {
     String image = spec.getTask().getContainer().getImage();
     return find(state, StackLabel.of(spec.getAnnotations()), PushedReference.of(image))
-        .filter(_ -> !PushedReference.isPushed(image))
+        .filter(pushedImage -> !PushedReference.isPushed(image))
         .map(
             pushed ->
                 "service %s uses the registry's image %s: to use the pushed image of that name, write %s"

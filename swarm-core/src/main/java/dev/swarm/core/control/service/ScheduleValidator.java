@@ -56,7 +56,7 @@ final class ScheduleValidator {
 
   private static Optional<Rejection> parse(Map<String, String> labels) {
     try {
-      var _ = Schedule.parse(labels);
+      var unused = Schedule.parse(labels);
       return Checks.OK;
     } catch (IllegalArgumentException e) {
       return Optional.of(Refuse.invalid(String.valueOf(e.getMessage())));
@@ -71,7 +71,7 @@ final class ScheduleValidator {
     return new SpecFieldChange<>(spec, snapshot.services().find(self).map(Service::spec))
         .check(
             ScheduleValidator::labels,
-            _ ->
+            unused ->
                 Optional.of(
                     Refuse.precondition(
                         "a schedule requires feature level %d, and the cluster has level %d: upgrade all managers"

@@ -45,12 +45,12 @@ final class SchedulingLabelValidator {
             () ->
                 spec.check(
                     service -> PlacementRules.of(service.getAnnotations()),
-                    _ -> PlacementRuleValidator.check(requested.getAnnotations(), snapshot)));
+                    rules -> PlacementRuleValidator.check(requested.getAnnotations(), snapshot)));
   }
 
   private static Optional<Rejection> rule(SpecFieldChange<ServiceSpec> spec, String label) {
     return value(spec, label)
-        .check(_ -> refuse(PlacementRules.problem(spec.requested().getAnnotations(), label)));
+        .check(unused -> refuse(PlacementRules.problem(spec.requested().getAnnotations(), label)));
   }
 
   private static Optional<Rejection> option(

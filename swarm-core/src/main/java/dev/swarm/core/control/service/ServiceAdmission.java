@@ -173,7 +173,7 @@ public final class ServiceAdmission {
     Optional<ServiceSpec> behindCanaries =
         old.stable().isPresent() ? rollouts.behindCanaries() : fallback;
     rollouts
-        .store(outcomeOfOld(rollouts, made), behindCanaries.filter(_ -> onTrial))
+        .store(outcomeOfOld(rollouts, made), behindCanaries.filter(spec -> onTrial))
         .ifPresent(change::add);
     return outcome.service();
   }
@@ -241,7 +241,7 @@ public final class ServiceAdmission {
     // Scaling, or a change of labels, does not undo a user's pause.
     return old.updateStatus()
         .filter(UpdateStatus::getPausedOnRequest)
-        .filter(_ -> sameTasks && !change.spec().equals(old.spec()) && old.stable().isEmpty());
+        .filter(status -> sameTasks && !change.spec().equals(old.spec()) && old.stable().isEmpty());
   }
 
   private static boolean runsOnUpdate(Service service) {

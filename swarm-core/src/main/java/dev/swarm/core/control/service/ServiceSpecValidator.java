@@ -87,7 +87,7 @@ final class ServiceSpecValidator {
       String error) {
     return annotations.check(
         all -> Optional.ofNullable(all.getLabelsMap().get(key)),
-        _ -> Checks.refuseIf(!valid.test(annotations.requested()), error));
+        unused -> Checks.refuseIf(!valid.test(annotations.requested()), error));
   }
 
   private static Optional<Rejection> mode(ServiceSpec spec) {

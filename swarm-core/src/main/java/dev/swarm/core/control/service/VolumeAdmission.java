@@ -281,7 +281,7 @@ final class VolumeAdmission {
   private void store(NodeVolume copy) {
     Map<String, Departure> next = new HashMap<>(copy.departures());
     next.keySet().removeIf(name -> trial.serviceNamed(name).isEmpty());
-    next.compute(service.name(), (_, _) -> departures.get(copy.id()));
+    next.compute(service.name(), (key, departure) -> departures.get(copy.id()));
     if (!next.equals(copy.departures())) {
       change.add(new Change.Put<>(StoredKinds.VOLUMES, copy.withDepartures(next)));
     }

@@ -79,7 +79,7 @@ public final class TaskControl {
     // Tasks share their networks' messages, whose JSON the Engine API then finds by identity.
     Map<String, docker.swarmkit.v1.Network> converted = new HashMap<>();
     Function<Network, docker.swarmkit.v1.Network> networks =
-        network -> converted.computeIfAbsent(network.id(), _ -> ToWire.network(network));
+        network -> converted.computeIfAbsent(network.id(), key -> ToWire.network(network));
     candidates(snapshot, filters)
         .filter(task -> matches(task, filters))
         .filter(task -> !filters.getUpToDate() || isUpToDate(snapshot, task))

@@ -42,14 +42,15 @@ public final class InventoryControl {
 
   /** Records a node's volumes, and replies whether the swarm's feature level can store them. */
   public static Decision<Boolean> record(NodeId node, VolumeInventory inventory) {
-    return (draft, _) -> {
+    return (draft, context) -> {
       if (inventory.getMarksCount() > VolumeMarks.REPORTED_MAX) {
         return Verdict.reject(Refuse.invalid("the node reported too many volumes"));
       }
       boolean stored =
           draft.featureLevel() >= FeatureLevel.VOLUME_MARKS && draft.nodes().contains(node);
       return Verdict.accept(
-          stored ? new InventoryControl(draft, node).compare(inventory) : List.of(), _ -> stored);
+          stored ? new InventoryControl(draft, node).compare(inventory) : List.of(),
+          snapshot -> stored);
     };
   }
 

@@ -128,7 +128,7 @@ public final class VolumeChanges {
     List<Change> changes =
         copies.stream().filter(NodeVolume::isUnresolved).map(c -> put(c.resolved())).toList();
     String outcome = changes.isEmpty() ? "has nothing to resolve" : "keeps the data now in use";
-    return Verdict.accept(changes, _ -> "volume " + name + " " + outcome);
+    return Verdict.accept(changes, unused -> "volume " + name + " " + outcome);
   }
 
   private static Verdict<String> keep(
@@ -179,7 +179,7 @@ public final class VolumeChanges {
     String outcome = returning.isEmpty() ? "" : ", and its tasks restart there";
     return Verdict.accept(
         changes,
-        _ -> "volume %s keeps the data on node %s%s".formatted(name, node.name(), outcome));
+        unused -> "volume %s keeps the data on node %s%s".formatted(name, node.name(), outcome));
   }
 
   /**

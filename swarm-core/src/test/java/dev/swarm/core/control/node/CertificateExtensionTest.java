@@ -123,7 +123,7 @@ class CertificateExtensionTest {
 
   @Test
   void rotationToAnExternalCaLeavesTheOldKeyUsable() throws CredentialException {
-    var _ = rotation();
+    var unused = rotation();
     storeRoot();
     extendAfter(YEAR).withRoot(authority.root()).requireValidAt(start.plus(YEAR));
   }

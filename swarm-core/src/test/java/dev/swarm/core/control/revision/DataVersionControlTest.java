@@ -133,7 +133,7 @@ class DataVersionControlTest {
   void rotationUpdatesOnlyUsersAndKeepsTheirNameAndTarget() {
     createByHand("one");
     stack.put("web", stack.mount(SECRET, "db"));
-    stack.put("cache", _ -> {});
+    stack.put("cache", builder -> {});
     Service cache = api.service("cache");
     SecretReference before = api.service("web").spec().getTask().getContainer().getSecrets(0);
 
@@ -238,7 +238,7 @@ class DataVersionControlTest {
                 .withUpdateStatus(UpdateStatus.newBuilder().setState(state).build())));
 
     var rollback =
-        api.updateRequest("web", _ -> {}).toBuilder()
+        api.updateRequest("web", builder -> {}).toBuilder()
             .setRollback(UpdateServiceRequest.Rollback.PREVIOUS);
     String warnings =
         api.accept(ServiceControl.update(rollback.build())).getWarningsList().toString();

@@ -170,7 +170,7 @@ class RevisionProperties {
       Map<String, Content> expected =
           new TreeMap<>(recorded.getOrDefault(target.getNumber(), Map.of()));
       expected.replaceAll(
-          (_, old) ->
+          (key, old) ->
               !rotatedValues.contains(old.secret())
                   ? old
                   : new Content(old.image(), old.config(), currentSecret));

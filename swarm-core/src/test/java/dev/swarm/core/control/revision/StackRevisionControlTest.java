@@ -52,11 +52,11 @@ class StackRevisionControlTest {
 
   @Test
   void rollbackRestoresDigestsAndTheSetOfServices() {
-    stack.put("old", _ -> {});
-    stack.put("same", _ -> {});
+    stack.put("old", builder -> {});
+    stack.put("same", builder -> {});
     deploy(PINNED, true);
     stack.removeService("old");
-    stack.put("new", _ -> {});
+    stack.put("new", builder -> {});
     deploy("nginx:2", true);
     Service same = api.service("same");
 
@@ -252,9 +252,9 @@ class StackRevisionControlTest {
     Consumer<ServiceSpec.Builder> port =
         spec -> spec.getEndpointBuilder().addPorts(ControlApiFixture.port(80, 80));
     stack.put("a", port);
-    stack.put("b", _ -> {});
+    stack.put("b", builder -> {});
     stack.deployed(true);
-    stack.put("a", _ -> {});
+    stack.put("a", builder -> {});
     stack.put("b", port);
 
     stack.rollBack(1);
@@ -327,7 +327,7 @@ class StackRevisionControlTest {
 
   @Test
   void belowTheFeatureLevelRevisionsAreUnavailable() {
-    stack.put("web", _ -> {});
+    stack.put("web", builder -> {});
     stack.featureLevel(FeatureLevel.INVITATIONS);
     var record = StackRevisionControl.record(recordRequest(StackFixture.STACK));
     assertEquals(Rejection.Kind.UNIMPLEMENTED, api.reject(record).kind());

@@ -50,7 +50,7 @@ public final class DockerDirectoryException extends Exception {
   static DockerDirectoryException unreadable(Path path, IOException cause) {
     String detail =
         switch (cause) {
-          case AccessDeniedException _ -> "permission denied; run the swarm daemon as root";
+          case AccessDeniedException exception -> "permission denied; run the swarm daemon as root";
           case NoSuchFileException missing ->
               missing.getFile() + " was removed while it was being read; try again";
           default -> String.valueOf(cause.getMessage());

@@ -297,7 +297,7 @@ class DockerLogReplayTest {
 
     // A running manager is about to create the next segment.
     try (FileChannel file = FileChannel.open(tail(), StandardOpenOption.WRITE);
-        FileLock _ = file.lock()) {
+        FileLock ignored = file.lock()) {
       assertEquals(log.lastIndex(), read(dir).lastIndex());
     }
 

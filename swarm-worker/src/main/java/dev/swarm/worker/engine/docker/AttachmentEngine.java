@@ -96,7 +96,7 @@ public final class AttachmentEngine implements Engine {
     return async(networks::migrateLegacyBridges)
         .thenAccept(names -> legacyBridges = names)
         .orTimeout(DESCRIBE_SECONDS_MAX, TimeUnit.SECONDS)
-        .handle((_, _) -> offer());
+        .handle((unused, error) -> offer());
   }
 
   private EngineOffer offer() {
@@ -114,7 +114,7 @@ public final class AttachmentEngine implements Engine {
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
     AttachmentState mine = held(task.getId());
     CompletableFuture<ContainerNetwork> made = async(() -> networks.reserve(task));
-    var _ =
+    var unused =
         made.whenComplete(
             (place, error) -> {
               if (error == null) {
@@ -156,7 +156,7 @@ public final class AttachmentEngine implements Engine {
       checkAll();
     } else if (!held.isEmpty()) {
       // The event precedes the change in container lists, but an inspect waits for the change.
-      var _ =
+      var unused =
           async(() -> inspect(about.path("container").asText()))
               .thenAccept(
                   container -> {

@@ -113,7 +113,7 @@ final class ContainerCommand implements TaskCommand {
         }
       }
       // The engine forgets the exit code after some minutes, and the reader may take longer.
-      var _ = awaitExit();
+      var unused = awaitExit();
     } catch (IOException | RuntimeException e) {
       LOG.debug("cannot read a command's exit code in advance: {}", Reason.of(e));
     } catch (InterruptedException e) {
@@ -128,7 +128,7 @@ final class ContainerCommand implements TaskCommand {
   private boolean readAheadUnlessRunning(Executor threads) throws InterruptedException {
     CompletableFuture<Boolean> running =
         CompletableFuture.supplyAsync(() -> !hasExited(api.get(path + "/json")), threads)
-            .exceptionally(_ -> false);
+            .exceptionally(error -> false);
     Thread.sleep(LATE_ANSWER);
     return output.readAhead(() -> !running.getNow(false));
   }

@@ -28,7 +28,9 @@ final class ContainerProcess {
    */
   static Optional<ContainerProcess> find(long pid, String containerId) {
     // The handle comes first: it records the start time, which guards against PID reuse.
-    return ProcessHandle.of(pid).filter(_ -> isIn(pid, containerId)).map(ContainerProcess::new);
+    return ProcessHandle.of(pid)
+        .filter(handle -> isIn(pid, containerId))
+        .map(ContainerProcess::new);
   }
 
   private static boolean isIn(long pid, String containerId) {

@@ -41,7 +41,7 @@ record ContainerUsageReader(
     for (int i = 0; i < readers.length; i++) {
       readers[i] = calls.run(() -> readAll(waiting, deadline, readings));
     }
-    return CompletableFuture.allOf(readers).thenApply(_ -> readings);
+    return CompletableFuture.allOf(readers).thenApply(unused -> readings);
   }
 
   private Map<String, UsageReading> readAll(

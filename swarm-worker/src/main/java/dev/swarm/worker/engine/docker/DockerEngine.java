@@ -85,7 +85,7 @@ public final class DockerEngine implements Engine {
   private final ConcurrentHashMap<String, TaskHandle> handles = new ConcurrentHashMap<>();
   private volatile Optional<EngineOffer> known = Optional.empty();
   private volatile EngineSwarmMode swarmMode = EngineSwarmMode.INACTIVE;
-  private volatile Consumer<EngineSwarmMode> swarmModeListener = _ -> {};
+  private volatile Consumer<EngineSwarmMode> swarmModeListener = mode -> {};
 
   /** The lock is held only for short calls, never while waiting for a pull or an exit. */
   private static final class TaskHandle {
@@ -455,7 +455,7 @@ public final class DockerEngine implements Engine {
             : inspectedContainer.exit(task);
     // Clean up in the background: clients are routed to the task until its exit is reported. If the
     // cleanup fails, the task's removal repeats it.
-    var _ = CompletableFuture.runAsync(networks::removeUnused, executor);
+    var unused = CompletableFuture.runAsync(networks::removeUnused, executor);
     return exit;
   }
 
@@ -545,7 +545,8 @@ public final class DockerEngine implements Engine {
 
   private void watchVolumes(Runnable changed) {
     EngineEventReader events =
-        new EngineEventReader(api, DockerVolumeStore.EVENTS, changed, () -> {}, _ -> changed.run());
+        new EngineEventReader(
+            api, DockerVolumeStore.EVENTS, changed, () -> {}, node -> changed.run());
     Optional.ofNullable(volumeEvents.getAndSet(events)).ifPresent(EngineEventReader::close);
     events.start(executor);
   }

@@ -125,7 +125,7 @@ record DockerImageStore(
         response.putTasks(
             task,
             byId.computeIfAbsent(
-                id, _ -> find(id).orElseGet(() -> LocalImage.newBuilder().setId(id).build())));
+                id, key -> find(id).orElseGet(() -> LocalImage.newBuilder().setId(id).build())));
       }
     }
     return response.build();

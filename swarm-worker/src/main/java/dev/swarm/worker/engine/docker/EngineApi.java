@@ -90,7 +90,7 @@ public final class EngineApi implements AutoCloseable {
 
   /** Sends a GET, and returns the response headers with lower-case names. */
   public Map<String, String> headers(String path) {
-    return within(() -> headersOf(path), _ -> {});
+    return within(() -> headersOf(path), unused -> {});
   }
 
   private Map<String, String> headersOf(String path) {
@@ -135,7 +135,7 @@ public final class EngineApi implements AutoCloseable {
   }
 
   private JsonNode call(String method, String path, Map<String, String> headers, String json) {
-    return within(() -> reply(method, path, headers, json), _ -> {});
+    return within(() -> reply(method, path, headers, json), node -> {});
   }
 
   /**
@@ -174,7 +174,7 @@ public final class EngineApi implements AutoCloseable {
       throw new IllegalStateException(e.getCause());
     } finally {
       if (result.cancel(false)) {
-        var _ = caller.cancel(true);
+        var unused = caller.cancel(true);
       }
     }
   }
@@ -247,6 +247,6 @@ public final class EngineApi implements AutoCloseable {
 
   @Override
   public void close() {
-    var _ = callers.shutdownNow();
+    var unused = callers.shutdownNow();
   }
 }

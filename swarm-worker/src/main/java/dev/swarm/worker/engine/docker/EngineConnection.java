@@ -135,7 +135,7 @@ final class EngineConnection implements Closeable {
 
   void write(ByteBuffer bytes) throws IOException {
     while (bytes.hasRemaining()) {
-      var _ = channel.write(bytes);
+      var unused = channel.write(bytes);
     }
   }
 

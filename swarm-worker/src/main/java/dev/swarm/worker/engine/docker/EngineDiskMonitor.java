@@ -117,7 +117,7 @@ final class EngineDiskMonitor {
           .map(setting -> setting.group(1))
           .findFirst()
           .orElse(CONTAINERD_ROOT);
-    } catch (IOException _) {
+    } catch (IOException e) {
       return CONTAINERD_ROOT; // the file is optional
     }
   }

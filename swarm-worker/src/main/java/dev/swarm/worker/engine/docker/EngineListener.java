@@ -34,7 +34,7 @@ record EngineListener(Path descriptor, String target) {
           .flatMap(each -> targets.stream().map(target -> new EngineListener(each, target)))
           .filter(EngineListener::isOpen)
           .findFirst();
-    } catch (IOException | UncheckedIOException _) {
+    } catch (IOException | UncheckedIOException e) {
       return Optional.empty();
     }
   }
@@ -42,7 +42,7 @@ record EngineListener(Path descriptor, String target) {
   boolean isOpen() {
     try {
       return Files.readSymbolicLink(descriptor).toString().equals(target);
-    } catch (IOException _) {
+    } catch (IOException e) {
       return false;
     }
   }

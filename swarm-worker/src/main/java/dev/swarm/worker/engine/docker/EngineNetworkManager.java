@@ -76,7 +76,7 @@ final class EngineNetworkManager {
    */
   <T> T joining(Task task, Function<List<ContainerNetwork>, T> join) {
     if (!Places.of(task).isEmpty()) {
-      var _ = migrateLegacyBridges();
+      var unused = migrateLegacyBridges();
     }
     Lock lock = use.readLock();
     lock.lock();

@@ -62,7 +62,7 @@ final class ImagePullClient {
     while (true) {
       try {
         return request.get(STALL_CHECK_MILLIS, TimeUnit.MILLISECONDS);
-      } catch (TimeoutException _) {
+      } catch (TimeoutException e) {
         Optional<String> stall = progress.stall(clock.nanoTime(), anyAdvancedNanos);
         if (stall.isPresent()) {
           return Optional.of(new PullFailure(stall.get(), true));

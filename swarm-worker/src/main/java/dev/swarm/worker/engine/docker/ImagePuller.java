@@ -100,7 +100,7 @@ final class ImagePuller {
     }
     return CompletableFuture.allOf(pending.values().toArray(CompletableFuture[]::new))
         .thenApply(
-            _ -> {
+            unused -> {
               Map<String, Image> images = new LinkedHashMap<>();
               pending.forEach((name, image) -> images.put(name, image.join()));
               return new ResolvedTaskImages(images);

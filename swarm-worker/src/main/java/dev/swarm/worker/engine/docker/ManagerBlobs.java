@@ -71,7 +71,7 @@ final class ManagerBlobs implements Closeable {
   }
 
   private synchronized CompletionStage<BlobChunk> send(GetBlobRequest request) {
-    follow(session.get().filter(_ -> closed.getCount() > 0).orElse(null));
+    follow(session.get().filter(link -> closed.getCount() > 0).orElse(null));
     return reader != null
         ? reader.read(request)
         : CompletableFuture.failedFuture(

@@ -38,7 +38,10 @@ final class VolumeDescriptions {
     if (listing.isDone()) {
       listing = list.get().thenAccept(reply -> last = of(reply)).toCompletableFuture();
     }
-    return listing.handle((_, _) -> last).completeOnTimeout(last, 1, TimeUnit.SECONDS).join();
+    return listing
+        .handle((unused, error) -> last)
+        .completeOnTimeout(last, 1, TimeUnit.SECONDS)
+        .join();
   }
 
   static List<VolumeDescription> of(JsonNode reply) {

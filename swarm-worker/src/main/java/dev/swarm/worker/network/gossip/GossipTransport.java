@@ -186,7 +186,7 @@ final class GossipTransport implements AutoCloseable {
   }
 
   private void leaves(InetAddress from) {
-    openByHost.computeIfPresent(from, (_, count) -> count == 1 ? null : count - 1);
+    openByHost.computeIfPresent(from, (key, count) -> count == 1 ? null : count - 1);
     open.release();
   }
 
@@ -221,7 +221,7 @@ final class GossipTransport implements AutoCloseable {
     switch (sending) {
       case Sending.Datagram datagram -> {
         try {
-          var _ =
+          var unused =
               datagrams.send(
                   ByteBuffer.wrap(keys.get().seal(datagram.plain(), nonces.get())),
                   socketAddress(datagram.to()));

@@ -96,7 +96,7 @@ final class DnsListener implements AutoCloseable {
         byte[] message = new byte[buffer.flip().remaining()];
         buffer.get(message);
         switch (dnsQueryHandler.handle(network, address(from), message, Transport.UDP)) {
-          case Outcome.Ignore _ -> {}
+          case Outcome.Ignore ignore -> {}
           case Outcome.Reply(byte[] reply) -> send(reply, from);
           case Outcome.Forward forward -> askOthers(forward, from);
         }
@@ -167,7 +167,7 @@ final class DnsListener implements AutoCloseable {
       while (true) {
         byte[] message = DnsTcpFraming.read(in, DnsQuery.BYTES_MAX);
         switch (dnsQueryHandler.handle(network, from, message, Transport.TCP)) {
-          case Outcome.Ignore _ -> {
+          case Outcome.Ignore ignore -> {
             return;
           }
           case Outcome.Reply(byte[] reply) -> out.write(DnsTcpFraming.framed(reply));

@@ -74,7 +74,7 @@ final class DnsQueryHandler {
   /** Decides whether to answer, forward or ignore a DNS message. Does not block. */
   Outcome handle(String network, Ipv4 asking, byte[] message, Transport transport) {
     return switch (DnsQuery.read(message)) {
-      case ParseResult.Nothing _ -> new Outcome.Ignore();
+      case ParseResult.Nothing nothing -> new Outcome.Ignore();
       case ParseResult.Refused(byte[] reply) -> new Outcome.Reply(reply);
       case ParseResult.Asked(DnsQuery dnsQuery) -> answer(network, asking, dnsQuery, transport);
     };

@@ -31,9 +31,9 @@ final class DnsResponseEncoder {
               .map(target -> records(query, DnsWire.TYPE_PTR, List.of(target), bytesMax))
               // The name is not valid in DNS, so the address has no PTR record.
               .orElseGet(() -> withoutRecords(query, DnsWire.NXDOMAIN));
-      case Answer.NoRecords _ -> withoutRecords(query, DnsWire.NOERROR);
-      case Answer.Stranger _ -> withoutRecords(query, DnsWire.REFUSED);
-      case Answer.Elsewhere _ -> withoutRecords(query, DnsWire.REFUSED);
+      case Answer.NoRecords noRecords -> withoutRecords(query, DnsWire.NOERROR);
+      case Answer.Stranger stranger -> withoutRecords(query, DnsWire.REFUSED);
+      case Answer.Elsewhere elsewhere -> withoutRecords(query, DnsWire.REFUSED);
     };
   }
 

@@ -124,7 +124,7 @@ public final class HostsFile {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
       while (bytes.hasRemaining()) {
-        var _ = channel.write(bytes);
+        var unused = channel.write(bytes);
       }
       channel.truncate(bytes.limit());
     }

@@ -150,7 +150,7 @@ public final class InnerResolvers implements Latecomers {
       DnsQueryHandler dnsQueryHandler =
           new DnsQueryHandler(
               this::answer,
-              _ -> ENGINES_RESOLVER,
+              unused -> ENGINES_RESOLVER,
               new DnsForwarder(this, random, ENGINE_TIMEOUT),
               random);
       dnsListener =

@@ -44,7 +44,7 @@ final class NetworkDriver {
       throw new PluginCallException("swarm networks require IPv4: remove --ipv4=false");
     }
     String gateway = call.option(EngineNetwork.GATEWAY);
-    var _ =
+    var unused =
         networks
             .await()
             .put(

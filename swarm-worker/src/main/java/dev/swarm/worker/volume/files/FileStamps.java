@@ -84,7 +84,7 @@ final class FileStamps implements AutoCloseable {
       flushed = clock.instant();
       root.syncFileSystem();
       return true;
-    } catch (Linux.Failure _) {
+    } catch (Linux.Failure e) {
       return false; // a volume must be able to leave a disk that fails writes
     }
   }
@@ -120,7 +120,7 @@ final class FileStamps implements AutoCloseable {
     try {
       file.syncData();
       return true;
-    } catch (Linux.Failure _) {
+    } catch (Linux.Failure e) {
       return false;
     }
   }

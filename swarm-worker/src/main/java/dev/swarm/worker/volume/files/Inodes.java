@@ -27,7 +27,7 @@ public record Inodes(long free, long total) {
       long result = linux.call(Linux.Call.STATFS, path, linux.bufferAddress, 0, 0, 0);
       long free = linux.buffer.getLong(F_FFREE); // -1 on some network filesystems
       return result < 0 || free < 0 ? UNKNOWN : new Inodes(free, linux.buffer.getLong(F_FILES));
-    } catch (IOException _) {
+    } catch (IOException e) {
       return UNKNOWN;
     }
   }

@@ -61,7 +61,7 @@ final class PaxAttributes {
                   new String(Base64.getDecoder().decode(value), ISO_8859_1));
             }
           });
-    } catch (IllegalArgumentException _) {
+    } catch (IllegalArgumentException e) {
       throw TarHeader.malformed(Entry.quote(file) + " has a damaged extended attribute");
     }
     return xattrs;

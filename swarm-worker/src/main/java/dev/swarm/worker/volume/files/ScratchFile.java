@@ -72,7 +72,7 @@ final class ScratchFile implements AutoCloseable {
   public void close() {
     try {
       channel.close();
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       // The content is no longer needed.
     }
   }

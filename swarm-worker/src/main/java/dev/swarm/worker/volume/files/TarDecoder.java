@@ -302,7 +302,7 @@ final class TarDecoder {
       if (number >= 0) {
         return number;
       }
-    } catch (NumberFormatException _) {
+    } catch (NumberFormatException ignored) {
       // The exception's message would repeat the untrusted text.
     }
     throw TarHeader.malformed("an extended header has a missing or invalid number");

@@ -36,7 +36,7 @@ final class TreeWriter implements AutoCloseable {
   static TreeWriter open(Path emptyDirectory, Path scratchDirectory) throws IOException {
     try (Descriptor root = Descriptor.root(emptyDirectory)) {
       root.list(
-          _ -> {
+          unused -> {
             throw new IOException("cannot write to " + emptyDirectory + ": it is not empty");
           });
     }
@@ -189,7 +189,7 @@ final class TreeWriter implements AutoCloseable {
       parent.unlink(name, false);
     }
     if (entry.kind() == Kind.DIRECTORY) {
-      var _ = parent.makeDirectory(name);
+      var unused = parent.makeDirectory(name);
       return;
     }
     if (entry.kind() == Kind.SYMLINK) {

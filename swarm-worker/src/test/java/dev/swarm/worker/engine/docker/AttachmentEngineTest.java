@@ -88,17 +88,17 @@ class AttachmentEngineTest {
     docker.answer =
         request -> Optional.of(Reply.ok(request.is("GET", "/networks") ? former : "[]"));
 
-    var _ = done(places.prepare(attachment(), AssignmentSet.EMPTY));
+    var unused = done(places.prepare(attachment(), AssignmentSet.EMPTY));
 
     assertEquals("x-nx", done(places.place("t1")).network());
   }
 
   @Test
   void networkIsKeptWhileAttachmentReservesIt() {
-    var _ = done(places.prepare(attachment(), AssignmentSet.EMPTY));
-    var _ = tasks.remove("another").toCompletableFuture().join();
+    var unused = done(places.prepare(attachment(), AssignmentSet.EMPTY));
+    var ignored = tasks.remove("another").toCompletableFuture().join();
     assertEquals(List.of(), removedNetworks());
-    var _ = places.remove("t1").toCompletableFuture().join();
+    var unusedRemoval = places.remove("t1").toCompletableFuture().join();
     assertEquals(List.of("/networks/b1"), removedNetworks());
   }
 
@@ -121,7 +121,7 @@ class AttachmentEngineTest {
     assertFalse(over.isDone(), "its address would be given to another");
 
     docker.answer = this::answer;
-    var _ = done(places.await(attachment()));
+    var unused = done(places.await(attachment()));
   }
 
   private static Task bridgeAttachment(String id) {
@@ -143,7 +143,7 @@ class AttachmentEngineTest {
   @Test
   void stoppingABridgeAttachmentDisconnectsNoContainer() {
     listContainers("[{\"Id\": \"c2\", \"NetworkSettings\": {\"Networks\": {\"x\": {}}}}]");
-    var _ = done(places.stop(bridgeAttachment("t1")));
+    var unused = done(places.stop(bridgeAttachment("t1")));
     assertFalse(docker.requests.stream().anyMatch(request -> request.is("POST", "/networks/")));
   }
 
@@ -158,7 +158,7 @@ class AttachmentEngineTest {
     assertFalse(first.isDone());
 
     listContainers("[{\"Id\": \"c2\", \"Labels\": {\"com.docker.swarm.task.id\": \"web\"}}]");
-    var _ = done(places.await(bridgeAttachment("t1")));
+    var unused = done(places.await(bridgeAttachment("t1")));
   }
 
   /** Triggers enough further checks that earlier replies have been processed. */
@@ -173,7 +173,7 @@ class AttachmentEngineTest {
             }
             return answer.apply(request);
           };
-      var _ = places.await(attachment());
+      var unused = places.await(attachment());
       CompletableFuture.anyOf(listed, over).join();
     }
     docker.answer = answer;

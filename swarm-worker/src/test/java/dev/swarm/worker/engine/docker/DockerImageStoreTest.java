@@ -38,7 +38,7 @@ final class DockerImageStoreTest {
             new TaskContainerClient(api),
             new ImageInventory(api, new EngineDiskMonitor(), new MemoryDisk(), new SystemClock()),
             new EngineCallRunner(Runnable::run),
-            _ -> {});
+            unused -> {});
   }
 
   @AfterEach

@@ -160,7 +160,7 @@ final class FakeDocker implements AutoCloseable {
   private static void write(SocketChannel connection, String text) throws IOException {
     ByteBuffer out = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     while (out.hasRemaining()) {
-      var _ = connection.write(out);
+      var unused = connection.write(out);
     }
   }
 

@@ -107,7 +107,7 @@ final class ImageInventoryTest {
   }
 
   private void tag(String id, String tag) {
-    images.computeIfAbsent(id, _ -> new CopyOnWriteArrayList<>()).add(tag);
+    images.computeIfAbsent(id, key -> new CopyOnWriteArrayList<>()).add(tag);
   }
 
   private void pull(String tag) {

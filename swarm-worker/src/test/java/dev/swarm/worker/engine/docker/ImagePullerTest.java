@@ -63,7 +63,7 @@ class ImagePullerTest {
   private FakeDocker docker;
   private DockerEngine engine;
   private int tasks;
-  private volatile Function<Request, Reply> registry = _ -> PULLED;
+  private volatile Function<Request, Reply> registry = request -> PULLED;
   private volatile boolean local;
   private volatile String images = "[]";
 
@@ -148,7 +148,7 @@ class ImagePullerTest {
   void aPushedImageIsReachedOnlyByItsPushedName() {
     String name = "127.0.0.1:40000/pushed.swarm/app@" + DIGEST;
     String details = "{\"RepoDigests\":[\"" + name + "\"]}";
-    registry = _ -> DENIED;
+    registry = request -> DENIED;
     String ofUnknownId = rejection("abababab");
     images = "[" + details + "]";
     docker.answer =
@@ -204,7 +204,7 @@ class ImagePullerTest {
 
   private CompletableFuture<Unit> prepareWithSlowRegistry(Duration wait) {
     registry =
-        _ -> {
+        request -> {
           asked.complete(null);
           return slowReply.join();
         };
@@ -221,14 +221,14 @@ class ImagePullerTest {
         "{\"error\":\"toomanyrequests: rate limit\"}"
       })
   void anErrorInTheProgressStreamRejectsTheTaskWithItsReason(String error) {
-    registry = _ -> Reply.ok("{\"status\":\"Pulling from app\"}\n" + error);
+    registry = request -> Reply.ok("{\"status\":\"Pulling from app\"}\n" + error);
     assertEquals(
         "pull failed: toomanyrequests: rate limit (image r.example/app:1)", rejection(IMAGE));
   }
 
   @Test
   void pullErrorStatusRejectsTaskWithErrorMessage() {
-    registry = _ -> DENIED;
+    registry = request -> DENIED;
     assertEquals("pull failed: unauthorized: expired (image r.example/app:1)", rejection(IMAGE));
     assertEquals(List.of("stored"), pulls(), "the node has no credentials for this registry");
   }
@@ -308,7 +308,7 @@ class ImagePullerTest {
   @Test
   void localImageFallbackWarningIsRepeatedWhenTaskStarts() {
     local = true;
-    registry = _ -> DENIED;
+    registry = request -> DENIED;
     Task.Builder task = task(IMAGE);
     List<String> warnings = prepare(task).join().warnings();
     assertEquals(1, warnings.size());
@@ -318,9 +318,9 @@ class ImagePullerTest {
   @Test
   void failedPullIsNotRetriedUntilServiceUpdateOrFallbackExpiry() {
     local = true;
-    registry = _ -> DENIED;
+    registry = request -> DENIED;
     List<String> warnings = prepare(task(IMAGE)).join().warnings();
-    registry = _ -> PULLED;
+    registry = request -> PULLED;
     assertEquals(warnings, prepare(task(IMAGE)).join().warnings());
     assertEquals(1, pulls().size());
 
@@ -344,7 +344,7 @@ class ImagePullerTest {
 
   @Test
   void failedPullByDigestUsesLocalImageWithSameDigest() {
-    registry = _ -> DENIED;
+    registry = request -> DENIED;
     images = "[{\"RepoDigests\":[\"r.example/app@sha256:" + "cd".repeat(32) + "\"]}]";
     assertTrue(rejection(IMAGE + "@" + DIGEST).startsWith("pull failed: unauthorized"));
 
@@ -368,18 +368,18 @@ class ImagePullerTest {
   @Test
   void pullFallsBackToNodeCredentialsOnlyIfTheirRegistryDeniesAccess() throws IOException {
     nodeConfig("{'auths':{'r.example':{'username':'node','password':'node-secret'}}}");
-    registry = _ -> DENIED;
+    registry = request -> DENIED;
     rejection("other.example/app:1");
-    registry = _ -> new Reply(500, "{\"message\":\"dial tcp 10.0.0.1:443: i/o timeout\"}");
+    registry = request -> new Reply(500, "{\"message\":\"dial tcp 10.0.0.1:443: i/o timeout\"}");
     rejection(IMAGE);
-    registry = _ -> PULLED;
+    registry = request -> PULLED;
     prepare(task(IMAGE)).join();
     assertEquals(List.of("stored", "stored", "stored"), pulls());
   }
 
   @Test
   void errorOfFailedPullAndRetryDoesNotLeakCredentials() throws IOException {
-    registry = _ -> DENIED;
+    registry = request -> DENIED;
     nodeConfig("{'auths':{'r.example':{'username':'node','password':'node-secret'}}}");
     assertEquals(
         "pull failed: unauthorized: expired; with the node's credentials: unauthorized: expired"

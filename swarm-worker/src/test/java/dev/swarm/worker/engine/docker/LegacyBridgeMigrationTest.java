@@ -104,7 +104,8 @@ class LegacyBridgeMigrationTest {
     overlay.setId("nx").getSpecBuilder().getAnnotationsBuilder().setName("back");
     overlay.getDriverStateBuilder().setName("overlay");
 
-    var _ = attachments.prepare(task.build(), AssignmentSet.EMPTY).toCompletableFuture().join();
+    var unused =
+        attachments.prepare(task.build(), AssignmentSet.EMPTY).toCompletableFuture().join();
 
     assertEquals(
         List.of("back swarm"),

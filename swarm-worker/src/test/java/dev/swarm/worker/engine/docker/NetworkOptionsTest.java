@@ -47,7 +47,7 @@ class NetworkOptionsTest {
     docker = new FakeDocker(directory);
     docker.answer = request -> Optional.of(Reply.ok(answer(request)));
     api = new EngineApi(docker.address());
-    networks = new EngineNetworkManager(api, () -> "n1", _ -> Ipv4.parse("10.0.0.2"));
+    networks = new EngineNetworkManager(api, () -> "n1", unused -> Ipv4.parse("10.0.0.2"));
     task.getSpecBuilder().getContainerBuilder().setImage("busybox");
   }
 
@@ -96,7 +96,7 @@ class NetworkOptionsTest {
 
   private JsonNode create() {
     Task built = task.build();
-    var _ =
+    var unused =
         networks.joining(
             built, places -> new TaskContainerClient(api).create(built, List.of(), places));
     return posted("/containers/create").getLast();

@@ -36,7 +36,7 @@ class GossipTransportTest {
       new Keyring(List.of(ByteString.copyFromUtf8("sixteen bytes...")));
   private static final Exchange STATE = new Exchange(true, List.of(), ByteString.EMPTY);
 
-  private final ThreadEventLoop loop = new ThreadEventLoop("test", _ -> {});
+  private final ThreadEventLoop loop = new ThreadEventLoop("test", error -> {});
   private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
   private final InetAddress host = InetAddress.ofLiteral("127.0.0.1");
   private final MemberAddress address;

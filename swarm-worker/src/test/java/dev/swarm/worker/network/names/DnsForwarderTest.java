@@ -94,11 +94,11 @@ class DnsForwarderTest {
   @EnumSource(Transport.class)
   void nextServerIsTriedAfterAnErrorOrTimeout(Transport transport) throws Exception {
     InetSocketAddress nobody;
-    try (FakeDnsServer gone = new FakeDnsServer(_ -> Optional.empty())) {
+    try (FakeDnsServer gone = new FakeDnsServer(bytes -> Optional.empty())) {
       nobody = gone.address();
     }
     try (FakeDnsServer failing = new FakeDnsServer(DnsForwarderTest::failing);
-        FakeDnsServer silent = new FakeDnsServer(_ -> Optional.empty());
+        FakeDnsServer silent = new FakeDnsServer(bytes -> Optional.empty());
         FakeDnsServer good =
             new FakeDnsServer(query -> Optional.of(DnsMessages.answer(query, "192.0.2.2")))) {
       assertEquals(
@@ -128,7 +128,7 @@ class DnsForwarderTest {
             DnsMessages.answer(DnsMessages.query("other.org", Type.A), "192.0.2.3"),
             QUERY);
     for (byte[] reply : wrong) {
-      try (FakeDnsServer server = new FakeDnsServer(_ -> Optional.of(reply))) {
+      try (FakeDnsServer server = new FakeDnsServer(bytes -> Optional.of(reply))) {
         assertEquals(Rcode.SERVFAIL, ask(Transport.TCP, server).getRcode());
       }
     }

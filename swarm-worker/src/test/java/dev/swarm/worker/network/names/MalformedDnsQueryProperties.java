@@ -96,7 +96,9 @@ class MalformedDnsQueryProperties {
     return new DnsQueryHandler(
         () -> names,
         new UpstreamSelector(
-            (_, _) -> List.of(), new DnsDefaults(NOTHING, NOTHING, new VirtualTime()), _ -> false),
+            (unused, ignored) -> List.of(),
+            new DnsDefaults(NOTHING, NOTHING, new VirtualTime()),
+            unused -> false),
         new DnsForwarder(DnsForwarderTest.SOCKET_OPENER, random, Duration.ZERO),
         random);
   }
@@ -105,7 +107,7 @@ class MalformedDnsQueryProperties {
     Outcome outcome = dnsQueryHandler.handle("network1", asking, message, Transport.UDP);
     byte[] reply =
         switch (outcome) {
-          case Outcome.Ignore _ -> new byte[0];
+          case Outcome.Ignore ignore -> new byte[0];
           case Outcome.Reply(byte[] bytes) -> bytes;
           case Outcome.Forward forward -> dnsQueryHandler.forward(forward);
         };

@@ -101,7 +101,7 @@ class OverlayConnectivityCheckerTest {
 
   @Test
   void warningForABlockedEncryptedNetworkMentionsIpsecEsp() throws Exception {
-    try (FakeDnsServer resolver = new FakeDnsServer(_ -> Optional.empty())) {
+    try (FakeDnsServer resolver = new FakeDnsServer(bytes -> Optional.empty())) {
       OverlayConnectivityChecker check = check(resolver);
       for (int look = 1; look < OverlayConnectivityChecker.MISSES; look++) {
         assertEquals(List.of(), check.probeRound(around(true)));

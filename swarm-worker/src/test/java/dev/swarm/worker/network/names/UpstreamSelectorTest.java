@@ -43,7 +43,8 @@ class UpstreamSelectorTest {
             /* ingress= */ false,
             internal);
     return new UpstreamSelector(
-            ConfiguredServers.from((_, _) -> List.of(own), (_, _) -> namespace),
+            ConfiguredServers.from(
+                (unused, ignored) -> List.of(own), (unused, ignored) -> namespace),
             new DnsDefaults(proc.directory(), directory.resolve("resolv.conf"), new VirtualTime()),
             RESOLVER::equals)
         .of(new Elsewhere("overlay", Ipv4.of("10.0.1.5"), List.of(shape))).stream()
@@ -53,7 +54,7 @@ class UpstreamSelectorTest {
                         + " from "
                         + server
                             .container()
-                            .map(_ -> "container")
+                            .map(path -> "container")
                             .or(server::network)
                             .orElse("host"))
             .toList();

@@ -51,7 +51,7 @@ class MalformedInputTest {
   private static Path target(Path descriptor) {
     try {
       return Files.readSymbolicLink(descriptor);
-    } catch (IOException _) {
+    } catch (IOException e) {
       return descriptor; // another thread has closed it
     }
   }
@@ -215,7 +215,7 @@ class MalformedInputTest {
         TestTrees.directory(work),
         work,
         TreeWalker.Tolerance.NONE,
-        (_, source) -> {
+        (unused, source) -> {
           for (Entry entry : entries) {
             encoder.add(entry, source);
           }

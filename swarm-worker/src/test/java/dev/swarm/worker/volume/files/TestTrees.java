@@ -77,7 +77,7 @@ final class TestTrees {
         root,
         ScratchFile.defaultDirectory(),
         TreeWalker.Tolerance.NONE,
-        (entry, _) -> xattrs.put(entry.path(), entry.xattrs()));
+        (entry, source) -> xattrs.put(entry.path(), entry.xattrs()));
     return xattrs;
   }
 

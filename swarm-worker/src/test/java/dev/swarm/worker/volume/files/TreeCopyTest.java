@@ -217,7 +217,8 @@ class TreeCopyTest {
       Files.createLink(volume.resolve(i + "x".repeat(250)), file);
     }
     List<String> names = new ArrayList<>();
-    TreeWalker.walk(volume, work, TreeWalker.Tolerance.NONE, (entry, _) -> names.add(entry.path()));
+    TreeWalker.walk(
+        volume, work, TreeWalker.Tolerance.NONE, (entry, source) -> names.add(entry.path()));
     assertEquals(
         TestTrees.list(volume).stream().map(path -> volume.relativize(path).toString()).toList(),
         names);
@@ -255,7 +256,7 @@ class TreeCopyTest {
         volume,
         work,
         TreeWalker.Tolerance.REMOVED,
-        (entry, _) -> {
+        (entry, source) -> {
           seen.add(entry.path() + " " + (entry.kind() == Kind.FILE ? entry.size() : entry.kind()));
           if (entry.path().equals("d/a")) {
             Files.move(directory, volume.resolve("moved"));
