@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>swarm.cli</module.name>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Only the libraries are published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- As Debian names it; the runtime in the packages is that of the machine that builds. -->

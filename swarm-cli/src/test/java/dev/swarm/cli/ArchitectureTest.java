@@ -50,7 +50,7 @@ class ArchitectureTest {
   /** For each core package, the other core packages that it may use. */
   private static final Map<String, Set<String>> CORE =
       Map.ofEntries(
-          Map.entry("constraint", Set.of()),
+          Map.entry("constraint", Set.of("net")),
           Map.entry("access", Set.of()),
           Map.entry(
               "user",
@@ -108,7 +108,7 @@ class ArchitectureTest {
           Map.entry("schedule", Set.of("model", "spec", "store")),
           Map.entry("sim", Set.of("port")),
           Map.entry("store", Set.of("constraint", "model", "spec", "template", "wire")),
-          Map.entry("network", Set.of("model", "spec", "store", "template")),
+          Map.entry("network", Set.of("model", "net", "spec", "store", "template")),
           Map.entry("kernel", Set.of("model", "network", "store")),
           Map.entry("gossip", Set.of("model", "network", "store")),
           Map.entry("names", Set.of("model", "network", "store")),
@@ -303,7 +303,7 @@ class ArchitectureTest {
           Map.entry("net", Set.of()),
           Map.entry("retry", Set.of()),
           Map.entry("text", Set.of()),
-          Map.entry("pki", Set.of("port")));
+          Map.entry("pki", Set.of("net", "port")));
 
   /** For each subpackage of core.control, the sibling packages that it may use. */
   private static final Map<String, Set<String>> CONTROL =
@@ -351,6 +351,7 @@ class ArchitectureTest {
           "dev.swarm.worker.network.NftEvents", // blocks in a system call
           "dev.swarm.host.ThreadEventLoop",
           "dev.swarm.host.image.SelectiveExport", // the IDs of uploads
+          "dev.swarm.host.registry.ImageLookups", // blocks on registries
           "dev.swarm.manager.raft.ApplyLoop", // the Raft log's apply thread
           "dev.swarm.manager.raft.RaftExecutors", // the Raft library's threads
           "dev.swarm.worker.engine.docker.DockerEngine", // blocking calls of the engine's client

@@ -128,7 +128,9 @@ class InProcessTasksTest {
     Process jvm =
         EmbeddedNodes.childJvm(Occupied.class, "" + directory).redirectOutput(log.toFile()).start();
     try {
-      assertTrue(jvm.waitFor(EmbeddedNodes.TIMEOUT) && jvm.exitValue() == 0, Files.readString(log));
+      assertTrue(
+          jvm.waitFor(EmbeddedNodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS) && jvm.exitValue() == 0,
+          Files.readString(log));
     } finally {
       jvm.destroyForcibly().waitFor();
     }

@@ -138,7 +138,7 @@ public final class DeployControl {
       // A change holds the object's data. The next deploy detaches the objects that do not fit.
       if (!cluster.isFull()) {
         var unused =
-            cluster.submit((snapshot, context) -> Verdict.accept(List.of(detach), next -> true));
+            cluster.submit((snapshot, ignored) -> Verdict.accept(List.of(detach), next -> true));
       }
     }
     // The controller applies a stack whose changes need several Raft entries.

@@ -1,7 +1,6 @@
 package dev.swarm.core.net;
 
 import dev.swarm.core.PublicApi;
-import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 
@@ -117,12 +116,8 @@ public record HostPort(String host, int port) {
       return false;
     }
     int zone = host.indexOf('%');
-    try {
-      var unused = Inet6Address.ofLiteral(zone < 0 ? host : host.substring(0, zone));
-      return true;
-    } catch (IllegalArgumentException e) {
-      return false; // such as 127.0.0.1:2377:1, or an address of too many parts
-    }
+    // Not 127.0.0.1:2377:1, or an address of too many parts.
+    return IpLiteral.parse(zone < 0 ? host : host.substring(0, zone)).isPresent();
   }
 
   private static int nameEnd(String text) {

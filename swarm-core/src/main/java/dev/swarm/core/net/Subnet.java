@@ -36,14 +36,7 @@ public record Subnet(String text, BigInteger address, int bits, int width) {
   public static Optional<InetAddress> address(String text) {
     // Java would read 10.1 as 10.0.0.1, which users do not intend.
     boolean full = text.indexOf(':') >= 0 || text.chars().filter(c -> c == '.').count() == 3;
-    if (!full || text.indexOf('%') >= 0) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(InetAddress.ofLiteral(text));
-    } catch (IllegalArgumentException notAnAddress) {
-      return Optional.empty();
-    }
+    return full && text.indexOf('%') < 0 ? IpLiteral.parse(text) : Optional.empty();
   }
 
   private static int width(InetAddress address) {

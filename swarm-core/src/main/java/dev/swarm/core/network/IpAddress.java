@@ -1,7 +1,7 @@
 package dev.swarm.core.network;
 
 import dev.swarm.core.PublicApi;
-import java.net.Inet6Address;
+import dev.swarm.core.net.IpLiteral;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -25,11 +25,7 @@ public sealed interface IpAddress permits Ipv4, Ipv6 {
     if (text.startsWith("[") || text.contains("%")) {
       return Optional.empty();
     }
-    try {
-      return of(Inet6Address.ofLiteral(text).getAddress());
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return IpLiteral.parse(text).flatMap(address -> of(address.getAddress()));
   }
 
   /** Reads 4 or 16 bytes in network order. An IPv4-mapped address yields its IPv4 address. */
@@ -63,6 +59,6 @@ public sealed interface IpAddress permits Ipv4, Ipv6 {
   }
 
   default InetAddress toInetAddress() {
-    return InetAddress.ofLiteral(toString());
+    return IpLiteral.of(toString());
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.core.pki;
 
+import dev.swarm.core.net.IpLiteral;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
@@ -90,13 +91,9 @@ public final class UserAuthority {
 
   /** Requires both parsers to agree, because the JDK alone takes "1" for an address. */
   private static Optional<byte[]> address(String name) {
-    try {
-      return IPAddress.isValid(name)
-          ? Optional.of(InetAddress.ofLiteral(name).getAddress())
-          : Optional.empty();
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return IPAddress.isValid(name)
+        ? IpLiteral.parse(name).map(InetAddress::getAddress)
+        : Optional.empty();
   }
 
   private static GeneralName alternativeName(String name) {

@@ -108,14 +108,14 @@ public final class TextDecoder {
     int first = at(bytes, 0);
     int second = at(bytes, 1);
     if (first == 0 && second == 0 && (at(bytes, 2) == 0xFE || at(bytes, 3) > 0)) {
-      return StandardCharsets.UTF_32BE;
+      return Charset.forName("UTF-32BE");
     }
     if ((first == 0xFE && second == 0xFF) || (first == 0 && second > 0)) {
       return StandardCharsets.UTF_16BE;
     }
     if ((first == 0xFF && second == 0xFE) || (first > 0 && second == 0)) {
       boolean wide = at(bytes, 2) == 0 && at(bytes, 3) == 0;
-      return wide ? StandardCharsets.UTF_32LE : StandardCharsets.UTF_16LE;
+      return wide ? Charset.forName("UTF-32LE") : StandardCharsets.UTF_16LE;
     }
     return StandardCharsets.UTF_8;
   }

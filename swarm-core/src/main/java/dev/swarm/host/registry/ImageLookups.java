@@ -3,6 +3,7 @@ package dev.swarm.host.registry;
 import dev.swarm.core.deploy.ImagePinning;
 import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
@@ -12,10 +13,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Gatherers;
 
 /**
  * Adds registry lookups and credentials to a stack. This step runs in the client, which has the
@@ -56,15 +60,28 @@ public record ImageLookups(
         service.setRegistryAuth(auth.computeIfAbsent(image, credentials));
       }
     }
-    unpinned.keySet().stream()
-        .gather(
-            Gatherers.mapConcurrent(
-                LOOKUPS_AT_ONCE, image -> Map.entry(image, lookUp.apply(image))))
-        .forEach(
-            found ->
-                unpinned
-                    .getOrDefault(found.getKey(), List.of())
-                    .forEach(service -> service.setImageLookup(found.getValue())));
+    ExecutorService threads =
+        Executors.newFixedThreadPool(LOOKUPS_AT_ONCE, NodeThreads.factory("swarm-image-lookup"));
+    try {
+      Map<Future<ImageLookup>, List<StackService.Builder>> lookups = new LinkedHashMap<>();
+      unpinned.forEach(
+          (image, services) -> lookups.put(threads.submit(() -> lookUp.apply(image)), services));
+      lookups.forEach(
+          (lookup, services) -> services.forEach(each -> each.setImageLookup(await(lookup))));
+    } finally {
+      threads.shutdownNow();
+    }
     return result.build();
+  }
+
+  private static ImageLookup await(Future<ImageLookup> lookup) {
+    try {
+      return lookup.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while looking up images in their registries", e);
+    }
   }
 }

@@ -9,7 +9,9 @@ import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PeerIdentity;
+import dev.swarm.core.port.Reason;
 import docker.swarmkit.v1.NodeRole;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,6 +24,10 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -87,16 +93,27 @@ public final class Cfssl implements OutsideAuthority {
       throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(address)
-            .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofByteArray(body))
             .build();
-    HttpResponse<byte[]> reply =
-        client.send(
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    Future<HttpResponse<Void>> pending =
+        client.sendAsync(
             request,
-            HttpResponse.BodyHandlers.limiting(
-                HttpResponse.BodyHandlers.ofByteArray(), REPLY_BYTES_MAX));
-    JsonNode json = JSON.readTree(reply.body());
+            HttpResponse.BodyHandlers.ofByteArrayConsumer(
+                part -> part.ifPresent(bytes -> append(text, bytes))));
+    HttpResponse<Void> reply;
+    try {
+      // The request's own timeout would end when the headers arrive.
+      reply = pending.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw new IOException(Reason.of(e), e);
+    } catch (TimeoutException e) {
+      throw new IOException("request timed out", e);
+    } finally {
+      pending.cancel(true);
+    }
+    JsonNode json = JSON.readTree(text.toByteArray());
     String chain = json.path("result").path("certificate").asText();
     if (!json.path("success").asBoolean() || chain.isEmpty()) {
       String why = json.path("errors").path(0).path("message").asText();
@@ -104,6 +121,13 @@ public final class Cfssl implements OutsideAuthority {
           "HTTP status " + reply.statusCode() + (why.isEmpty() ? "" : ", " + why));
     }
     return chain.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private static void append(ByteArrayOutputStream reply, byte[] part) {
+    if (reply.size() + part.length > REPLY_BYTES_MAX) {
+      throw new IllegalStateException("the response exceeds " + REPLY_BYTES_MAX + " bytes");
+    }
+    reply.writeBytes(part);
   }
 
   private static String shown(String text) {

@@ -1,5 +1,6 @@
 package dev.swarm.manager.edge;
 
+import dev.swarm.core.net.IpLiteral;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Arrays;
@@ -18,11 +19,7 @@ public final class Source {
     if (address.indexOf(':') < 0) {
       return address;
     }
-    try {
-      return of(InetAddress.ofLiteral(address));
-    } catch (IllegalArgumentException noAddress) {
-      return address;
-    }
+    return IpLiteral.parse(address).map(Source::of).orElse(address);
   }
 
   static String of(InetAddress address) {

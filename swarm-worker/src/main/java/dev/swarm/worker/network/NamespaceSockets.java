@@ -1,14 +1,8 @@
 package dev.swarm.worker.network;
 
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.worker.libc.CLibrary;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,26 +36,6 @@ public final class NamespaceSockets {
     }
   }
 
-  private static final Linker LINKER = Linker.nativeLinker();
-  private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
-  private static final long ERRNO =
-      STATE.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
-  private static final MethodHandle OPEN =
-      function(
-          "open",
-          FunctionDescriptor.of(
-              ValueLayout.JAVA_INT,
-              ValueLayout.ADDRESS,
-              ValueLayout.JAVA_INT,
-              ValueLayout.JAVA_INT),
-          Linker.Option.firstVariadicArg(2));
-  private static final MethodHandle SETNS =
-      function(
-          "setns",
-          FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-  private static final MethodHandle CLOSE =
-      function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-
   private NamespaceSockets() {}
 
   public interface Opening<T> {
@@ -76,29 +50,22 @@ public final class NamespaceSockets {
     if (Thread.currentThread().isVirtual()) {
       throw new IllegalStateException("a virtual thread cannot enter a network namespace");
     }
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = arena.allocate(STATE);
-      int back = open(OWN, arena, state);
+    CLibrary libc = CLibrary.require("enter a network namespace");
+    int back = open(libc, OWN);
+    try {
+      int there = open(libc, namespace);
       try {
-        int there = open(namespace, arena, state);
-        try {
-          call(SETNS, state, "cannot enter network namespace " + namespace, there, NETWORK);
-        } finally {
-          call(CLOSE, state, "cannot close the network namespace file " + namespace, there);
-        }
-        try {
-          return opening.open();
-        } finally {
-          call(
-              SETNS,
-              state,
-              "cannot return to the daemon's network namespace " + OWN,
-              back,
-              NETWORK);
-        }
+        check(libc.call("setns", there, NETWORK), "enter network namespace", namespace);
       } finally {
-        call(CLOSE, state, "cannot close the network namespace file " + OWN, back);
+        check(libc.call("close", there), "close the network namespace file", namespace);
       }
+      try {
+        return opening.open();
+      } finally {
+        check(libc.call("setns", back, NETWORK), "return to the daemon's network namespace", OWN);
+      }
+    } finally {
+      check(libc.call("close", back), "close the network namespace file", OWN);
     }
   }
 
@@ -155,40 +122,15 @@ public final class NamespaceSockets {
     return Files.readAttributes(namespace, BasicFileAttributes.class).fileKey();
   }
 
-  private static int open(Path path, Arena arena, MemorySegment state) throws IOException {
-    return call(
-        OPEN,
-        state,
-        "cannot open " + path,
-        arena.allocateFrom(path.toString()),
-        READ_ONLY | CLOSE_ON_EXEC,
-        0);
+  private static int open(CLibrary libc, Path path) throws IOException {
+    int descriptor = libc.call("open", path.toString(), READ_ONLY | CLOSE_ON_EXEC);
+    check(descriptor, "open", path);
+    return descriptor;
   }
 
-  private static int call(
-      MethodHandle function, MemorySegment state, String failure, Object... arguments)
-      throws IOException {
-    Object[] all = new Object[arguments.length + 1];
-    all[0] = state;
-    System.arraycopy(arguments, 0, all, 1, arguments.length);
-    int result;
-    try {
-      result = (int) function.invokeWithArguments(all);
-    } catch (Throwable e) {
-      throw new IllegalStateException(e);
-    }
+  private static void check(int result, String operation, Path path) throws IOException {
     if (result < 0) {
-      throw new IOException(failure + ": errno " + state.get(ValueLayout.JAVA_INT, ERRNO));
+      throw new IOException("cannot " + operation + " " + path + ": errno " + -result);
     }
-    return result;
-  }
-
-  @SuppressWarnings("restricted")
-  private static MethodHandle function(
-      String name, FunctionDescriptor type, Linker.Option... options) {
-    Linker.Option[] all = new Linker.Option[options.length + 1];
-    all[0] = Linker.Option.captureCallState("errno");
-    System.arraycopy(options, 0, all, 1, options.length);
-    return LINKER.downcallHandle(LINKER.defaultLookup().findOrThrow(name), type, all);
   }
 }

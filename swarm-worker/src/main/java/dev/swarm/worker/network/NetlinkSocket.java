@@ -1,17 +1,7 @@
 package dev.swarm.worker.network;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
-
+import dev.swarm.worker.libc.CLibrary;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
-import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.OptionalLong;
@@ -39,25 +29,11 @@ final class NetlinkSocket implements AutoCloseable {
 
   static final int MESSAGE_BYTES_MAX = 256;
 
-  private static final MethodHandle SOCKET =
-      function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
-  private static final MethodHandle BIND = function("bind", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT);
-  private static final MethodHandle WRITE =
-      function("write", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
-  private static final MethodHandle READ =
-      function("read", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
-  private static final MethodHandle POLL = function("poll", JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
-  private static final MethodHandle CLOSE = function("close", JAVA_INT, JAVA_INT);
-
-  private static final MethodHandle NAME_TO_INDEX = function("if_nametoindex", JAVA_INT, ADDRESS);
-
+  private final CLibrary libc = CLibrary.require("open a netlink socket");
   private final int descriptor;
 
   private NetlinkSocket(int protocol) throws IOException {
-    descriptor =
-        (int)
-            call(
-                arena -> (int) SOCKET.invokeExact(AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, protocol));
+    descriptor = libc.call("socket", AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, protocol);
     if (descriptor < 0) {
       throw new IOException("cannot open a netlink socket");
     }
@@ -68,98 +44,65 @@ final class NetlinkSocket implements AutoCloseable {
   }
 
   /** Returns the index of a device in this thread's network namespace, or 0. */
-  static int deviceIndex(String name) {
-    return (int) call(arena -> (int) NAME_TO_INDEX.invokeExact(arena.allocateFrom(name)));
+  static int deviceIndex(String name) throws IOException {
+    return CLibrary.require("find a network device").call("if_nametoindex", name);
   }
 
   /** Sends a request that asks for an acknowledgement, and returns whether it succeeded. */
   boolean change(ByteBuffer request) {
-    return 0
-        == call(
-            arena -> {
-              MemorySegment memory = arena.allocate(MESSAGE_BYTES_MAX, Long.BYTES);
-              long length = request.remaining();
-              ByteBuffer reply = memory.asByteBuffer().order(ByteOrder.nativeOrder()).put(request);
-              boolean answered =
-                  (long) WRITE.invokeExact(descriptor, memory, length) == length
-                      && (long) READ.invokeExact(descriptor, memory, memory.byteSize())
-                          >= HEADER_BYTES
-                      && reply.getShort(Integer.BYTES) == NLMSG_ERROR;
-              return answered ? reply.getInt(ERROR_OFFSET) : -1;
-            });
+    ByteBuffer reply = allocate(MESSAGE_BYTES_MAX);
+    return write(allocate(request.remaining()).put(request))
+        && read(reply) >= HEADER_BYTES
+        && reply.getShort(Integer.BYTES) == NLMSG_ERROR
+        && reply.getInt(ERROR_OFFSET) == 0;
   }
 
   static NetlinkSocket subscribeToNftables() throws IOException {
-    return bind(new NetlinkSocket(NETLINK_NETFILTER), NFTABLES_GROUP);
+    return new NetlinkSocket(NETLINK_NETFILTER).bind(NFTABLES_GROUP);
   }
 
   /** Subscribes to changes of links, addresses and the like, by a mask of {@code RTMGRP_} bits. */
   static NetlinkSocket subscribe(int groups) throws IOException {
-    return bind(route(), groups);
+    return route().bind(groups);
   }
 
-  private static NetlinkSocket bind(NetlinkSocket socket, int groups) throws IOException {
-    long result =
-        call(
-            arena -> {
-              // struct sockaddr_nl
-              MemorySegment address = arena.allocateFrom(JAVA_INT, 0, 0, groups);
-              address.set(JAVA_SHORT, 0, (short) AF_NETLINK);
-              return (int) BIND.invokeExact(socket.descriptor, address, (int) address.byteSize());
-            });
-    if (result < 0) {
-      socket.close();
+  private NetlinkSocket bind(int groups) throws IOException {
+    // struct sockaddr_nl
+    byte[] address = allocate(12).putShort(0, (short) AF_NETLINK).putInt(8, groups).array();
+    if (libc.call("bind", descriptor, address, address.length) < 0) {
+      close();
       throw new IOException("cannot subscribe to the kernel's network events");
     }
-    return socket;
+    return this;
   }
 
   /** Consumes events, and returns whether one was lost, or its first bytes match. */
   boolean hasEvent(Predicate<ByteBuffer> matches) {
-    return 0
-        != call(
-            arena -> {
-              MemorySegment memory = arena.allocate(MESSAGE_BYTES_MAX, Long.BYTES);
-              while (poll(0)) {
-                if ((long) READ.invokeExact(descriptor, memory, memory.byteSize()) < 0
-                    || matches.test(memory.asByteBuffer().order(ByteOrder.nativeOrder()))) {
-                  return 1;
-                }
-              }
-              return 0;
-            });
+    while (poll(0)) {
+      ByteBuffer event = allocate(MESSAGE_BYTES_MAX);
+      if (read(event) < 0 || matches.test(event)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Waits until events arrive or are lost, and discards them. */
   void awaitEvents() {
     var unused = poll(-1);
-    var ignored =
-        call(
-            arena -> {
-              MemorySegment memory = arena.allocate(1);
-              while ((long) READ.invokeExact(descriptor, memory, 1L) >= 0) {}
-              return 0;
-            });
+    ByteBuffer discarded = allocate(1);
+    while (read(discarded) >= 0) {}
   }
 
   /** Ends another thread's wait for nftables events, by a request that the kernel answers. */
   void wake() {
-    var unused =
-        call(
-            arena ->
-                (long)
-                    WRITE.invokeExact(descriptor, generationRequest(arena), (long) HEADER_BYTES));
+    var unused = write(generationRequest());
   }
 
   private boolean poll(int timeoutMillis) {
-    return 0
-        != call(
-            arena -> {
-              // struct pollfd, asking for POLLIN
-              MemorySegment request = arena.allocateFrom(JAVA_INT, descriptor, 0);
-              request.set(JAVA_SHORT, Integer.BYTES, (short) 1);
-              return (int) POLL.invokeExact(request, 1L, timeoutMillis);
-            });
+    // struct pollfd, asking for POLLIN
+    byte[] request = allocate(8).putInt(descriptor).putShort((short) 1).array();
+    return libc.call("poll", request, 1, timeoutMillis) != 0;
   }
 
   /**
@@ -168,59 +111,42 @@ final class NetlinkSocket implements AutoCloseable {
    */
   static OptionalLong nftGeneration() {
     try (NetlinkSocket socket = new NetlinkSocket(NETLINK_NETFILTER)) {
-      long generation = call(socket::askGeneration);
-      return generation < 0 ? OptionalLong.empty() : OptionalLong.of(generation);
+      ByteBuffer reply = allocate(MESSAGE_BYTES_MAX);
+      // The kernel queues its reply before write returns.
+      boolean answered =
+          socket.write(generationRequest())
+              && socket.read(reply) >= HEADER_BYTES + 2 * Integer.BYTES
+              && reply.getShort(Integer.BYTES) == NFT_MSG_NEWGEN
+              && reply.getShort(HEADER_BYTES + Short.BYTES) == NFTA_GEN_ID;
+      int generation = reply.order(ByteOrder.BIG_ENDIAN).getInt(HEADER_BYTES + Integer.BYTES);
+      return answered ? OptionalLong.of(Integer.toUnsignedLong(generation)) : OptionalLong.empty();
     } catch (IOException e) {
       return OptionalLong.empty();
     }
   }
 
-  private static MemorySegment generationRequest(Arena arena) {
-    MemorySegment memory = arena.allocate(MESSAGE_BYTES_MAX, Long.BYTES);
-    ByteBuffer message = memory.asByteBuffer().order(ByteOrder.nativeOrder());
-    message.putInt(HEADER_BYTES).putShort(NFT_MSG_GETGEN).putShort(NLM_F_REQUEST);
-    return memory;
+  private static ByteBuffer generationRequest() {
+    return allocate(HEADER_BYTES)
+        .putInt(HEADER_BYTES)
+        .putShort(NFT_MSG_GETGEN)
+        .putShort(NLM_F_REQUEST);
   }
 
-  private long askGeneration(Arena arena) throws Throwable {
-    MemorySegment memory = generationRequest(arena);
-    ByteBuffer message = memory.asByteBuffer().order(ByteOrder.nativeOrder());
-    // The kernel queues its reply before write returns.
-    boolean answered =
-        (long) WRITE.invokeExact(descriptor, memory, (long) HEADER_BYTES) == HEADER_BYTES
-            && (long) READ.invokeExact(descriptor, memory, memory.byteSize())
-                >= HEADER_BYTES + 2 * Integer.BYTES
-            && message.getShort(Integer.BYTES) == NFT_MSG_NEWGEN
-            && message.getShort(HEADER_BYTES + Short.BYTES) == NFTA_GEN_ID;
-    return answered
-        ? Integer.toUnsignedLong(
-            message.order(ByteOrder.BIG_ENDIAN).getInt(HEADER_BYTES + Integer.BYTES))
-        : -1;
+  private static ByteBuffer allocate(int bytes) {
+    return ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
+  }
+
+  private boolean write(ByteBuffer message) {
+    return libc.call("write", descriptor, message.array(), message.capacity())
+        == message.capacity();
+  }
+
+  private int read(ByteBuffer into) {
+    return libc.call("read", descriptor, into.array(), into.capacity());
   }
 
   @Override
   public void close() {
-    var unused = call(arena -> (int) CLOSE.invokeExact(descriptor));
-  }
-
-  private interface NativeCall {
-    long run(Arena arena) throws Throwable;
-  }
-
-  private static long call(NativeCall call) {
-    try (Arena arena = Arena.ofConfined()) {
-      return call.run(arena);
-    } catch (Throwable e) {
-      throw new IllegalStateException(
-          "cannot use a netlink socket: a call to the C library failed", e);
-    }
-  }
-
-  @SuppressWarnings("restricted")
-  private static MethodHandle function(
-      String name, MemoryLayout result, MemoryLayout... arguments) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(
-        linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, arguments));
+    var unused = libc.call("close", descriptor);
   }
 }

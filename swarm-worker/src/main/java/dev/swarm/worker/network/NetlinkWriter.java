@@ -213,7 +213,9 @@ final class NetlinkWriter {
   }
 
   private int index(String device) throws IOException {
-    int index = indexes.computeIfAbsent(device, NetlinkSocket::deviceIndex);
+    Integer known = indexes.get(device);
+    int index = known == null ? NetlinkSocket.deviceIndex(device) : known;
+    indexes.put(device, index);
     if (index == 0) {
       throw new IOException("there is no device " + device);
     }

@@ -6,7 +6,6 @@ import dev.swarm.core.network.UnreachableNodes.Target;
 import dev.swarm.core.port.EventLoop;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.SocketChannel;
@@ -82,7 +81,7 @@ public final class TcpPathProbe implements PathProbe {
                 () -> SocketChannel.open(StandardProtocolFamily.INET));
         attempts.add(new Attempt(target.node(), socket));
         socket.configureBlocking(false);
-        socket.connect(new InetSocketAddress(InetAddress.ofLiteral(address.toString()), 0));
+        socket.connect(new InetSocketAddress(address.toInetAddress(), 0));
       }
       return true;
     } catch (ConnectException refused) {

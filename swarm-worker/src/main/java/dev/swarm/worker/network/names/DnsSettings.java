@@ -1,6 +1,6 @@
 package dev.swarm.worker.network.names;
 
-import java.net.InetAddress;
+import dev.swarm.core.net.IpLiteral;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,11 +20,8 @@ record DnsSettings(List<InetSocketAddress> servers, List<String> options) {
   }
 
   private static Stream<InetSocketAddress> address(String text) {
-    try {
-      return Stream.of(
-          new InetSocketAddress(InetAddress.ofLiteral(text.strip()), DnsListener.PORT));
-    } catch (IllegalArgumentException e) {
-      return Stream.empty();
-    }
+    return IpLiteral.parse(text.strip())
+        .map(ip -> new InetSocketAddress(ip, DnsListener.PORT))
+        .stream();
   }
 }

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.net.IpLiteral;
 import dev.swarm.core.network.InterfaceName;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
 import dev.swarm.worker.network.Outlet;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -114,11 +114,7 @@ public record EngineEndpoint(
   }
 
   private static boolean isAddress(String text) {
-    try {
-      return !InetAddress.ofLiteral(text).isAnyLocalAddress();
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
+    return IpLiteral.parse(text).filter(address -> !address.isAnyLocalAddress()).isPresent();
   }
 
   Outlet outlet() {

@@ -62,7 +62,10 @@ final class Descriptor implements AutoCloseable {
     Linux linux = new Linux();
     String name = new String(directory.toAbsolutePath().toString().getBytes(UTF_8), ISO_8859_1);
     long fd = linux.call(Call.OPENAT, AT_FDCWD, linux.text(name), O_DIRECTORY | O_CLOEXEC, 0, 0);
-    return new Descriptor(linux, "", check("open", name, fd), false);
+    if (fd < 0) {
+      throw linux.failure("open", name, fd);
+    }
+    return new Descriptor(linux, "", fd, false);
   }
 
   /** Refers to a child without opening it: opening a device or a FIFO has side effects. */
@@ -312,8 +315,7 @@ final class Descriptor implements AutoCloseable {
         linux.call(
             Call.SETXATTR, procPath(), linux.text(name), linux.bufferAddress, value.length(), 0);
     if (result < 0) {
-      throw new Linux.Failure(
-          "set the extended attribute " + Entry.quote(name) + " of", path, result);
+      throw linux.failure("set the extended attribute " + Entry.quote(name) + " of", path, result);
     }
   }
 
@@ -349,9 +351,9 @@ final class Descriptor implements AutoCloseable {
     return path.isEmpty() ? name : path + "/" + name;
   }
 
-  private static long check(String operation, String path, long result) throws Linux.Failure {
+  private long check(String operation, String path, long result) throws Linux.Failure {
     if (result < 0) {
-      throw new Linux.Failure(operation, path, result);
+      throw linux.failure(operation, path, result);
     }
     return result;
   }

@@ -1,26 +1,17 @@
 package dev.swarm.worker.volume.files;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.swarm.worker.libc.CLibrary;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
-import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Collections;
 
 /**
  * Makes system calls for one thread at a time. Calls go by number, because glibc 2.28 has no
- * function for getdents64 and a single method handle then serves all of them.
+ * function for getdents64.
  */
 final class Linux {
   static final int ENOENT = 2;
@@ -37,9 +28,7 @@ final class Linux {
   static final int BUFFER_BYTES = 64 << 10;
 
   private static final int TEXT_BYTES = 4096;
-  private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
-  private static final long ERRNO =
-      STATE.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+  private static final String OPERATION = "access a volume's files";
 
   /** A system call, with its numbers on x86-64 and arm64. */
   enum Call {
@@ -86,30 +75,13 @@ final class Linux {
     private static final long serialVersionUID = 1;
     final int errno;
 
-    Failure(String operation, String path, long result) {
-      super("cannot " + operation + " " + Entry.quote(path) + ": " + describe((int) -result));
-      errno = (int) -result;
+    private Failure(String message, int errno) {
+      super(message);
+      this.errno = errno;
     }
   }
 
-  /** Linked on first use, which is after the check of the platform. */
-  private static final class Functions {
-    static final MethodHandle SYSCALL =
-        link(
-            "syscall",
-            FunctionDescriptor.of(
-                JAVA_LONG, Collections.nCopies(7, JAVA_LONG).toArray(MemoryLayout[]::new)),
-            Linker.Option.captureCallState("errno"),
-            Linker.Option.firstVariadicArg(1));
-    static final MethodHandle STRERROR = link("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
-
-    @SuppressWarnings("restricted")
-    private static MethodHandle link(
-        String name, FunctionDescriptor type, Linker.Option... options) {
-      Linker linker = Linker.nativeLinker();
-      return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
-    }
-  }
+  private final CLibrary libc = CLibrary.require(OPERATION);
 
   /** Holds the structure or data of the current call. */
   final ByteBuffer buffer = allocate(BUFFER_BYTES);
@@ -117,13 +89,12 @@ final class Linux {
   final long bufferAddress = address(buffer);
   private final ByteBuffer texts = allocate(2 * TEXT_BYTES);
   private final long textsAddress = address(texts);
-  private final MemorySegment state = Arena.ofAuto().allocate(STATE);
   private int textOffset;
 
   Linux() throws IOException {
     if (!System.getProperty("os.name").equals("Linux")
         || !(ARM64 || System.getProperty("os.arch").equals("amd64"))) {
-      throw new IOException("cannot access a volume's files: this needs Linux on x86-64 or arm64");
+      throw new IOException("cannot " + OPERATION + ": this needs Linux on x86-64 or arm64");
     }
   }
 
@@ -131,8 +102,8 @@ final class Linux {
     return ByteBuffer.allocateDirect(bytes).order(ByteOrder.nativeOrder());
   }
 
-  static long address(ByteBuffer direct) {
-    return MemorySegment.ofBuffer(direct).address();
+  static long address(ByteBuffer direct) throws IOException {
+    return CLibrary.require(OPERATION).address(direct);
   }
 
   /** Returns the address of a C string. The last two strings are valid. */
@@ -157,35 +128,27 @@ final class Linux {
   long call(Call call, long a, long b, long c, long d, long e) {
     try {
       while (true) {
-        long result = (long) Functions.SYSCALL.invokeExact(state, call.number, a, b, c, d, e, 0L);
-        if (result != -1) {
+        long result = libc.syscall(call.number, a, b, c, d, e);
+        if (result != -EINTR || call == Call.CLOSE) {
           return result;
         }
-        int errno = state.get(JAVA_INT, ERRNO);
-        if (errno != EINTR || call == Call.CLOSE) {
-          return -errno;
-        }
       }
-    } catch (Throwable t) {
-      throw new IllegalStateException("cannot make the system call " + call, t);
     } finally {
       Reference.reachabilityFence(this);
     }
+  }
+
+  /** Describes the negative result of a call. */
+  Failure failure(String operation, String path, long result) {
+    int errno = (int) -result;
+    return new Failure(
+        "cannot " + operation + " " + Entry.quote(path) + ": " + libc.describe(errno), errno);
   }
 
   /** System calls ignore Java's interrupts, so each loop over files or blocks must call this. */
   static void checkInterrupt() throws InterruptedIOException {
     if (Thread.currentThread().isInterrupted()) {
       throw new InterruptedIOException("the operation on the volume's files was cancelled");
-    }
-  }
-
-  @SuppressWarnings("restricted")
-  private static String describe(int errno) {
-    try {
-      return ((MemorySegment) Functions.STRERROR.invokeExact(errno)).reinterpret(1024).getString(0);
-    } catch (Throwable t) {
-      throw new IllegalStateException("cannot describe error number " + errno, t);
     }
   }
 }

@@ -48,7 +48,8 @@ final class TreeWalker {
       boolean opensFiles,
       Visitor visitor,
       Descriptor descriptors,
-      HardLinks hardLinks) {
+      HardLinks hardLinks)
+      throws IOException {
     this.scratchDirectory = scratchDirectory;
     this.tolerance = tolerance;
     this.opensFiles = opensFiles;

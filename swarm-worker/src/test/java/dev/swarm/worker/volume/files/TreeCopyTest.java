@@ -1,6 +1,5 @@
 package dev.swarm.worker.volume.files;
 
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,8 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -117,16 +114,15 @@ class TreeCopyTest {
   void sendsOnlyTheBlockThatAMappedWriteChangedWithoutChangingTheTime() throws Exception {
     Path file = volume.resolve("table");
     TestTrees.write(file, 0, 1 << 20, new Random(1));
-    try (Arena arena = Arena.ofConfined();
-        FileChannel channel =
-            FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      MemorySegment mapped = channel.map(FileChannel.MapMode.READ_WRITE, 0, 1 << 20, arena);
-      mapped.set(JAVA_LONG, 500_000, 1);
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      ByteBuffer mapped = channel.map(FileChannel.MapMode.READ_WRITE, 0, 1 << 20);
+      mapped.putLong(500_000, 1);
       FileTime time = Files.getLastModifiedTime(file);
       int bytes =
           copyAround(
               () -> {
-                mapped.set(JAVA_LONG, 500_000, 2);
+                mapped.putLong(500_000, 2);
                 Files.setLastModifiedTime(file, time); // a writeback may have intervened
               });
       assertEquals(1, bytes / Manifest.BLOCK_BYTES);
@@ -138,12 +134,11 @@ class TreeCopyTest {
   void aMappedWriteToADirtyPageIsCopied(boolean inMemory) throws Exception {
     volume = TestTrees.directory(inMemory ? Path.of("/dev/shm") : work);
     Path file = Files.write(volume.resolve("table"), new byte[4096]);
-    try (Arena arena = Arena.ofConfined();
-        FileChannel channel =
-            FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      MemorySegment page = channel.map(FileChannel.MapMode.READ_WRITE, 0, 4096, arena);
-      page.set(JAVA_LONG, 0, 1);
-      copyAround(() -> page.set(JAVA_LONG, 0, 2));
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      ByteBuffer page = channel.map(FileChannel.MapMode.READ_WRITE, 0, 4096);
+      page.putLong(0, 1);
+      copyAround(() -> page.putLong(0, 2));
       assertEquals(2, Files.readAllBytes(copy.resolve("table"))[0]);
     } finally {
       TestTrees.delete(volume);
@@ -195,7 +190,8 @@ class TreeCopyTest {
     TestTrees.populate(copy);
     TestTrees.write(volume.resolve("hard"), 20_000, 10, new Random(2));
     // The file has no ACL, and must not inherit the default ACL of the old copy's directory.
-    Files.move(volume.resolve("program"), volume.resolve("d".repeat(90), "e".repeat(90), "new"));
+    Files.move(
+        volume.resolve("program"), volume.resolve("d".repeat(90) + "/" + "e".repeat(90) + "/new"));
     try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       socket.bind(UnixDomainSocketAddress.of(copy.resolve("socket")));
     }
