@@ -29,7 +29,8 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>25</maven.compiler.release>
+    <!-- The compiler keeps newer syntax and APIs out of the libraries. swarm-cli overrides this. -->
+    <maven.compiler.release>21</maven.compiler.release>
     <skipTests>false</skipTests>
     <!-- Whether -Dtest=NAME recompiles a whole module after a change, or only the changed files. -->
     <recompile.module>true</recompile.module>
@@ -53,7 +54,9 @@
     <grpc.version>1.85.1</grpc.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <!-- Generated code rejects an older runtime, so this is the minimum for applications. -->
+    <protoc.version>4.28.3</protoc.version>
+    <netty.version>4.2.22.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <gson.version>2.14.0</gson.version>
@@ -63,7 +66,7 @@
     <guava.version>33.6.0-android</guava.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <ratis.version>3.3.0</ratis.version>
-    <jetty.version>12.1.8</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
     <jackson.version>2.22.4</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
@@ -71,8 +74,8 @@
     <docker-java.version>3.7.1</docker-java.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>

@@ -23,7 +23,7 @@ public final class LibraryCheck {
       new Library(
           "Netty",
           "io.netty:netty-bom",
-          "4.2.17.Final",
+          "4.2.22.Final",
           Map.of(
               "netty-common", "io.netty.util.ReferenceCounted",
               "netty-buffer", "io.netty.buffer.ByteBufAllocator",
