@@ -1,16 +1,20 @@
 package dev.swarm.node;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.node.client.SwarmClient;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.node.WorkerNode;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +71,43 @@ class IncompatibleLibrariesTest {
   })
   void fatJarWithMissingFilesIsRejected(String missing, String problem, String remedy) {
     assertRejected(SwarmNode.class, fatJarWithout(missing), problem, remedy);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "io/netty/channel/MultiThreadIoEventLoopGroup, Netty",
+    "io/grpc/stub/BlockingClientCall, gRPC",
+    "com/google/protobuf/RuntimeVersion, Protobuf"
+  })
+  void clientRejectsAnOldLibrary(String missing, String library) {
+    String error = String.valueOf(connectWithoutCredential(fatJarWithout(missing)));
+    String expected = ": cannot connect to the swarm: " + library + " is too old";
+    assertTrue(error.startsWith(SwarmException.class.getName() + expected), error);
+  }
+
+  @Test
+  void clientNeedsNoServiceFileOfRatis() {
+    ClassLoader loader = fatJarWithout("META-INF/services/org.apache.ratis");
+    assertInstanceOf(IOException.class, connectWithoutCredential(loader));
+  }
+
+  private Throwable connectWithoutCredential(ClassLoader loader) {
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    thread.setContextClassLoader(loader);
+    try {
+      return Objects.requireNonNull(
+          assertThrows(
+                  InvocationTargetException.class,
+                  () ->
+                      loader
+                          .loadClass(SwarmClient.class.getName())
+                          .getMethod("connect", Path.class)
+                          .invoke(null, directory.resolve("missing.pem")))
+              .getCause());
+    } finally {
+      thread.setContextClassLoader(before);
+    }
   }
 
   @ParameterizedTest

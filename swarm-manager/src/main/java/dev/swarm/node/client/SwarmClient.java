@@ -12,6 +12,7 @@ import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.library.LibraryCheck;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.KeyRotation;
@@ -97,9 +98,11 @@ public final class SwarmClient implements AutoCloseable {
    * @throws IOException if the file is unreadable or malformed
    * @throws PermissionDeniedException if the credential is revoked, expired or from another swarm,
    *     or user access is disabled
+   * @throws SwarmException if the program's Netty, gRPC or Protobuf is too old
    */
   public static SwarmClient connect(Path credentialFile) throws IOException {
     Arguments.notNull("credentialFile", credentialFile);
+    LibraryCheck.runForClient();
     UserCredential credential = UserCredential.read(credentialFile);
     if (credential.grpc().isEmpty()) {
       throw new IOException(

@@ -12,8 +12,8 @@ import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 
 /**
- * Rejects libraries that would fail in the middle of an init or a join. A program's build selects
- * their versions, and may merge their jars.
+ * Rejects libraries that would fail in the middle of an init, a join or a request. A program's
+ * build selects their versions, and may merge their jars.
  *
  * <p>The tested versions in their own jars pass without further work, as in the daemon. Anything
  * else is tried out, because other versions may work, and a fat jar records no reliable versions.
@@ -59,26 +59,44 @@ public final class LibraryCheck {
   private LibraryCheck() {}
 
   /**
-   * Checks the libraries. Opens no port and creates no file.
+   * Checks a node's libraries. Opens no port and creates no file.
    *
    * @throws SwarmException with each problem and its remedy
    */
   public static void run() {
+    List<String> problems = versionProblems();
+    if (!areTestedVersions() && !LibraryCheck.class.getModule().isNamed()) {
+      lostServiceFiles().ifPresent(problems::add);
+      lostMultiRelease().ifPresent(problems::add);
+    }
+    requireNone("start the node", problems);
+  }
+
+  /** Like {@link #run}, for a client, which does not use Ratis. */
+  public static void runForClient() {
+    requireNone("connect to the swarm", versionProblems());
+  }
+
+  private static List<String> versionProblems() {
     List<String> problems = new ArrayList<>();
     // Generated classes reject an older runtime when they are initialized.
     PROTOBUF.problem(() -> NodeRole.forNumber(0)).ifPresent(problems::add);
-    if (!NETTY.isTestedVersion() || !GRPC.isTestedVersion()) {
+    if (!areTestedVersions()) {
       NETTY
           .problem(() -> LibraryTrials.netty())
           .or(() -> GRPC.problem(() -> LibraryTrials.grpc())) // which needs Netty
           .ifPresent(problems::add);
-      if (!LibraryCheck.class.getModule().isNamed()) {
-        lostServiceFiles().ifPresent(problems::add);
-        lostMultiRelease().ifPresent(problems::add);
-      }
     }
+    return problems;
+  }
+
+  private static boolean areTestedVersions() {
+    return NETTY.isTestedVersion() && GRPC.isTestedVersion();
+  }
+
+  private static void requireNone(String operation, List<String> problems) {
     if (!problems.isEmpty()) {
-      throw new SwarmException("cannot start the node: " + String.join(" ", problems));
+      throw new SwarmException("cannot " + operation + ": " + String.join(" ", problems));
     }
   }
 
