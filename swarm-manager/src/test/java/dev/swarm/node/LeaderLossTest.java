@@ -35,7 +35,7 @@ class LeaderLossTest {
   static final class FirstManager {
     private FirstManager() {}
 
-    static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws IOException {
       try (SwarmNode node = SwarmNode.builder(Path.of(arguments[0])).listen(arguments[1]).start()) {
         node.init("");
         byte[] token = node.client().joinTokens().manager().getBytes(StandardCharsets.UTF_8);

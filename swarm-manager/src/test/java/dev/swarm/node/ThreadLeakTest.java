@@ -55,7 +55,7 @@ class ThreadLeakTest {
 
     private Program() {}
 
-    static void main(String[] arguments) throws Exception {
+    public static void main(String[] arguments) throws Exception {
       Path directory = Path.of(arguments[0]);
       Set<Long> before = threads(directory).keySet();
       Set<String> properties = System.getProperties().stringPropertyNames();

@@ -67,16 +67,16 @@ public record ImageLookups(
       unpinned.forEach(
           (image, services) -> lookups.put(threads.submit(() -> lookUp.apply(image)), services));
       lookups.forEach(
-          (lookup, services) -> services.forEach(each -> each.setImageLookup(await(lookup))));
+          (future, services) -> services.forEach(each -> each.setImageLookup(await(future))));
     } finally {
       threads.shutdownNow();
     }
     return result.build();
   }
 
-  private static ImageLookup await(Future<ImageLookup> lookup) {
+  private static ImageLookup await(Future<ImageLookup> future) {
     try {
-      return lookup.get();
+      return future.get();
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
     } catch (InterruptedException e) {

@@ -1,4 +1,6 @@
-/** Deprecated class names, kept so that programs written against release 414014ca still compile. */
+/**
+ * Deprecated class names, kept so that programs written against the first release still compile.
+ */
 @NullMarked
 package dev.swarm.manager.log;
 

@@ -202,6 +202,26 @@ class CfsslTest {
     }
   }
 
+  @Test
+  void responseOverTheLimitIsNotRead() throws CredentialException {
+    reply = " ".repeat(2 << 20) + "{}";
+    assertFailure(address(), "exceeds");
+  }
+
+  @Test
+  void responseThatStallsAfterItsHeadersTimesOut() throws CredentialException {
+    server.createContext("/stall", exchange -> exchange.sendResponseHeaders(200, 0));
+    assertFailure(address().resolve("/stall"), "timed out");
+  }
+
+  private void assertFailure(URI address, String reason) throws CredentialException {
+    Cfssl client = client();
+    var failure =
+        assertThrows(
+            CredentialException.class, () -> client.sign(List.of(address), request, subject));
+    assertTrue(String.valueOf(failure.getMessage()).contains(reason), failure.getMessage());
+  }
+
   /** The returned certificate is verified before a node receives it. */
   @Test
   void certificateWithWrongSubjectKeyOrRootIsRejected() throws CredentialException {

@@ -51,7 +51,7 @@ final class NetlinkSocket implements AutoCloseable {
   /** Sends a request that asks for an acknowledgement, and returns whether it succeeded. */
   boolean change(ByteBuffer request) {
     ByteBuffer reply = allocate(MESSAGE_BYTES_MAX);
-    return write(allocate(request.remaining()).put(request))
+    return write(allocate(request.remaining()).put(request).array())
         && read(reply) >= HEADER_BYTES
         && reply.getShort(Integer.BYTES) == NLMSG_ERROR
         && reply.getInt(ERROR_OFFSET) == 0;
@@ -125,24 +125,27 @@ final class NetlinkSocket implements AutoCloseable {
     }
   }
 
-  private static ByteBuffer generationRequest() {
+  private static byte[] generationRequest() {
     return allocate(HEADER_BYTES)
         .putInt(HEADER_BYTES)
         .putShort(NFT_MSG_GETGEN)
-        .putShort(NLM_F_REQUEST);
+        .putShort(NLM_F_REQUEST)
+        .array();
   }
 
   private static ByteBuffer allocate(int bytes) {
     return ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
   }
 
-  private boolean write(ByteBuffer message) {
-    return libc.call("write", descriptor, message.array(), message.capacity())
-        == message.capacity();
+  private boolean write(byte[] message) {
+    return libc.call("write", descriptor, message, message.length) == message.length;
   }
 
   private int read(ByteBuffer into) {
-    return libc.call("read", descriptor, into.array(), into.capacity());
+    byte[] bytes = new byte[into.capacity()];
+    int length = libc.call("read", descriptor, bytes, bytes.length);
+    into.put(0, bytes);
+    return length;
   }
 
   @Override

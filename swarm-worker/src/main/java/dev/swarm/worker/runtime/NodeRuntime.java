@@ -17,6 +17,7 @@ import dev.swarm.worker.engine.docker.AttachmentEngine;
 import dev.swarm.worker.engine.docker.DockerEngine;
 import dev.swarm.worker.engine.docker.NodeCredentials;
 import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.libc.CLibrary;
 import dev.swarm.worker.secret.SecretFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -58,6 +59,13 @@ public final class NodeRuntime implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
+    }
+  }
+
+  /** Fails if this JVM cannot provide a requested feature. Changes nothing. */
+  public static void requireSupported(DockerRuntime docker) throws IOException {
+    if (docker.pluginDirectory().isPresent() || docker.inheritedPlugin().isPresent()) {
+      CLibrary.require("provide overlay networks");
     }
   }
 

@@ -9,10 +9,13 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes a real network namespace, which needs root, iproute2 and nftables. */
+@EnabledForJreRange(min = JRE.JAVA_25)
 class KernelWatchTest {
   private final String name = "swarm-test-" + UUID.randomUUID();
 

@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeMarksTest {
@@ -144,6 +146,7 @@ class NodeMarksTest {
   }
 
   @Test
+  @EnabledForJreRange(min = JRE.JAVA_25)
   void moveBackStartsFromTheOldCopyUnlessItWasWrittenSince() throws IOException {
     fill();
     volumes.send(volumes.get("data"), 20);

@@ -363,8 +363,7 @@ final class EngineNetworkManager {
   }
 
   /**
-   * Removes unused bridge networks that an old release (414014ca) created in place of overlay
-   * networks.
+   * Removes unused bridge networks that the first release created in place of overlay networks.
    *
    * @return the names of such bridges that containers still use
    */

@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +57,7 @@ class EngineDiskMonitorTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
+  @EnabledForJreRange(min = JRE.JAVA_25)
   void inodeCountIsTheOneThatStatReports() throws IOException {
     Process stat = new ProcessBuilder("stat", "-f", "-c", "%c", "/dev/shm").start();
     try (var output = stat.inputReader()) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Release 414014ca created bridge networks instead of overlays. */
+/** The first release created bridge networks instead of overlays. */
 class LegacyBridgeMigrationTest {
   private static final String RUNNING = "[{\"Id\":\"c1\",\"State\":\"running\"}]";
   private static final List<NodeCondition> REPORTED =

@@ -30,11 +30,14 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@EnabledForJreRange(min = JRE.JAVA_25)
 class TreeCopyTest {
   private static final Path THREAD_IO = Path.of("/proc/thread-self/io");
 
@@ -137,8 +140,8 @@ class TreeCopyTest {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       ByteBuffer page = channel.map(FileChannel.MapMode.READ_WRITE, 0, 4096);
-      page.putLong(0, 1);
-      copyAround(() -> page.putLong(0, 2));
+      page.put(0, (byte) 1);
+      copyAround(() -> page.put(0, (byte) 2));
       assertEquals(2, Files.readAllBytes(copy.resolve("table"))[0]);
     } finally {
       TestTrees.delete(volume);
