@@ -1,12 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>dev.swarm</groupId>
   <artifactId>swarm</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Swarm</name>
   <description>A cluster orchestrator for containers, wire-compatible with Docker's swarm mode.</description>
@@ -17,6 +18,18 @@
       <distribution>repo</distribution>
     </license>
   </licenses>
+  <!-- The publisher passes these properties: see the profile "central". -->
+  <url>${publish.url}</url>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
+    <url>${publish.url}</url>
+    <connection>scm:git:${publish.git}</connection>
+  </scm>
+  <developers>
+    <developer>
+      <name>${publish.developer}</name>
+      <email>${publish.email}</email>
+    </developer>
+  </developers>
 
   <modules>
     <module>proto</module>
@@ -664,8 +677,9 @@
                 <showWarnings>true</showWarnings>
                 <compilerArgs>
                   <!-- Every warning is an error. Excepted: what swarmkit and Netty call old and the wire needs;
-                       annotations that a library was compiled with and does not bring. -->
-                  <arg>-Xlint:all,-processing,-deprecation</arg>
+                       annotations that a library was compiled with and does not bring; resources that
+                       are only held, which Java 21 cannot leave unnamed. -->
+                  <arg>-Xlint:all,-processing,-deprecation,-try</arg>
                   <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
@@ -860,6 +874,57 @@
                 <goals>
                   <goal>jar</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- -Pcentral: writes what Maven Central requires into the published POMs. -->
+      <id>central</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.5.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireProperty><property>publish.url</property></requireProperty>
+                    <requireProperty><property>publish.git</property></requireProperty>
+                    <requireProperty><property>publish.developer</property></requireProperty>
+                    <requireProperty><property>publish.email</property></requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <version>1.7.0</version>
+            <executions>
+              <execution>
+                <phase>process-resources</phase>
+                <goals>
+                  <goal>flatten</goal>
+                </goals>
+                <configuration>
+                  <flattenMode>resolveCiFriendliesOnly</flattenMode>
+                  <updatePomFile>true</updatePomFile>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <pomElements>
+                    <url>resolve</url>
+                    <scm>resolve</scm>
+                    <developers>resolve</developers>
+                  </pomElements>
+                </configuration>
               </execution>
             </executions>
           </plugin>

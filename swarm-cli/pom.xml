@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.swarm</groupId>
     <artifactId>swarm</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>swarm-cli</artifactId>
   <name>Swarm program</name>
@@ -331,6 +331,21 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- Read by config.Build. Git fails with 128 outside a checkout. -->
+            <id>commit</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>git</executable>
+              <workingDirectory>${project.basedir}/..</workingDirectory>
+              <commandlineArgs>--git-dir=.git describe --always --dirty --abbrev=9 --exclude=*</commandlineArgs>
+              <successCodes>0,128</successCodes>
+              <outputFile>${project.build.outputDirectory}/dev/swarm/cli/config/commit</outputFile>
+            </configuration>
+          </execution>
           <execution>
             <!-- The tool chain's java: it makes the runtime, the launcher and the start-up cache. -->
             <id>assemble</id>

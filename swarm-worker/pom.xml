@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.swarm</groupId>
     <artifactId>swarm</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>swarm-worker</artifactId>
   <name>Swarm worker</name>

@@ -15,29 +15,17 @@
   </modules>
 
   <properties>
-    <swarm.version>0.1.0-SNAPSHOT</swarm.version>
-    <maven.compiler.release>25</maven.compiler.release>
+    <swarm.version>0.2.0</swarm.version>
+    <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <!-- The tested versions of Swarm's modules, gRPC, Netty and Protobuf. -->
-        <groupId>dev.swarm</groupId>
-        <artifactId>swarm</artifactId>
-        <version>${swarm.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
       <!-- Any SLF4J 2 binding works. -->
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <version>1.6.10</version>
       <scope>runtime</scope>
     </dependency>
   </dependencies>

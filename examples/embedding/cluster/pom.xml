@@ -12,10 +12,12 @@
     <dependency>
       <groupId>dev.swarm</groupId>
       <artifactId>swarm-manager</artifactId>
+      <version>${swarm.version}</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+      <version>6.1.3</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.5.16</version>
+    <version>4.1.0</version>
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>
@@ -13,22 +13,9 @@
   <version>1</version>
 
   <properties>
-    <java.version>25</java.version>
-    <swarm.version>0.1.0-SNAPSHOT</swarm.version>
+    <java.version>21</java.version>
+    <swarm.version>0.2.0</swarm.version>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <!-- Spring Boot 3.5 would select Netty 4.1, which is too old. The first BOM wins. -->
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>4.2.17.Final</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>

@@ -12,6 +12,7 @@
     <dependency>
       <groupId>dev.swarm</groupId>
       <artifactId>swarm-worker</artifactId>
+      <version>${swarm.version}</version>
     </dependency>
   </dependencies>
 </project>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A module that ExampleProject adds to the example: Spring Boot's BOM precedes Swarm's. -->
+<!-- A module that ExampleProject adds to the example: Spring Boot 3.5 selects Netty 4.1. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>

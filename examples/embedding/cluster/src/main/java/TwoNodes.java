@@ -4,21 +4,22 @@ import static java.time.Duration.ofMinutes;
 
 import com.example.GreeterEngine;
 import dev.swarm.node.SwarmNode;
-import dev.swarm.node.client.SwarmClient;
+import java.nio.file.Path;
 
-void main(String[] args) throws IOException {
-  Path dir = Path.of(args[0]);
-  String address = args[1]; // such as 127.0.0.1:2377
-  try (var a = new GreeterEngine();
-      var b = new GreeterEngine();
-      var manager = SwarmNode.builder(dir.resolve("a")).engine(a).listen(address).start();
-      var worker = SwarmNode.builder(dir.resolve("b")).engine(b).start()) {
-    manager.init(address);
-    SwarmClient swarm = manager.client();
-    worker.join(swarm.joinTokens().worker(), address);
-    var hello = swarm.services().create(generic("hello", "greeter", "world").replicas(3));
-    hello.awaitRunning(ofMinutes(1));
-    swarm.nodes().setAvailability(worker.id(), DRAIN);
-    hello.awaitRunning(ofMinutes(1)).forEach(task -> IO.println("runs on " + task.getNodeId()));
+public class TwoNodes {
+  public static void main(String[] args) throws Exception {
+    String address = args[1]; // such as 127.0.0.1:2377
+    try (var a = new GreeterEngine();
+        var b = new GreeterEngine();
+        var manager = SwarmNode.builder(Path.of(args[0], "a")).engine(a).listen(address).start();
+        var worker = SwarmNode.builder(Path.of(args[0], "b")).engine(b).start()) {
+      manager.init(address);
+      var swarm = manager.client();
+      worker.join(swarm.joinTokens().worker(), address);
+      var hello = swarm.services().create(generic("hello", "greeter", "world").replicas(3));
+      hello.awaitRunning(ofMinutes(1));
+      swarm.nodes().setAvailability(worker.id(), DRAIN);
+      hello.awaitRunning(ofMinutes(1)).forEach(t -> System.out.println("runs on " + t.getNodeId()));
+    }
   }
 }

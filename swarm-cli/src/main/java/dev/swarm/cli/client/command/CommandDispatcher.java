@@ -7,7 +7,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.stack.ComposeCommands;
-import dev.swarm.cli.client.command.system.VersionCommand;
+import dev.swarm.cli.config.Build;
 import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
@@ -99,7 +99,7 @@ public final class CommandDispatcher {
     }
     String first = words.getFirst();
     if (first.equals("--version") || first.equals("-v")) {
-      clientEnvironment.out().print("swarm version " + VersionCommand.CLIENT + "\n");
+      clientEnvironment.out().print("swarm version " + Build.VERSION + "\n");
       return 0;
     }
     if (first.startsWith("-")) {

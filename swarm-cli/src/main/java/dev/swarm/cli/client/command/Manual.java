@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command;
 
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.client.command.system.VersionCommand;
+import dev.swarm.cli.config.Build;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
@@ -103,8 +103,7 @@ public final class Manual {
     private final StringBuilder page = new StringBuilder();
 
     RoffBuilder(String name, String summary) {
-      page.append(
-          ".TH \"%s\" 1 \"\" \"%s\" \"Swarm\"\n".formatted(name, "swarm " + VersionCommand.CLIENT));
+      page.append(".TH \"%s\" 1 \"\" \"%s\" \"Swarm\"\n".formatted(name, "swarm " + Build.VERSION));
       section("NAME").page.append(plain(name)).append(" \\- ").append(plain(summary)).append('\n');
     }
 

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.daemon;
 
+import dev.swarm.cli.config.Build;
 import dev.swarm.cli.doctor.HostCheckRunner;
 import dev.swarm.cli.node.metrics.MetricsServer;
 import dev.swarm.cli.node.metrics.NodeMetrics;
@@ -80,6 +81,7 @@ public final class Daemon implements AutoCloseable {
     Daemon daemon = new Daemon(node, servers, metrics);
     CertificateTestHooks.rotateCertificates(node, daemon.timers);
     Runtime.getRuntime().addShutdownHook(new Thread(daemon::shutDown, "swarm-shutdown"));
+    LOG.info("version {}, commit {}", Build.VERSION, Build.commit());
     LOG.info("serving on {}", options.listen());
     SystemdNotifier.ready();
     if (handedIn.isPresent() || options.enginePlugins().isPresent()) {

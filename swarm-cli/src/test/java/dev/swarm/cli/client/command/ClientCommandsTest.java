@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.config.Build;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -110,7 +111,10 @@ class ClientCommandsTest {
         "/tasks",
         "[{'ID':'t1','ServiceID':'s1','Slot':1,'NodeID':'n1','CreatedAt':'2026-03-01T11:00:00Z','DesiredState':'running','Spec':{'ContainerSpec':{'Image':'nginx'}},'Status':{'State':'running','Timestamp':'2026-03-01T11:59:28Z'}}]");
     answers.put("/tasks/t1", "{'ID':'t1','Slot':1,'Spec':{}}");
-    answers.put("/version", "{'Version':'9.9','ApiVersion':'1.44'}");
+    answers.put(
+        "/version",
+        "{'Version':'9.9','ApiVersion':'1.44','Components':[{'Name':'Engine','Details':{}},"
+            + "{'Name':'Swarm','Version':'0.7.0','Details':{'GitCommit':'abc123'}}]}");
     return request -> {
       String path = request.path().replaceAll("\\?.*", "");
       String answer = answers.get(path);
@@ -676,5 +680,16 @@ class ClientCommandsTest {
   void versionPrintsTheServerVersion() throws IOException {
     assertTrue(run(cluster(), "version").out().contains("Server:\n Version:             9.9\n"));
     assertEquals("9.9\n", run(cluster(), "version", "-f", "{{.Server.Version}}").out());
+  }
+
+  @Test
+  void versionNamesTheBuildsOfClientAndDaemon() throws IOException {
+    String page = run(cluster(), "version").out();
+    assertTrue(page.startsWith("Client:\n Version:             " + Build.VERSION + "\n"), page);
+    assertTrue(page.contains(" Git commit:          " + Build.commit() + "\n"), page);
+    assertTrue(
+        page.contains("Swarm daemon:\n Version:             0.7.0\n Git commit:          abc123\n"),
+        page);
+    assertEquals("abc123\n", run(cluster(), "version", "-f", "{{.Daemon.GitCommit}}").out());
   }
 }

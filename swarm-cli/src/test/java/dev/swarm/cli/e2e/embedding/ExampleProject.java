@@ -1,6 +1,7 @@
 package dev.swarm.cli.e2e.embedding;
 
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.NeedsJdk21;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.manager.Manager;
 import dev.swarm.worker.Worker;
@@ -19,8 +20,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Builds a copy of {@code examples/embedding} with Maven. Its temporary local repository contains
- * this build's artifacts, and links to the real local repository for third-party artifacts only.
+ * Builds a copy of {@code examples/embedding} with Maven and JDK 21. Its temporary local repository
+ * contains this build's artifacts, and links to the real local repository for third-party artifacts
+ * only.
  */
 final class ExampleProject {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -66,10 +68,16 @@ final class ExampleProject {
     for (Path file : files(sources, "(?!(.*/)?target/).*")) {
       copy(sources.resolve(file), project.resolve(file));
     }
-    addModule(project, "boot-bom-first");
+    for (String module : List.of("boot-bom-first", "oldest-libraries", "spring-boot-3")) {
+      addModule(project, module);
+    }
     List<String> maven =
         new ArrayList<>(List.of("mvn", "-B", "-q", "-Dmaven.repo.local=" + repository));
     maven.addAll(List.of("-f", "" + project, "-DargLine=" + SHORT_LIVED_JVM));
+    // Maven itself stays on this JDK, whose trust store suits the machine's repositories.
+    maven.add("-Dmaven.compiler.fork=true");
+    maven.add("-Dmaven.compiler.executable=" + NeedsJdk21.HOME + "/bin/javac");
+    maven.add("-Djvm=" + NeedsJdk21.HOME + "/bin/java");
     maven.addAll(packages ? List.of("package") : List.of("-pl", "cluster,worker", "test"));
     ExternalCommands.run(
             maven,
@@ -89,7 +97,7 @@ final class ExampleProject {
   }
 
   List<String> command(String module, String... mainClassAndArguments) throws IOException {
-    return JavaCommand.command(classPath(module), mainClassAndArguments);
+    return JavaCommand.onJava21(JavaCommand.command(classPath(module), mainClassAndArguments));
   }
 
   private static void addModule(Path project, String name) throws IOException {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
+import dev.swarm.cli.e2e.lab.NeedsJdk21;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.client.SwarmClient;
@@ -22,21 +23,24 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The documented examples, built as a separate Maven project against this build's artifacts. */
+/** The documented examples, built as a separate Maven project and run on JDK 21. */
 @Execution(ExecutionMode.CONCURRENT)
-@FullSuiteOnly
+@NeedsJdk21
 final class ExampleProjectIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final String NATIVE_FEATURES = "src/test/resources/embedding/NativeFeatures.java";
 
   @TempDir static Path build;
   private static ExampleProject project;
@@ -47,6 +51,7 @@ final class ExampleProjectIT {
   }
 
   @Test
+  @FullSuiteOnly
   void composeFileIsDeployed(@TempDir Path data) throws IOException {
     String file = "../examples/embedding/cluster/shop.yml";
     List<String> command = project.command("cluster", "DeployStack", "" + data, address(), file);
@@ -63,24 +68,66 @@ final class ExampleProjectIT {
   }
 
   @Test
+  @FullSuiteOnly
   void twoNodesRunFromAShadedJar(@TempDir Path data) throws IOException {
     String address = address();
     Path jar = project.built("cluster", "cluster-1-shaded.jar");
-    assertWorkerIsDrained(JavaCommand.jar(jar, "" + data, address), data, address);
+    assertWorkerIsDrained(
+        JavaCommand.onJava21(JavaCommand.jar(jar, "" + data, address)), data, address);
   }
 
   @Test
-  void springBootJarRunsAJobAndStops(@TempDir Path directory) throws Exception {
+  @FullSuiteOnly
+  void twoNodesRunWithTheOldestSupportedLibraries(@TempDir Path data) throws IOException {
+    String address = address();
+    assertWorkerIsDrained(
+        project.command("oldest-libraries", "TwoNodes", "" + data, address), data, address);
+  }
+
+  @Test
+  void nativeFeaturesAskForJava25AndCreateNothing(@TempDir Path data) throws IOException {
+    List<String> command = project.command("cluster", NATIVE_FEATURES, "" + data);
+    String reason = ": this needs Java 25 or later, but the node runs on Java 21";
+    assertEquals(
+        List.of(
+            "inodes known: false",
+            "cannot access a volume's files" + reason,
+            "cannot provide overlay networks" + reason),
+        ExternalCommands.run(command, Map.of(), LIMIT).ok().lines().toList());
+    try (Stream<Path> files = Files.list(data)) {
+      assertEquals(List.of(), files.toList());
+    }
+  }
+
+  @Test
+  @FullSuiteOnly
+  void nativeFeaturesWorkFromAShadedJarOnJava25(@TempDir Path data) throws IOException {
+    Files.createFile(data.resolve("file"));
+    Path jar = project.built("cluster", "cluster-1-shaded.jar");
+    List<String> command = JavaCommand.command("" + jar, NATIVE_FEATURES, "" + data);
+    assertEquals(
+        List.of("inodes known: true", "files: 1"),
+        ExternalCommands.run(command, Map.of(), LIMIT).ok().lines().toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"spring-boot", "spring-boot-3"})
+  @FullSuiteOnly
+  void springBootJarRunsAJobAndStops(String module, @TempDir Path directory) throws Exception {
     int port = FreePorts.port();
     Path log = directory.resolve("boot.log");
     List<String> command =
         JavaCommand.jar(
-            project.built("spring-boot", "greeter.jar"),
+            project.built(module, "greeter.jar"),
+            "--server.address=127.0.0.1",
             "--server.port=" + port,
             "--swarm.address=" + address(),
             "--swarm.directory=" + directory.resolve("node"));
     Process boot =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        new ProcessBuilder(JavaCommand.onJava21(command))
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
     try (HttpClient http = HttpClient.newHttpClient()) {
       Poller.await(
           "the application to start or exit",
@@ -102,6 +149,7 @@ final class ExampleProjectIT {
   }
 
   @Test
+  @FullSuiteOnly
   void nettyOfSpringBootFailsTheStartAndCreatesNothing(@TempDir Path directory) throws IOException {
     Path data = directory.resolve("data");
     List<String> command = project.command("boot-bom-first", "TwoNodes", "" + data, address());
@@ -128,6 +176,7 @@ final class ExampleProjectIT {
   }
 
   @Test
+  @FullSuiteOnly
   void workerNeedsOnlyTheWorkerModule(@TempDir Path directory) throws Exception {
     String classPath = project.classPath("worker");
     for (String library : List.of("swarm-manager", "ratis", "jetty", "docker-java", "micrometer")) {
@@ -137,6 +186,7 @@ final class ExampleProjectIT {
   }
 
   @Test
+  @FullSuiteOnly
   void modularWorkerNeedsNoAddedModules(@TempDir Path directory) throws Exception {
     Path classes = directory.resolve("classes");
     assertWorkerRunsAJob(WorkerPackaging.modular(project.classPath("worker"), classes), directory);
@@ -160,7 +210,7 @@ final class ExampleProjectIT {
     try (SwarmNode manager = SwarmNode.builder(directory.resolve("m")).listen(address).start()) {
       manager.init(address);
       SwarmClient swarm = manager.client().withTimeout(LIMIT);
-      ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
+      ProcessBuilder builder = new ProcessBuilder(JavaCommand.onJava21(command));
       builder.command().addAll(List.of("" + directory.resolve("w"), address));
       builder.environment().put("JOIN_TOKEN", swarm.joinTokens().worker());
       Process worker = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();

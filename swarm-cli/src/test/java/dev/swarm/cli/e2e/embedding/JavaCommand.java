@@ -1,5 +1,6 @@
 package dev.swarm.cli.e2e.embedding;
 
+import dev.swarm.cli.e2e.lab.NeedsJdk21;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,13 @@ final class JavaCommand {
 
   static List<String> module(String modulePath, String main) {
     return java("-p", modulePath, "-m", main);
+  }
+
+  /** Returns the same command for the oldest Java that the libraries support. */
+  static List<String> onJava21(List<String> command) {
+    List<String> words = new ArrayList<>(command);
+    words.set(0, NeedsJdk21.HOME + "/bin/java");
+    return words;
   }
 
   private static List<String> java(String option, String path, String... arguments) {

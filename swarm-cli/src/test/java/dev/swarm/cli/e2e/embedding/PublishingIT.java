@@ -17,6 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the publishing command of CONTRIBUTING.md on a copy of the sources, into a directory. */
 @FullSuiteOnly
 final class PublishingIT {
+  private static final String CENTRAL =
+      " -Pcentral -Dpublish.url=https://example.org/swarm -Dpublish.git=https://example.org/s.git"
+          + " -Dpublish.developer=Publisher -Dpublish.email=publisher@example.org";
+
   @Test
   void documentedCommandPublishesEachLibraryWithSourcesAndJavadoc(
       @TempDir Path sources, @TempDir Path repository) throws IOException {
@@ -32,7 +36,7 @@ final class PublishingIT {
             List.of(
                 "sh",
                 "-ec",
-                copy + "; cd \"$0\";" + command + " -q -Dmaven.install.skip",
+                copy + "; cd \"$0\";" + command + " -q -Dmaven.install.skip" + CENTRAL,
                 "" + sources),
             Map.of("JAVA_HOME", System.getProperty("java.home")),
             Duration.ofMinutes(15))
@@ -48,6 +52,21 @@ final class PublishingIT {
         for (String suffix : List.of(".pom", ".jar", "-sources.jar", "-javadoc.jar")) {
           assertTrue(names.contains("swarm-" + module + suffix), module + suffix + " in " + names);
         }
+      }
+    }
+    try (Stream<Path> files = Files.walk(repository)) {
+      for (Path pom : files.filter(file -> file.toString().endsWith(".pom")).toList()) {
+        String text = Files.readString(pom);
+        for (String value :
+            List.of(
+                "<url>https://example.org/swarm</url>",
+                "<connection>scm:git:https://example.org/s.git</connection>",
+                "<name>Publisher</name>")) {
+          assertTrue(text.contains(value), value + " in " + text);
+        }
+        assertTrue(
+            !pom.toString().contains("/swarm/swarm/") || text.contains("netty-bom"),
+            "the parent stays a BOM");
       }
     }
   }

@@ -36,6 +36,7 @@ final class WorkerPackaging {
     String[] arguments = {
       "-Xlint:all",
       "-Werror",
+      "--release=21",
       "-p",
       jars,
       "-d",

@@ -84,7 +84,7 @@ final class FirewallKernelIT {
     client = testEnvironment.host("client");
     blockedClient = testEnvironment.host("blocked");
     web = EchoClient.from(alpha, WEB.name());
-    // An engine's chains, with the rules of release e4b9a3fb ahead of the administrator's rule.
+    // An engine's chains, with the rules of feature level 5 ahead of the administrator's rule.
     shell(
         alpha.host(),
         """

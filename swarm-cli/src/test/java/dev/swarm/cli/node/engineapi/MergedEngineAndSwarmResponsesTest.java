@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.config.Build;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.Service;
 import java.io.IOException;
@@ -64,6 +65,7 @@ class MergedEngineAndSwarmResponsesTest {
     assertEquals("Engine", version.at("/Components/0/Name").textValue());
     assertEquals("Swarm", version.at("/Components/1/Name").textValue());
     assertEquals("0.1.0", version.at("/Components/1/Version").textValue());
+    assertEquals(Build.commit(), version.at("/Components/1/Details/GitCommit").textValue());
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
+import dev.swarm.cli.config.Build;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -14,8 +15,6 @@ import java.util.List;
 
 /** Implements {@code swarm version}, which shows the versions of the client and the daemon. */
 public final class VersionCommand {
-  public static final String CLIENT = "0.1.0";
-
   /** The newest Engine API version this client knows. */
   private static final String API = "1.47";
 
@@ -37,19 +36,30 @@ public final class VersionCommand {
       throws IOException {
     ObjectNode all = Json.object();
     all.putObject("Client")
-        .put("Version", CLIENT)
+        .put("Version", Build.VERSION)
         .put("ApiVersion", API)
         .put("JavaVersion", Runtime.version().toString())
         .put("Os", System.getProperty("os.name"))
-        .put("Arch", System.getProperty("os.arch"));
+        .put("Arch", System.getProperty("os.arch"))
+        .put("GitCommit", Build.commit());
     String format = parsedFlags.text("format");
     if (format.isEmpty()) {
       commandContext.print(page("Client", all.path("Client")));
     }
     JsonNode server = commandContext.api().get(RequestTarget.of("version"));
     all.set("Server", server);
+    // "Server" describes the container engine, if the node has one.
+    for (JsonNode component : server.path("Components")) {
+      if (component.path("Name").asText().equals("Swarm")
+          && component.path("Details") instanceof ObjectNode details) {
+        all.set("Daemon", details.deepCopy().put("Version", component.path("Version").asText()));
+      }
+    }
     if (format.isEmpty()) {
       commandContext.print("\n" + page("Server", server));
+      if (all.has("Daemon")) {
+        commandContext.print("\n" + page("Swarm daemon", all.path("Daemon")));
+      }
     } else if (format.equals("json")) {
       commandContext.line(Json.text(all));
     } else {

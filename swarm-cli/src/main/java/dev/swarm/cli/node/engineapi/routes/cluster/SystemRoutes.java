@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.config.Build;
 import dev.swarm.cli.http.TlsEndpoint;
 import dev.swarm.cli.json.ClusterJsonMappings;
 import dev.swarm.cli.json.RecordJson;
@@ -153,6 +154,7 @@ public final class SystemRoutes {
     apiVersions(identity, out);
     out.put("Os", "linux");
     out.put("Arch", identity.arch());
+    out.put("GitCommit", Build.commit());
   }
 
   private static void apiVersions(DaemonVersionAndHostInfo identity, ObjectNode out) {
