@@ -7,18 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Duration;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.worker.scripted.FaultyDisk;
 import dev.swarm.worker.scripted.ScriptedEngine;
 import dev.swarm.worker.scripted.ScriptedManager;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.RestartPolicy;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import docker.swarmkit.v1.TaskStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class DisconnectedWorkerTest {
   private static final RestartPolicy ALWAYS = policy(RestartCondition.ANY).build();
@@ -181,6 +188,82 @@ final class DisconnectedWorkerTest {
     assertFalse(engine.isRunning("t0"));
     loop.passMillis(60_000);
     assertTrue(engine.isRunning("t0"));
+  }
+
+  private void runWith(int slot, Mount.Builder mount) {
+    Task.Builder task = task("t1", TaskState.RUNNING, ALWAYS).toBuilder().setSlot(slot);
+    task.getSpecBuilder().getContainerBuilder().addMounts(mount.setTarget("/data"));
+    manager.assign(task.build());
+    loop.passMillis(1000);
+    assertEquals(TaskState.RUNNING, last("t1").getState());
+  }
+
+  private static Mount.Builder mount(String source) {
+    return Mount.newBuilder()
+        .setType(source.startsWith("/") ? Mount.Type.BIND : Mount.Type.VOLUME)
+        .setSource(source);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, /srv/data, false, false",
+    "1, nfs,       false, false",
+    "1, nfs,       true,  true",
+    "1, /srv/data, true,  true",
+    "0, /srv/data, false, true",
+    "1, local,     false, true"
+  })
+  void afterABootOnlyAReplicaThatWritesSharedDataWaitsForAManager(
+      int slot, String source, boolean readOnly, boolean restarts) {
+    engine.volumes.add(Storage.describe("nfs", "local", Map.of("type", "nfs")));
+    runWith(slot, mount(source).setReadonly(readOnly));
+    manager.refusing = true;
+    worker.close();
+    loop.passMillis(100);
+    engine.exit("t1", 255);
+    worker = open();
+    worker.start();
+    loop.passMillis(600_000);
+    assertEquals(restarts, engine.isRunning("t1"));
+
+    findManager();
+    loop.passMillis(60_000);
+    assertEquals(restarts ? TaskState.RUNNING : TaskState.FAILED, last("t1").getState());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writerOfSharedDataWaitsForAManagerIfItEndedWithItsEngine(boolean engineStops) {
+    runWith(1, mount("/srv/data"));
+    loseManager();
+    if (engineStops) {
+      engine.disconnect();
+      loop.passMillis(60_000);
+    }
+    engine.exit("t1", 1);
+    engine.away = false;
+    loop.passMillis(60_000);
+    assertEquals(!engineStops, engine.isRunning("t1"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RUNNING", "FAILED"})
+  void returningNodeRepeatsRunningOnlyIfItsEngineConfirmsThat(TaskState actual) {
+    run(policy(RestartCondition.NONE).build());
+    loseManager();
+    engine.disconnect();
+    loop.passMillis(1000);
+    int before = manager.reports("t1").size();
+    engine.describesWhileAway = true;
+    findManager();
+    assertEquals(before, manager.reports("t1").size());
+
+    engine.exit(actual == TaskState.FAILED ? "t1" : "", 1);
+    engine.away = false;
+    loop.passMillis(5000);
+    assertEquals(
+        List.of(actual),
+        manager.reports("t1").stream().skip(before).map(TaskStatus::getState).distinct().toList());
   }
 
   private static Task limited(TaskState desired) {

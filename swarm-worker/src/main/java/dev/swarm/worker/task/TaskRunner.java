@@ -50,6 +50,10 @@ final class TaskRunner {
 
   private static final Duration RETRY_MAX = Duration.ofSeconds(15);
   private static final Duration AWAY_RETRY_MAX = Duration.ofSeconds(2);
+
+  /** An engine reports an earlier exit, or its own absence, within this time of being asked. */
+  private static final Duration CONFIRMED_AFTER = Duration.ofSeconds(1);
+
   private static final int STOPS_BEFORE_REMOVAL = 2;
   private static final String BEGUN_AGAIN =
       "the node restarted this task locally while no manager was reachable";
@@ -74,6 +78,15 @@ final class TaskRunner {
 
   /** True if the task's status is terminal but its container may still be running. */
   private boolean stopUnconfirmed;
+
+  /**
+   * Whether the daemon or the engine has been down since the last contact with a manager. The task
+   * may then have ended long ago, and its replacement may be the only writer.
+   */
+  private boolean interrupted;
+
+  /** Whether the task counts as running, but the engine cannot confirm that. */
+  private boolean unconfirmed;
 
   private boolean stoppedForRemoval;
   private boolean replacesContainer;
@@ -126,6 +139,11 @@ final class TaskRunner {
     return removed;
   }
 
+  /** A repeated RUNNING makes the managers cancel a replacement, so it must not be a guess. */
+  boolean isReportable() {
+    return !removed && !unconfirmed && status.getState().getNumber() >= TaskState.ACCEPTED_VALUE;
+  }
+
   TaskRecord record() {
     return TaskRecord.newBuilder()
         .setTask(task)
@@ -160,6 +178,7 @@ final class TaskRunner {
   }
 
   void resume() {
+    interrupted = true;
     if (Step.ended(status.getState())) {
       stopUnconfirmed = true;
       sweep(0);
@@ -198,13 +217,19 @@ final class TaskRunner {
    * Cancels a pending local restart and reports the task's exit, now that a manager is reachable.
    */
   void onReconnected() {
-    Optional<Runnable> kept = withheldReport;
-    withheldReport = Optional.empty();
-    if (kept.isPresent() && busy == Step.AWAIT && !closed) {
+    interrupted = false;
+    if (withheldReport.isPresent() && busy == Step.AWAIT && !closed) {
       turn++;
       busy = Step.HOLD;
-      kept.get().run();
+      reportWithheld();
     }
+    withheldReport = Optional.empty();
+  }
+
+  private void reportWithheld() {
+    Optional<Runnable> kept = withheldReport;
+    withheldReport = Optional.empty();
+    kept.ifPresent(Runnable::run);
   }
 
   /**
@@ -262,7 +287,7 @@ final class TaskRunner {
       }
       case PREPARE -> prepare();
       case START -> start();
-      case AWAIT -> run(step, () -> engine.await(task), this::exited, error -> fail(step, error));
+      case AWAIT -> await();
       case STOP -> stop();
       case DELETE -> delete();
     }
@@ -304,6 +329,22 @@ final class TaskRunner {
         () -> engine.start(task),
         unit -> report(TaskStatusMapper.reached(status, TaskState.RUNNING, "started", unit)),
         error -> fail(Step.START, error));
+  }
+
+  private void await() {
+    run(Step.AWAIT, () -> engine.await(task), this::exited, error -> fail(Step.AWAIT, error));
+    if (unconfirmed) {
+      long mine = turn;
+      var unused =
+          loop.schedule(
+              CONFIRMED_AFTER,
+              () -> {
+                if (mine == turn) {
+                  unconfirmed = false;
+                  runnerListener.changed(this);
+                }
+              });
+    }
   }
 
   private void stop() {
@@ -365,12 +406,41 @@ final class TaskRunner {
     }
     withheldReport = Optional.of(say);
     Duration left = managerContactTracker.untilLocalRestart();
-    later(Step.AWAIT, left.compareTo(wait.get()) > 0 ? left : wait.get(), this::restartLocally);
+    later(Step.AWAIT, left.compareTo(wait.get()) > 0 ? left : wait.get(), this::restartIfSafe);
+  }
+
+  /**
+   * After an interruption, leaves the restart to the managers if a replacement could write the same
+   * data. Only a global task has no replacement elsewhere: a drain, a node's removal or a new label
+   * overrides even {@code --reschedule-after never} without this node's knowledge.
+   */
+  private void restartIfSafe() {
+    if (!interrupted
+        || task.getSlot() == 0
+        || task.getSpec().getContainer().getMountsCount() == 0) {
+      restartLocally();
+      return;
+    }
+    run(
+        Step.AWAIT,
+        engine::describe,
+        offer -> {
+          if (WritableMounts.anyShared(task, offer.engine())) {
+            LOG.info(
+                "task {} exited; waiting for a manager, because a replacement on another node may"
+                    + " write the task's bind mount or shared volume",
+                id());
+            reportWithheld();
+          } else {
+            restartLocally();
+          }
+        },
+        error -> later(Step.AWAIT, AWAY_RETRY_MAX, this::restartIfSafe));
   }
 
   private void restartLocally() {
     if (runnerListener.obstacleToStart(this).isPresent()) {
-      later(Step.AWAIT, AWAY_RETRY_MAX, this::restartLocally);
+      later(Step.AWAIT, AWAY_RETRY_MAX, this::restartIfSafe);
       return;
     }
     LOG.info(
@@ -387,7 +457,10 @@ final class TaskRunner {
                 .thenCompose(gone -> engine.prepare(next, dependencies.get()))
                 .thenCompose(made -> engine.start(next)),
         unit -> report(TaskStatusMapper.reached(status, TaskState.RUNNING, BEGUN_AGAIN, unit)),
-        error -> handleExit(false, () -> fail(error)));
+        error -> {
+          interrupted |= TaskStatusMapper.isAway(error);
+          handleExit(false, () -> fail(error));
+        });
   }
 
   /**
@@ -403,6 +476,8 @@ final class TaskRunner {
       }
       return;
     }
+    interrupted |= managerContactTracker.isSilent();
+    unconfirmed |= step == Step.AWAIT;
     TaskStatus.Builder waiting = TaskStatusMapper.waiting(status, error);
     if (step != Step.AWAIT && !waiting.getErr().equals(status.getErr())) {
       report(waiting);
@@ -547,6 +622,7 @@ final class TaskRunner {
               + " to "
               + next.getState());
     }
+    unconfirmed = false;
     Instant now = clock.now();
     status =
         next.setTimestamp(

@@ -348,7 +348,7 @@ public final class TaskSet {
 
   public void reportAll() {
     for (TaskRunner runner : List.copyOf(runners.values())) {
-      if (!runner.removed() && isReportable(runner.status())) {
+      if (runner.isReportable()) {
         listener.status(runner.task(), runner.status());
       }
     }
@@ -418,7 +418,7 @@ public final class TaskSet {
         runner.task().getId(),
         () -> Optional.of(runner.record()),
         () -> {
-          if (!runner.removed() && isReportable(runner.status())) {
+          if (runner.isReportable()) {
             listener.status(runner.task(), runner.status());
           }
         });
@@ -437,9 +437,5 @@ public final class TaskSet {
       whenEmpty.clear();
       waiting.forEach(Runnable::run);
     }
-  }
-
-  private static boolean isReportable(TaskStatus status) {
-    return status.getState().getNumber() >= TaskState.ACCEPTED_VALUE;
   }
 }

@@ -1,9 +1,12 @@
 package dev.swarm.worker.task;
 
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.template.TaskContext;
 import dev.swarm.core.template.TemplateError;
 import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.Task;
 import java.util.Arrays;
@@ -37,6 +40,19 @@ record WritableMounts(List<Location> locations) {
             .filter(mount -> !mount.getReadonly() && !mount.getSource().isEmpty())
             .flatMap(mount -> location(mount).stream())
             .toList());
+  }
+
+  /** Whether the task writes a bind mount or a shared volume, by its spec or by the engine. */
+  static boolean anyShared(Task task, EngineDescription engine) {
+    NodeDescription node = NodeDescription.newBuilder().setEngine(engine).build();
+    return mounts(task).stream()
+        .anyMatch(
+            mount ->
+                switch (Storage.of(mount)) {
+                  case NONE -> false;
+                  case SHARED -> true;
+                  case LOCAL -> Storage.isShared(node, mount.getSource());
+                });
   }
 
   private static List<Mount> mounts(Task task) {

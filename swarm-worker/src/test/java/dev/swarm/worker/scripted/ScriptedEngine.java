@@ -17,6 +17,7 @@ import docker.swarmkit.v1.PluginDescription;
 import docker.swarmkit.v1.Resources;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.VolumeDescription;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +53,11 @@ public final class ScriptedEngine implements Engine {
   /** Whether to simulate an unreachable engine. */
   public boolean away;
 
+  /** Whether an unreachable engine still has a description, as Docker Engine has. */
+  public boolean describesWhileAway;
+
+  public final List<VolumeDescription> volumes = new ArrayList<>();
+  private CompletableFuture<Exit> connection = new CompletableFuture<>();
   private Runnable changed = () -> {};
   public long prepareMillis = 100;
   public int starts;
@@ -80,16 +86,27 @@ public final class ScriptedEngine implements Engine {
 
   @Override
   public CompletionStage<EngineOffer> describe() {
-    return after(
-        1,
-        () ->
-            new EngineOffer(
-                Platform.getDefaultInstance(),
-                Resources.getDefaultInstance(),
-                EngineDescription.newBuilder()
-                    .setEngineVersion(version)
-                    .addAllPlugins(plugins)
-                    .build()));
+    return away && describesWhileAway
+        ? CompletableFuture.completedFuture(offer())
+        : after(1, this::offer);
+  }
+
+  private EngineOffer offer() {
+    return new EngineOffer(
+        Platform.getDefaultInstance(),
+        Resources.getDefaultInstance(),
+        EngineDescription.newBuilder()
+            .setEngineVersion(version)
+            .addAllPlugins(plugins)
+            .addAllVolumes(volumes)
+            .build());
+  }
+
+  /** Makes the engine unreachable, also for the calls that wait for an exit. */
+  public void disconnect() {
+    away = true;
+    connection.completeExceptionally(
+        EngineException.away("the engine cannot be reached", new IOException()));
   }
 
   @Override
@@ -157,9 +174,14 @@ public final class ScriptedEngine implements Engine {
   public CompletionStage<Exit> await(Task task) {
     calls++;
     FakeContainer fakeContainer = boxes.get(task.getId());
+    if (!away && connection.isDone()) {
+      connection = new CompletableFuture<>();
+    }
     return fakeContainer == null
         ? CompletableFuture.failedFuture(new EngineException("the container is gone"))
-        : fakeContainer.ended.thenApply(done -> Exit.of(unit(task, fakeContainer), ""));
+        : connection.applyToEither(
+            fakeContainer.ended.thenApply(done -> Exit.of(unit(task, fakeContainer), "")),
+            exit -> exit);
   }
 
   @Override
