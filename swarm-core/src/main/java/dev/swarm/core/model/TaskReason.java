@@ -17,6 +17,9 @@ public sealed interface TaskReason {
   /** The error for {@link Plain#REBOOTED}. */
   String REBOOTED_ERROR = "the node has rebooted and has not yet reported how the task ended";
 
+  /** The error for {@link Plain#UNCONFIRMED}. */
+  String UNCONFIRMED_ERROR = "the node has returned and has not yet reported the task";
+
   /** The reasons without details. */
   enum Plain implements TaskReason {
     /** The task has no error. */
@@ -29,6 +32,8 @@ public sealed interface TaskReason {
     CONVERTING,
     /** The task counts as running, but its container predates the node's reboot. */
     REBOOTED,
+    /** The task's status predates its node's outage. */
+    UNCONFIRMED,
     UNHEALTHY,
     /** Docker Engine could not stop the container, which may still run. */
     STOP_FAILED,
@@ -63,6 +68,9 @@ public sealed interface TaskReason {
     }
     if (error.equals(REBOOTED_ERROR)) {
       return Plain.REBOOTED;
+    }
+    if (error.equals(UNCONFIRMED_ERROR)) {
+      return Plain.UNCONFIRMED;
     }
     // The output of a health check can contain any of the other texts.
     if (HealthCheckError.quotesCheck(error)) {

@@ -71,6 +71,7 @@ final class Failover {
       return;
     } else if (standIn
         && verdict instanceof TaskReplacementVerdict.Stays
+        && NodeReturn.isBack(snapshot, original)
         && !next.state().isTerminal()) {
       stop(next, Cause.Plain.NODE_RETURNED);
     } else if (verdict(next) instanceof TaskReplacementVerdict.StrandedOnDownNode(Cause why)) {
@@ -112,7 +113,7 @@ final class Failover {
     if (!service.isJob() || node == null || isCompletedJob(standIn) || ownsVolume(standIn)) {
       return false;
     }
-    Instant until = node.isDown() ? Instant.MAX : node.status().since().plus(RESULT_WITHIN);
+    Instant until = node.isReady() ? node.status().since().plus(RESULT_WITHIN) : Instant.MAX;
     if (now.isBefore(until)) {
       plan.wakeAt(until);
     }

@@ -135,6 +135,9 @@ public final class SlotController implements Controller<SlotKey> {
           && (SlotAttempts.isStandIn(task) || now.onDownNodes().contains(task.serviceId()))) {
         return true; // it may take over from a task on a Down node
       }
+      if (changed.before().filter(NodeReturn::isMarked).isPresent()) {
+        return true; // its stand-in may no longer be needed
+      }
       // Progress can make an older task dispensable, which matters only above the history limit.
       return historyLimit >= 0
           && now.slot(task.serviceId(), task.slot()).tasks().size() > Math.max(1, historyLimit);

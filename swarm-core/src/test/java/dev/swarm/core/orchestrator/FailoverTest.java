@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.swarm.core.control.node.NodeDecisions;
+import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
@@ -138,9 +139,50 @@ class FailoverTest {
 
   private void register(String bootId) {
     cluster.accept(
-        NodeDecisions.register(
-            a, cluster.node(a).description().toBuilder().setBootId(bootId).build(), "10.0.0.1"));
+        NodeReturn.awaitingReports(
+            a,
+            NodeDecisions.register(
+                a,
+                cluster.node(a).description().toBuilder().setBootId(bootId).build(),
+                "10.0.0.1")));
     cluster.settle();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RUNNING", "FAILED"})
+  void firstReportOfAReturningNodeDecidesWhichTaskStays(TaskState reported) {
+    start(WEB);
+    TaskId standIn = outage(WAIT);
+    register("");
+    assertRunnable(original, standIn);
+    report(original, reported);
+    assertRunnable(reported == TaskState.RUNNING ? original : standIn);
+  }
+
+  @Test
+  void replicaReturnsToItsVolumeEvenIfItsTaskHasCrashed() {
+    start(volume(WEB, "data"));
+    outage(RescheduleDelay.LOCAL_VOLUME);
+    register("");
+    assertRunnable(original);
+    cluster.run();
+    report(original, TaskState.FAILED);
+    assertEquals(a, cluster.task(newest()).node());
+  }
+
+  @Test
+  void restoreKeepsTheStandInUntilTheNodeReturns() {
+    cluster.cluster(FeatureLevel.REVERSIBLE_FAILOVER, 5);
+    start(WEB);
+    TaskId standIn = outage(WAIT);
+    cluster.restore(cluster.snapshot(), new NodeId("new"));
+    cluster.state(cluster.task(standIn).node(), READY);
+    cluster.accept(Restoration.finish(List.of()));
+    cluster.settle();
+    assertRunnable(original, standIn);
+    register("");
+    report(original, TaskState.RUNNING);
+    assertRunnable(original);
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.orchestrator.NodeReturn;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.port.Cancellable;
@@ -312,7 +313,7 @@ public final class Dispatcher implements CommitListener {
       var unused = control.submit(MaintenanceRecord.agentStarted(node));
     }
     control
-        .submit(NodeDecisions.register(node, description, addr))
+        .submit(NodeReturn.awaitingReports(node, NodeDecisions.register(node, description, addr)))
         .whenComplete(
             (registered, failure) ->
                 events.execute(
