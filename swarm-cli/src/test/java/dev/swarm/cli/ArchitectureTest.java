@@ -197,19 +197,24 @@ class ArchitectureTest {
           Map.entry(
               "health",
               Set.of(
+                  "allocator",
                   "codec",
+                  "image",
                   "model",
                   "net",
                   "orchestrator",
                   "pki",
+                  "placement",
                   "plan",
                   "schedule",
+                  "scheduler",
                   "spec",
                   "store",
                   "volume")),
           Map.entry(
               "whatif",
               Set.of(
+                  "allocator",
                   "control",
                   "deploy",
                   "drain",
@@ -217,6 +222,7 @@ class ArchitectureTest {
                   "model",
                   "move",
                   "orchestrator",
+                  "placement",
                   "plan",
                   "port",
                   "scheduler",

@@ -316,6 +316,7 @@ public final class Manager implements AutoCloseable {
             control::snapshot,
             self,
             ownCheckup,
+            pushedImages::lost,
             log::dial,
             localChannel,
             clock,

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.manager.LoopbackCluster.Machine;
 import dev.swarm.node.client.PushedImages;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.worker.api.InvalidRequestException;
+import docker.swarmkit.v1.ControlGrpc;
+import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.NodeRole;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +88,37 @@ final class ImageReplicationTest {
               Stream.of(first, second, third)
                   .noneMatch(manager -> Files.exists(blob(manager, "two"))));
     }
+  }
+
+  @Test
+  void healthReportsAServiceWhoseImageNoManagerHas() throws Exception {
+    try (LoopbackCluster swarm = new LoopbackCluster(directory)) {
+      Machine only = swarm.bootstrap("m1");
+      swarm.awaitState(state -> state.featureLevel() >= FeatureLevel.PUSHED_IMAGES);
+      var archive = new ImageArchives(directory).image("one");
+      images(only).push("web", archive);
+      CreateServiceRequest.Builder web = CreateServiceRequest.newBuilder();
+      web.getSpecBuilder().getAnnotationsBuilder().setName("web");
+      web.getSpecBuilder().getReplicatedBuilder().setReplicas(0);
+      web.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("pushed.swarm/web");
+      var unused =
+          ControlGrpc.newBlockingStub(only.running().localChannel()).createService(web.build());
+      assertFalse(reportsMissingImage(only));
+
+      // A restore brings back the image's record without its layers.
+      swarm.stop(only);
+      Files.delete(blob(only, "one"));
+      swarm.start(only);
+      LoopbackCluster.until(() -> reportsMissingImage(only));
+
+      images(only).push("web", archive);
+      assertFalse(reportsMissingImage(only));
+    }
+  }
+
+  private static boolean reportsMissingImage(Machine manager) {
+    return manager.running().diagnose().toCompletableFuture().join().problems().stream()
+        .anyMatch(ProblemKind.IMAGE_MISSING::matches);
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -23,9 +24,22 @@ public final class HealthRules {
     return diagnose(facts, Snapshot.EMPTY, Optional.empty()).report();
   }
 
-  /** Finds all problems. Those that {@code previous} also has keep their start times. */
+  /** Finds all problems, if the managers have every pushed image. */
   public static Diagnosis diagnose(
       HealthFacts facts, Snapshot state, Optional<Diagnosis> previous) {
+    return diagnose(facts, state, List.of(), previous);
+  }
+
+  /**
+   * Finds all problems. Those that {@code previous} also has keep their start times.
+   *
+   * @param lostImages the pushed images that no reachable manager has
+   */
+  public static Diagnosis diagnose(
+      HealthFacts facts,
+      Snapshot state,
+      List<PushedImage> lostImages,
+      Optional<Diagnosis> previous) {
     Quorum quorum = Quorum.of(facts.managers());
     boolean changes = quorum.isThere() && facts.managers().stream().anyMatch(ManagerHealth::serves);
     ProblemList problems = new ProblemList(new ProblemOrigins(facts, state, previous));
@@ -61,6 +75,7 @@ public final class HealthRules {
     facts.pending().forEach(tasks -> PendingTaskHealthRules.judge(tasks, facts.at(), problems));
     facts.networks().forEach(network -> NetworkHealthRules.judge(network, problems));
     VolumeHealthRules.judgeReaders(state, problems);
+    NextStartHealthRules.judge(facts, state, lostImages, problems);
     LastBackup.judge(state, facts.at(), problems);
     judgeReceivers(state, problems);
     DiskHealthRules.advise(facts, state, problems);

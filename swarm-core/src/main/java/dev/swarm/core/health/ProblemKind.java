@@ -39,6 +39,8 @@ public enum ProblemKind {
   UPDATE_PAUSED("UpdatePaused", "service", Severity.WARNING, 60),
   RUN_FAILED("RunFailed", "service", Severity.WARNING, 0),
   RUN_MISSED("RunMissed", "service", Severity.WARNING, 0),
+  IMAGE_MISSING("ImageMissing", "service", Severity.WARNING, 300),
+  VOLUMES_UNUSABLE("VolumesUnusable", "service", Severity.WARNING, 300),
   VOLUME_READER_MISPLACED("VolumeReaderMisplaced", "service", Severity.WARNING, 300),
   VOLUME_DATA_MISSING("VolumeDataMissing", "volume", Severity.CRITICAL, 0),
   NETWORK_FULL("NetworkFull", "network", Severity.WARNING, 300),

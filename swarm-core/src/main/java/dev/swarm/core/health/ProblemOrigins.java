@@ -4,9 +4,11 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.orchestrator.NodeWaits;
+import dev.swarm.core.scheduler.NeededData;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.v1.MaintenanceRun;
 import dev.swarm.v1.Problem;
 import java.time.Duration;
@@ -134,6 +136,7 @@ final class ProblemOrigins {
                       .map(NodeWaits.Wait::node));
           case SERVICE_BELOW_REPLICAS, TASKS_PENDING ->
               absences(missingReplicas(name).map(ReplicaSlotHealth::lastNode));
+          case VOLUMES_UNUSABLE -> absences(dataNodes(name));
           default -> List.of();
         };
     // The empty string sorts first, so one unexplained replica makes it a problem of its own.
@@ -142,6 +145,13 @@ final class ProblemOrigins {
 
   private List<String> absences(Stream<NodeId> ids) {
     return ids.map(id -> absent.getOrDefault(id, "")).toList();
+  }
+
+  private Stream<NodeId> dataNodes(String name) {
+    return state.serviceNamed(name).stream()
+        .flatMap(service -> NeededData.of(state, new VolumeRule(state), service).stream())
+        .flatMap(List::stream)
+        .map(VolumeRule.Home::node);
   }
 
   private Stream<NodeHealth> node(String name) {

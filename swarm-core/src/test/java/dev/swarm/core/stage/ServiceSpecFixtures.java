@@ -133,6 +133,20 @@ public final class ServiceSpecFixtures {
     return mount(spec, Mount.Type.VOLUME, name);
   }
 
+  /** Mounts each volume under its own name. */
+  public static ServiceSpec volumes(ServiceSpec spec, String... names) {
+    ServiceSpec.Builder all = spec.toBuilder();
+    for (String name : names) {
+      all.getTaskBuilder()
+          .getContainerBuilder()
+          .addMountsBuilder()
+          .setType(Mount.Type.VOLUME)
+          .setSource(name)
+          .setTarget("/" + name);
+    }
+    return all.build();
+  }
+
   public static ServiceSpec bind(ServiceSpec spec, String path) {
     return mount(spec, Mount.Type.BIND, path);
   }

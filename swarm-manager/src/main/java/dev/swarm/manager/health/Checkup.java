@@ -11,6 +11,7 @@ import dev.swarm.core.health.NodeHealth;
 import dev.swarm.core.health.NodeHealth.Beat;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Promises;
 import dev.swarm.core.port.ReplicatedLog;
@@ -55,6 +56,7 @@ public final class Checkup {
   private final Supplier<Snapshot> state;
   private final String self;
   private final OwnCheckup own;
+  private final Supplier<List<PushedImage>> lostImages;
   private final Function<Peer, ManagedChannel> dial;
   private final Channel leader;
   private final Clock clock;
@@ -66,6 +68,7 @@ public final class Checkup {
   /**
    * Creates a health checker on the manager with node ID {@code self}.
    *
+   * @param lostImages finds the pushed images that no reachable manager has; may block
    * @param dial opens a channel to another manager; this class shuts it down
    * @param blocking runs blocking work, one thread per task
    */
@@ -74,6 +77,7 @@ public final class Checkup {
       Supplier<Snapshot> state,
       String self,
       OwnCheckup own,
+      Supplier<List<PushedImage>> lostImages,
       Function<Peer, ManagedChannel> dial,
       Channel leader,
       Clock clock,
@@ -82,6 +86,7 @@ public final class Checkup {
     this.state = state;
     this.self = self;
     this.own = own;
+    this.lostImages = lostImages;
     this.dial = dial;
     this.leader = leader;
     this.clock = clock;
@@ -133,6 +138,7 @@ public final class Checkup {
         log.peers().stream()
             .map(peer -> CompletableFuture.supplyAsync(() -> ask(peer), blocking))
             .toList();
+    List<PushedImage> lost = lostImages.get();
     List<ManagerHealth> managers =
         asked.stream()
             .map(CompletableFuture::join)
@@ -150,6 +156,7 @@ public final class Checkup {
                 said.<List<String>>map(ListBeatsResponse::getSetAsideList).orElse(List.of()),
                 said.isPresent()),
             now,
+            lost,
             last);
     last = Optional.of(report);
     return report;

@@ -1,6 +1,8 @@
 package dev.swarm.manager.image;
 
+import dev.swarm.core.image.PushControl;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.grpc.GrpcStatusText;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -23,7 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The leader's requests to all managers about their copies of images. Calls block. */
+/** The requests to all managers about their copies of images. Calls block. */
 record ImageQuorum(
     ImageReplica replica, ImagePeers peers, Supplier<Snapshot> state, Executor blocking) {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(3);
@@ -76,14 +79,22 @@ record ImageQuorum(
     return copiesWithout("");
   }
 
+  /** Returns the images that no manager that answers has. Also works on a follower. */
+  List<PushedImage> lost() {
+    List<PushedImage> lost = new ArrayList<>(PushControl.all(state.get()).toList());
+    Set<String> own = Set.copyOf(replica.complete());
+    lost.removeIf(image -> own.contains(image.digest()));
+    if (!lost.isEmpty()) {
+      Set<String> elsewhere = storedOn(peers.others()).collect(Collectors.toSet());
+      lost.removeIf(image -> elsewhere.contains(image.digest()));
+    }
+    return lost;
+  }
+
   private Map<String, Integer> copiesWithout(String manager) {
-    List<CompletableFuture<List<String>>> answers =
-        peers.reachable().stream()
-            .filter(peer -> !peer.id().equals(manager))
-            .map(peer -> CompletableFuture.supplyAsync(() -> storedOn(peer), blocking))
-            .toList();
-    return Stream.concat(
-            replica.complete().stream(), answers.stream().flatMap(answer -> answer.join().stream()))
+    List<Peer> asked =
+        peers.reachable().stream().filter(peer -> !peer.id().equals(manager)).toList();
+    return Stream.concat(replica.complete().stream(), storedOn(asked))
         .collect(Collectors.toMap(digest -> digest, unused -> 1, Integer::sum));
   }
 
@@ -95,6 +106,14 @@ record ImageQuorum(
         .filter(peer -> peer.id().equals(manager))
         .flatMap(peer -> storedOn(peer).stream())
         .anyMatch(digest -> elsewhere.getOrDefault(digest, 0) <= reachable.size() / 2);
+  }
+
+  private Stream<String> storedOn(List<Peer> asked) {
+    List<CompletableFuture<List<String>>> answers =
+        asked.stream()
+            .map(peer -> CompletableFuture.supplyAsync(() -> storedOn(peer), blocking))
+            .toList();
+    return answers.stream().flatMap(answer -> answer.join().stream());
   }
 
   private List<String> storedOn(Peer peer) {

@@ -126,6 +126,15 @@ public final class ImageStorage implements CommitListener {
     return !host.requests().snapshot().table(StoredKinds.PUSHED_IMAGES).isEmpty();
   }
 
+  /** Returns the images that no reachable manager has, as after a restore. Blocks. */
+  public List<PushedImage> lost() {
+    try {
+      return hasImages() ? open().quorum().lost() : List.of();
+    } catch (IOException e) {
+      return List.of(); // the upkeep logs this, and the other managers' reports are complete
+    }
+  }
+
   /** Work that blocks. An {@link IOException} has a message for the user. */
   interface Work<R> {
     R run() throws IOException, RejectedException;

@@ -1,0 +1,132 @@
+package dev.swarm.core.health;
+
+import dev.swarm.core.allocator.TaskNetworks;
+import dev.swarm.core.image.ImageKeys;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.PushedImage;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.placement.Filters;
+import dev.swarm.core.placement.Needs;
+import dev.swarm.core.placement.Neighbors;
+import dev.swarm.core.scheduler.NeededData;
+import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeRule;
+import dev.swarm.core.volume.VolumeRule.Home;
+import dev.swarm.core.volume.Volumes;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reports a service whose next task could not start, although no task shows that yet. */
+final class NextStartHealthRules {
+  private NextStartHealthRules() {}
+
+  /** Why no node can run a replica with its data. */
+  private record Obstacle(String cause, String remedy) {}
+
+  static void judge(
+      HealthFacts facts, Snapshot state, List<PushedImage> lostImages, ProblemList problems) {
+    Set<String> reported = new HashSet<>();
+    facts.pending().forEach(tasks -> reported.add(tasks.service()));
+    facts.waits().forEach(wait -> reported.add(wait.serviceName()));
+    VolumeRule rule = new VolumeRule(state);
+    for (Service service :
+        state.services().stream().sorted(Comparator.comparing(Service::name)).toList()) {
+      judgeImage(service, lostImages, problems);
+      if (!reported.contains(service.name())) {
+        NeededData.of(state, rule, service).stream()
+            .flatMap(homes -> obstacle(state, service, homes).stream())
+            .findFirst()
+            .ifPresent(
+                obstacle ->
+                    problems.add(
+                        ProblemKind.VOLUMES_UNUSABLE,
+                        service.name(),
+                        "service %s cannot start a new task, because %s"
+                            .formatted(service.name(), obstacle.cause()),
+                        obstacle.remedy()));
+      }
+    }
+  }
+
+  private static void judgeImage(Service service, List<PushedImage> lost, ProblemList problems) {
+    if (lost.isEmpty()) {
+      return;
+    }
+    Set<String> keys =
+        ImageKeys.of(service.spec().getTask()).collect(Collectors.toCollection(HashSet::new));
+    service.stable().ifPresent(stable -> ImageKeys.of(stable.spec().getTask()).forEach(keys::add));
+    String stack = service.spec().getAnnotations().getLabelsOrDefault(StackLabel.KEY, "");
+    lost.stream()
+        .filter(image -> keys.contains(image.digest()) && image.isUsableIn(stack))
+        .min(Comparator.comparing(PushedImage::id))
+        .ifPresent(
+            image ->
+                problems.add(
+                    ProblemKind.IMAGE_MISSING,
+                    service.name(),
+                    "service %s cannot start on a new node, because no reachable manager has its image %s"
+                        .formatted(service.name(), image.name()),
+                    "push the same image again with 'swarm image push%s', or deploy a new one"
+                        .formatted(image.stack().isEmpty() ? "" : " --stack " + image.stack())));
+  }
+
+  private static Optional<Obstacle> obstacle(Snapshot state, Service service, List<Home> homes) {
+    if (homes.isEmpty() || homes.stream().anyMatch(home -> isMoving(state, home))) {
+      return Optional.empty();
+    }
+    Home first = homes.getFirst();
+    Node node = state.nodes().find(first.node()).orElseThrow();
+    Optional<Home> apart =
+        homes.stream().filter(home -> !home.node().equals(node.id())).findFirst();
+    if (apart.isPresent()) {
+      return apart.map(
+          other ->
+              new Obstacle(
+                  "volume %s is on node %s and volume %s is on node %s"
+                      .formatted(
+                          first.volume(),
+                          node.name(),
+                          other.volume(),
+                          state.nodeName(other.node())),
+                  "bring them together, for example with 'swarm volume move %s %s'"
+                      .formatted(other.volume(), node.name())));
+    }
+    // A node's outage is a problem of its own, unless the node is drained.
+    if (!node.isDrained() && (!node.isReady() || node.lacksItsEngine())) {
+      return Optional.empty();
+    }
+    // Capacity and the rules between services depend on the tasks that run at the time.
+    Filters filters =
+        new Filters(
+            new Needs(
+                service.id(),
+                service.template().policy(),
+                TaskNetworks.NONE,
+                Neighbors.NONE,
+                service.isSystem()));
+    if (filters.admit(node)) {
+      return Optional.empty();
+    }
+    String where = "node %s, which has volume %s, ".formatted(node.name(), first.volume());
+    String move = ", or run 'swarm volume move %s NODE'".formatted(first.volume());
+    return Optional.of(
+        node.isActive()
+            ? new Obstacle(
+                where + filters.explain(List.of(node)).replace("no suitable node", "cannot run it"),
+                "change the node or the service's placement" + move)
+            : new Obstacle(
+                where + (node.isDrained() ? "is drained" : "is paused"),
+                "run 'swarm node update --availability active %s'%s".formatted(node.name(), move)));
+  }
+
+  private static boolean isMoving(Snapshot state, Home home) {
+    return Volumes.operations(state, home.volume(), home.node())
+        .anyMatch(VolumeOperation::isTransferring);
+  }
+}
