@@ -222,7 +222,7 @@ public final class ProjectDeploy {
     }
   }
 
-  /** Returns the node on which the scheduler would start the users of a directory's volume. */
+  /** Returns the node that the managers chose for a directory's volume. */
   private String nodeFor(Path directory, StackPlan placed) {
     String volume = translator.binds().local().volumeName(directory);
     List<ServiceSpec> users =
@@ -240,24 +240,17 @@ public final class ProjectDeploy {
                   + " use a named volume");
     }
     List<String> names = users.stream().map(spec -> spec.getAnnotations().getName()).toList();
-    Prediction prediction = placed.getPrediction();
+    StackPlan.Volume planned =
+        placed.getVolumesList().stream()
+            .filter(each -> each.getName().equals(volume))
+            .findFirst()
+            .orElse(StackPlan.Volume.getDefaultInstance());
+    if (!planned.getImportNode().isEmpty()) {
+      return planned.getImportNode();
+    }
     Optional<String> obstacle =
-        prediction.getPendingList().stream()
-            .filter(task -> names.contains(task.getService()))
-            .map(PendingTask::getReason)
-            .findFirst();
-    return prediction.getChangesList().stream()
-        .filter(change -> names.contains(change.getService()))
-        .map(TaskChange::getToNode)
-        .filter(node -> !node.isEmpty())
-        .findFirst()
-        // A scheduled job, or a service without replicas, has no task to predict.
-        .or(
-            () ->
-                eligible(users, cluster.nodes())
-                    .filter(node -> obstacle.isEmpty())
-                    .map(Node::name)
-                    .findFirst())
+        Optional.of(planned.getImportObstacle()).filter(text -> !text.isEmpty());
+    return (obstacle.isEmpty() ? guessNode(users, names, placed) : Optional.<String>empty())
         .orElseThrow(
             () ->
                 volumes
@@ -268,6 +261,24 @@ public final class ProjectDeploy {
                                 volume,
                                 obstacle.orElse("no node is eligible"),
                                 String.join(", ", names))));
+  }
+
+  /** Older managers choose no node, and predict none for a service without tasks. */
+  private Optional<String> guessNode(
+      List<ServiceSpec> users, List<String> names, StackPlan placed) {
+    Prediction prediction = placed.getPrediction();
+    boolean pending =
+        prediction.getPendingList().stream().map(PendingTask::getService).anyMatch(names::contains);
+    return prediction.getChangesList().stream()
+        .filter(change -> names.contains(change.getService()))
+        .map(TaskChange::getToNode)
+        .filter(node -> !node.isEmpty())
+        .findFirst()
+        .or(
+            () ->
+                pending
+                    ? Optional.empty()
+                    : eligible(users, cluster.nodes()).map(Node::name).findFirst());
   }
 
   private Stream<ServiceSpec> specs() {

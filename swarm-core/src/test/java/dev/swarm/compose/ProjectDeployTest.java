@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,8 @@ class ProjectDeployTest {
   private final ListVolumesResponse.Builder listing = ListVolumesResponse.newBuilder();
   private final Map<String, String> imported = new HashMap<>();
   private final List<ServiceSpec> deployed = new ArrayList<>();
+  private final StackPlan.Volume.Builder planned =
+      StackPlan.Volume.newBuilder().setName("app_dir-data");
   private boolean admin = true;
 
   private final class Cluster implements ProjectCluster {
@@ -51,7 +54,7 @@ class ProjectDeployTest {
 
     @Override
     public StackPlan plan(DeployRequest request) {
-      StackPlan.Builder plan = StackPlan.newBuilder();
+      StackPlan.Builder plan = StackPlan.newBuilder().addVolumes(planned);
       plan.getPredictionBuilder().addChangesBuilder().setService("app_db").setToNode("two");
       return plan.build();
     }
@@ -94,6 +97,22 @@ class ProjectDeployTest {
   private void expectRejection(String part) {
     String message = String.valueOf(assertThrows(ComposeError.class, this::deploy).getMessage());
     assertTrue(message.contains("compose.yaml:1:") && message.contains(part), message);
+  }
+
+  @Test
+  void managersChooseTheNodeOfANewVolume() throws IOException {
+    planned.setImportObstacle("no node suits");
+    assertThrows(ComposeError.class, () -> deploy().prepare());
+    assertEquals(Map.of(), imported);
+    planned.clearImportObstacle().setImportNode("three");
+    var unused = deploy().prepare();
+    assertEquals(Set.of("app_dir-data on three"), imported.keySet());
+  }
+
+  @Test
+  void predictionOfOlderManagersNamesTheNode() throws IOException {
+    var unused = deploy().prepare();
+    assertEquals(Set.of("app_dir-data on two"), imported.keySet());
   }
 
   @Test

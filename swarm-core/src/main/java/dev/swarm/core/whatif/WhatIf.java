@@ -92,9 +92,10 @@ public final class WhatIf {
     Scenario scenario = Scenario.deploying(snapshot, preview);
     StackPlan.Builder plan =
         StackPlans.withPrediction(preview.plan(), whatIf.predict(scenario, simulation)).toBuilder();
-    return plan.addAllVolumes(
-            VolumeReport.planned(simulation.snapshot(), scenario.deployment().serviceNames()))
-        .build();
+    ImportPlacement imports = new ImportPlacement(snapshot, simulation.snapshot());
+    VolumeReport.planned(simulation.snapshot(), scenario.deployment().serviceNames())
+        .forEach(volume -> plan.addVolumes(imports.addTo(volume)));
+    return plan.build();
   }
 
   /**
