@@ -42,4 +42,12 @@
       <version>1</version>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>none</directory> <!-- the cluster's jar has the logging settings -->
+      </resource>
+    </resources>
+  </build>
 </project>

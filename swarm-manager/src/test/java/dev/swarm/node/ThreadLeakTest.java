@@ -48,7 +48,7 @@ class ThreadLeakTest {
     private static final Pattern JDK_THREAD =
         Pattern.compile(
             "ForkJoinPool.*|VirtualThread-.*|.*Poller.*|Cleaner-.*|process reaper.*|Attach"
-                + " Listener");
+                + " Listener|CompletableFutureDelayScheduler");
 
     /** Ratis shares up to eight idle daemon timers within the JVM, and has no way to stop them. */
     private static final Pattern RATIS_TIMER = Pattern.compile("timer[0-7]");

@@ -229,7 +229,7 @@ class TreeCopyTest {
 
   @Test
   void theSizeOmitsHolesSocketsAndRepeatedLinks() throws IOException {
-    assertEquals(new TreeSize(0, 0), TreeSize.of(volume));
+    assertEquals(new TreeSize(0, 0, 0), TreeSize.of(volume));
     TestTrees.write(volume.resolve("file"), 1 << 30, 1 << 20, new Random(1));
     Files.createLink(volume.resolve("link"), volume.resolve("file"));
     try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
