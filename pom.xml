@@ -400,6 +400,7 @@
                 <!-- Loaded by name. -->
                 <ignored>software.amazon.cryptools:AmazonCorrettoCryptoProvider</ignored>
                 <ignored>io.netty:netty-tcnative-boringssl-static</ignored>
+                <ignored>io.netty:netty-codec-http2</ignored>
                 <!-- Optional in swarm-core, and supplied by swarm-manager. -->
                 <ignored>org.snakeyaml:snakeyaml-engine</ignored>
               </ignoredUnusedDeclaredDependencies>
