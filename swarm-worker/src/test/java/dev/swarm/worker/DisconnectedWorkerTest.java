@@ -302,6 +302,24 @@ final class DisconnectedWorkerTest {
     assertFalse(engine.isRunning("t1"));
   }
 
+  @Test
+  void restartedWorkerContinuesTheStopAfterADisconnect() {
+    manager.assign(limited(TaskState.RUNNING));
+    loop.passMillis(60_000);
+    engine.stopMillis = 90_000;
+    loseManager();
+    loop.passMillis(35_000);
+    worker.close();
+    engine.stopMillis = 20;
+    manager.refusing = false;
+    worker = open();
+    worker.start();
+    loop.passMillis(3000);
+
+    assertFalse(engine.isRunning("t1"));
+    assertTrue(last("t1").getErr().contains("no manager answered this node for 30 s"));
+  }
+
   private TaskStatus last(String taskId) {
     return manager.reports(taskId).getLast();
   }

@@ -88,6 +88,9 @@ final class TaskRunner {
   /** Whether the task counts as running, but the engine cannot confirm that. */
   private boolean unconfirmed;
 
+  /** Stored, so that a restarted daemon continues the stop. */
+  private String disconnectError;
+
   private boolean stoppedForRemoval;
   private boolean replacesContainer;
 
@@ -110,6 +113,7 @@ final class TaskRunner {
     this.task = record.getTask();
     this.status = record.getStatus();
     this.removed = record.getRemoved();
+    this.disconnectError = record.getDisconnectError();
     this.desired = Step.desired(task);
     this.volumes = WritableMounts.of(task);
     this.held = held;
@@ -149,6 +153,7 @@ final class TaskRunner {
         .setTask(task)
         .setStatus(status)
         .setRemoved(removed)
+        .setDisconnectError(disconnectError)
         .addAllRestarts(restarts.stream().map(LocalRestartPolicy::stored).toList())
         .build();
   }
@@ -182,6 +187,8 @@ final class TaskRunner {
     if (Step.ended(status.getState())) {
       stopUnconfirmed = true;
       sweep(0);
+    } else if (!disconnectError.isEmpty() && !isEnding()) {
+      fail(new EngineException(disconnectError));
     }
     advance();
   }
@@ -239,10 +246,11 @@ final class TaskRunner {
   void stopAfterDisconnect(Duration limit) {
     if (!closed && !failing && !isEnding()) {
       withheldReport = Optional.empty();
-      fail(
-          new EngineException(
-              "no manager answered this node for %d s, so the task was stopped, as the service's label %s requires"
-                  .formatted(limit.toSeconds(), OnDisconnect.LABEL)));
+      disconnectError =
+          "no manager answered this node for %d s, so the task was stopped, as the service's label %s requires"
+              .formatted(limit.toSeconds(), OnDisconnect.LABEL);
+      runnerListener.changed(this);
+      fail(new EngineException(disconnectError));
     }
   }
 
