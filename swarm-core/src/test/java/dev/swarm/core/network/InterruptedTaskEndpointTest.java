@@ -68,6 +68,21 @@ class InterruptedTaskEndpointTest {
     assertEquals("", cluster.task(task.id()).status().err());
   }
 
+  @Test
+  void localRestartAfterARebootCountsEvenIfTheEngineReusesTheContainersId() {
+    NodeId node = cluster.makeNativeNode(cluster.node("a"));
+    register(node, "first boot");
+    String network = runOneTask();
+    Task task = cluster.only(cluster.tasks());
+    report(task, TaskState.RUNNING, "same");
+    register(node, "second boot");
+
+    TaskStatus old = cluster.task(task.id()).status();
+    var restarted = new TaskStatus(old.state(), old.at(), "restarted locally", "", old.run());
+    assertFalse(serves(network, task));
+    assertTrue(NodeDecisions.changesStatus(cluster.task(task.id()), restarted));
+  }
+
   /** Returns the ID of the task's network. */
   private String runOneTask() {
     NetworkSpec.Builder overlay = NetworkSpec.newBuilder();

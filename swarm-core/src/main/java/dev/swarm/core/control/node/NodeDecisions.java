@@ -161,6 +161,7 @@ public final class NodeDecisions {
     boolean predatesReboot =
         TaskReason.of(task) == TaskReason.Plain.REBOOTED
             && reported.state() == stored.state()
+            && reported.message().equals(stored.message())
             && reported.run().equals(stored.run());
     return !predatesReboot && !stored.after(reported).equals(stored);
   }
