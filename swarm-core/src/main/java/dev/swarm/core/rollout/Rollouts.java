@@ -106,7 +106,18 @@ public record Rollouts(Snapshot state, Service service, Instant now) {
     return find(idOf(service)).getOutcome() == Outcome.COMPLETED
         || UpdateRules.state(service) == UpdateState.ROLLBACK_STARTED
         || onlyReleasesPorts()
-        || hasNeverStarted();
+        || hasNeverStarted()
+        || isFirstToWork();
+  }
+
+  /** An unfinished version that runs is better than earlier ones that have all failed. */
+  private boolean isFirstToWork() {
+    List<ServiceRollout> ended = history().ended();
+    return !ended.isEmpty()
+        && ended.size() < ENDED_MAX
+        && ended.stream().allMatch(each -> each.getOutcome() == Outcome.FAILED)
+        && !hasFailures()
+        && tasks().filter(service.template()::isCurrent).anyMatch(this::hasPassedMonitoring);
   }
 
   /** Another service takes these ports, so a rollback must not ask for them again. */

@@ -127,6 +127,21 @@ class RolloutOutcomeTest {
   }
 
   @Test
+  void unfinishedVersionThatRunsIsABetterTargetThanAFailedFirstOne() {
+    ServiceSpec.Builder slow = spec("api", "v2").toBuilder();
+    slow.getReplicatedBuilder().setReplicas(2);
+    slow.getUpdateBuilder().setParallelism(1).getDelayBuilder().setSeconds(86_400);
+    ServiceSpec.Builder first = slow.clone().setTask(spec("api", BROKEN).getTask());
+    startAndRun(stack.request(first.build()));
+    startAndRun(stack.request(slow.build()));
+    long second = rollout();
+    startAndRun(stack.request(spec("api", STUCK)));
+
+    assertEquals(Outcome.SUPERSEDED, outcome(second));
+    assertEquals(Optional.of("v2"), rollbackTarget());
+  }
+
+  @Test
   void promotionBesideAnUnfinishedUpdateKeepsTheCompletedTarget() {
     for (ServiceSpec spec : List.of(spec("api", "v1"), spec("api", STUCK), canary("v3"))) {
       startAndRun(stack.request(spec));
