@@ -199,7 +199,7 @@ public final class UpdateProgress {
       if (after == before) {
         return;
       }
-      if (after == SlotProgress.IDLE) {
+      if (after.equals(SlotProgress.IDLE)) {
         slots.remove(slot);
       } else {
         slots.put(slot, after);
