@@ -315,11 +315,11 @@ class ArchitectureTest {
   private static final Map<String, Set<String>> CONTROL =
       Map.of(
           "service",
-          Set.of("task"),
+          Set.of("task", "volume"),
           "task",
           Set.of("node"),
           "node",
-          Set.of("cluster"),
+          Set.of("cluster", "volume"),
           "cluster",
           Set.of(),
           "network",

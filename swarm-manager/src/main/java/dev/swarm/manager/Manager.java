@@ -89,6 +89,7 @@ import dev.swarm.manager.tls.LocalCallers;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
 import dev.swarm.manager.tls.UserAuthenticator;
+import dev.swarm.manager.volume.LastWriteProbe;
 import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.manager.volume.TransferBroker;
 import dev.swarm.v1.ManagerCheckupGrpc;
@@ -290,6 +291,7 @@ public final class Manager implements AutoCloseable {
     control.listen(transfers);
     volumeMoves = new MoveRunner(control, transfers, stateConditionNotifier::when, clock, blocking);
     control.listen(volumeMoves);
+    control.listen(new LastWriteProbe(control, transfers));
     images = new ClusterImages(control, dispatcher.requests(), clock, blocking);
     imagePruner = new ImagePruner(images, control::snapshot, memberEvents, blocking);
     control.listen(imagePruner);

@@ -38,6 +38,8 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,12 +49,16 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One scenario, because starting three managers and a worker takes most of the time. */
+@EnabledForJreRange(min = JRE.JAVA_25)
 class VolumeTransferTest {
   private static final Map<String, String> LABELS = Map.of("backup", "daily");
   private static final VolumeReference DATA = VolumeReference.newBuilder().setName("data").build();
@@ -126,6 +132,7 @@ class VolumeTransferTest {
     cancelledMoveLeavesNothingBehind();
     moveContinuesUnderANewLeader();
     drainMovesTheVolumeBackOverItsOldCopy();
+    clonedDiskRaisesAConflict();
   }
 
   private SwarmNode startManager(String name) throws IOException {
@@ -287,6 +294,31 @@ class VolumeTransferTest {
       assertThrows(
           IOException.class, () -> call.input().transferTo(OutputStream.nullOutputStream()));
     }
+  }
+
+  private void clonedDiskRaisesAConflict() throws IOException {
+    SimpleEngine engine = engine("clone");
+    on("clone").create("data", LABELS);
+    Path image = on("w").data("data").resolve("..").normalize();
+    Instant written = Instant.parse("2020-01-02T03:04:05Z");
+    try (Stream<Path> files = Files.walk(image)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Path copy = on("clone").data("data").resolveSibling(image.relativize(file));
+        Files.setLastModifiedTime(Files.copy(file, copy), FileTime.from(written));
+      }
+    }
+    Files.setLastModifiedTime(on("clone").data("data"), FileTime.from(written));
+    List<Use> writers = List.copyOf(on("w").running);
+
+    var client = managers.getLast().client();
+    WorkerNode clone = nodes.startWorker("clone", engine);
+    join(() -> clone.join(client.joinTokens().worker(), nodes.address("m3")), clone::status);
+
+    String expected = "node w (being written now) and node clone (last written " + written;
+    await(
+        "health names both copies",
+        () -> managers.getLast().health().problems().toString().contains(expected));
+    assertEquals(writers, on("w").running);
   }
 
   private void deployerExportsOnlyItsOwnVolume() throws Exception {

@@ -1,6 +1,7 @@
 package dev.swarm.core.deploy;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.permission.Permissions;
@@ -47,7 +48,7 @@ public final class DeployControl {
       Snapshot snapshot, DeployRequest request, Instant now, Permissions caller)
       throws RejectedException {
     StagedCluster trial = trial(snapshot, request.getStack(), now, caller);
-    DryRun run = dryRun(trial, request);
+    DryRun run = dryRun(trial, request, now);
     return new Preview(
         run, run.plan().toBuilder().addAllWarnings(trial.warnings()).build(), trial.changes());
   }
@@ -57,13 +58,18 @@ public final class DeployControl {
     return new StagedCluster(stack, snapshot, StoredDeploys.trial(snapshot, now), caller);
   }
 
-  private static DryRun dryRun(StagedCluster trial, DeployRequest request)
+  private static DryRun dryRun(StagedCluster trial, DeployRequest request, Instant now)
       throws RejectedException {
     requireLevel(trial.snapshot());
     if (!DeployRequests.fits(request)) {
       throw new RejectedException(DeployRequests.tooLarge());
     }
-    return DryRun.of(trial.admit(request), trial);
+    Snapshot before = trial.snapshot();
+    DryRun run = DryRun.of(trial.admit(request), trial);
+    if (run.isValid()) {
+      Refuse.ifPresent(DataGate.refusal(request.getKeepData(), before, trial.snapshot(), now));
+    }
+    return run;
   }
 
   private static void requireLevel(Snapshot snapshot) throws RejectedException {
@@ -91,7 +97,7 @@ public final class DeployControl {
       throws RejectedException {
     List<Decision<Boolean>> uploads = new ArrayList<>();
     if (!isRepeated(snapshot, request)) {
-      DryRun run = dryRun(trial(snapshot, request.getStack(), now, caller), request);
+      DryRun run = dryRun(trial(snapshot, request.getStack(), now, caller), request, now);
       for (String key : StoredDeploys.neededKeys(run.start(now))) {
         Change put =
             StoredDeploys.putPart(
@@ -126,7 +132,7 @@ public final class DeployControl {
       throws RejectedException {
     String stack = request.getStack();
     StagedCluster trial = trial(draft, stack, context.now(), caller);
-    DryRun run = dryRun(trial, request);
+    DryRun run = dryRun(trial, request, context.now());
     Deployment.Builder first =
         run.start(context.now()).toBuilder()
             .setStartVersion(context.index())

@@ -223,6 +223,11 @@ public final class DryRun {
         .setTimeout(request.getTimeout());
   }
 
+  /** Whether no step was rejected. */
+  boolean isValid() {
+    return rejected.isEmpty();
+  }
+
   /** Returns one of the stack's objects by its key in {@link StackParts}. */
   public Optional<StackSpec> part(String key) {
     return Optional.ofNullable(parts.get(key));

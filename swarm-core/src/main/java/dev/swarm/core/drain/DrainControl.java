@@ -1,6 +1,8 @@
 package dev.swarm.core.drain;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.volume.DataGate;
+import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
@@ -31,6 +33,9 @@ public final class DrainControl {
   private static final Duration DEADLINE_WITH_VOLUMES = Duration.ofHours(24);
 
   private DrainControl() {}
+
+  /** The state that includes a drain, and the warnings about the data that the drain leaves. */
+  public record Started(Snapshot state, List<String> warnings) {}
 
   /** Returns why the request is invalid, whatever the drain's effect on the tasks would be. */
   public static Optional<Rejection> check(Snapshot snapshot, DrainNodeRequest request) {
@@ -69,6 +74,15 @@ public final class DrainControl {
                     : Optional.empty());
   }
 
+  /** Returns the request with {@code --move-volumes}, if it is silent about data that must move. */
+  public static DrainNodeRequest completed(Snapshot snapshot, DrainNodeRequest request) {
+    boolean moves =
+        !DrainRisks.acceptsVolumes(request)
+            && snapshot.featureLevel() >= FeatureLevel.VOLUME_MARKS
+            && new VolumeDrain(snapshot, new NodeId(request.getNodeId())).isRequired();
+    return moves ? request.toBuilder().setMoveVolumes(true).build() : request;
+  }
+
   private static Duration deadline(DrainNodeRequest request) {
     if (request.hasDeadline()) {
       return Durations.toJava(request.getDeadline());
@@ -78,9 +92,9 @@ public final class DrainControl {
 
   /**
    * Starts the drain, or replaces the options and the deadline of one in progress. The caller must
-   * have consulted {@link DrainRisks}. The result is the state that includes the change.
+   * have consulted {@link DrainRisks}.
    */
-  public static Decision<Snapshot> start(DrainNodeRequest request) {
+  public static Decision<Started> start(DrainNodeRequest request) {
     return (draft, context) -> {
       Optional<Rejection> wrong = check(draft, request);
       if (wrong.isPresent()) {
@@ -100,9 +114,10 @@ public final class DrainControl {
               !request.getLeaveVolumes(),
               request.getMoveVolumes());
       NodeSpec spec = node.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build();
-      List<Change> changes = new ArrayList<>(new VolumeDrain(draft, node.id()).forgetFailures());
+      List<Change> changes = new ArrayList<>(VolumeChanges.forgetFailedMoves(draft, node.id()));
       changes.add(new Change.PutNode(node.withSpec(spec).withDrain(drain)));
-      return Verdict.accept(changes, after -> after);
+      List<String> warnings = DataGate.warnings(draft, changes, node, now);
+      return Verdict.accept(changes, after -> new Started(after, warnings));
     };
   }
 }

@@ -47,7 +47,7 @@ public final class DrainRisks {
     return request.getAllowPending() && acceptsVolumes(request);
   }
 
-  private static boolean acceptsVolumes(DrainNodeRequest request) {
+  static boolean acceptsVolumes(DrainNodeRequest request) {
     return request.getLeaveVolumes() || request.getStopPinned() || request.getMoveVolumes();
   }
 

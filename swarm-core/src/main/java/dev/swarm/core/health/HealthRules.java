@@ -75,6 +75,8 @@ public final class HealthRules {
     facts.pending().forEach(tasks -> PendingTaskHealthRules.judge(tasks, facts.at(), problems));
     facts.networks().forEach(network -> NetworkHealthRules.judge(network, problems));
     VolumeHealthRules.judgeReaders(state, problems);
+    VolumeHealthRules.judgeConflicts(state, problems);
+    VolumeHealthRules.judgeDrains(state, problems);
     NextStartHealthRules.judge(facts, state, lostImages, problems);
     LastBackup.judge(state, facts.at(), problems);
     judgeReceivers(state, problems);

@@ -9,7 +9,6 @@ import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
 import dev.swarm.core.placement.Neighbors;
-import dev.swarm.core.scheduler.NeededData;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.VolumeRule;
@@ -39,7 +38,7 @@ final class NextStartHealthRules {
         state.services().stream().sorted(Comparator.comparing(Service::name)).toList()) {
       judgeImage(service, lostImages, problems);
       if (!reported.contains(service.name())) {
-        NeededData.of(state, rule, service).stream()
+        rule.needed(service).stream()
             .flatMap(homes -> obstacle(state, service, homes).stream())
             .findFirst()
             .ifPresent(
@@ -126,7 +125,9 @@ final class NextStartHealthRules {
   }
 
   private static boolean isMoving(Snapshot state, Home home) {
-    return Volumes.operations(state, home.volume(), home.node())
-        .anyMatch(VolumeOperation::isTransferring);
+    Node node = state.nodes().find(home.node()).orElseThrow();
+    return new VolumeRule(state).drainMoves(node, home.volume())
+        || Volumes.operations(state, home.volume(), home.node())
+            .anyMatch(VolumeOperation::isTransferring);
   }
 }

@@ -4,7 +4,6 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.orchestrator.NodeWaits;
-import dev.swarm.core.scheduler.NeededData;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -149,7 +148,7 @@ final class ProblemOrigins {
 
   private Stream<NodeId> dataNodes(String name) {
     return state.serviceNamed(name).stream()
-        .flatMap(service -> NeededData.of(state, new VolumeRule(state), service).stream())
+        .flatMap(service -> new VolumeRule(state).needed(service).stream())
         .flatMap(List::stream)
         .map(VolumeRule.Home::node);
   }

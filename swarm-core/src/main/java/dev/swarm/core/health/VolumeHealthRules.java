@@ -1,12 +1,22 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.volume.StrayReader;
+import dev.swarm.core.volume.VolumeConflict;
+import dev.swarm.core.volume.VolumeRule;
+import dev.swarm.core.volume.Volumes;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Reports the volumes whose tasks started without their latest data, one message per name. */
+/** Reports the volumes that need the operator, with one message of each kind per name. */
 final class VolumeHealthRules {
   private VolumeHealthRules() {}
 
@@ -39,6 +49,74 @@ final class VolumeHealthRules {
                 copy.recoverable()
                     ? "; to return to that data, add '--keep %s'".formatted(copy.dataLeftOn())
                     : ""));
+  }
+
+  static void judgeConflicts(Snapshot state, ProblemList problems) {
+    VolumeConflict.open(state).stream()
+        .collect(Collectors.groupingBy(VolumeConflict::volume, TreeMap::new, Collectors.toList()))
+        .forEach(
+            (name, conflicts) ->
+                problems.add(
+                    ProblemKind.VOLUME_CONFLICT,
+                    name,
+                    "volume %s has conflicting copies on %s; %s"
+                        .formatted(
+                            name,
+                            conflicts.stream()
+                                .flatMap(VolumeConflict::copies)
+                                .distinct()
+                                .map(copy -> describe(state, copy, problems))
+                                .collect(Collectors.joining(" and ")),
+                            conflicts.getFirst().isUndecided()
+                                ? "its tasks wait"
+                                : "its tasks use the first"),
+                    "choose one with 'swarm volume resolve --keep NODE %s'".formatted(name)));
+  }
+
+  private static String describe(Snapshot state, NodeVolume copy, ProblemList problems) {
+    Node node = state.nodes().get(copy.node());
+    String written;
+    if (Volumes.isBeingWritten(state, copy)) {
+      written = "being written now";
+    } else if (copy.mark().getLastWrite() != 0) {
+      written = "last written " + Instant.ofEpochSecond(copy.mark().getLastWrite());
+    } else if (node != null && node.isDown()) {
+      written = "Down since " + Instant.ofEpochSecond(node.status().since().getEpochSecond());
+    } else {
+      written = "last write unknown";
+    }
+    return "node %s (%s)"
+        .formatted(problems.nameOf(copy.node(), state.nodeName(copy.node())), written);
+  }
+
+  /** The tasks of a volume that cannot move keep running on the drained node. */
+  static void judgeDrains(Snapshot state, ProblemList problems) {
+    if (state.table(StoredKinds.VOLUME_OPERATIONS).isEmpty()) {
+      return;
+    }
+    VolumeRule rule = new VolumeRule(state);
+    Set<String> reported = new HashSet<>();
+    for (NodeVolume copy : Volumes.all(state)) {
+      Node node = state.nodes().get(copy.node());
+      if (node != null
+          && copy.state() != NodeVolume.State.LEFT_BEHIND
+          && Volumes.isMounted(state, copy)
+          && rule.drainMoves(node, copy.name())) {
+        Volumes.operations(state, copy.name(), node.id())
+            .filter(VolumeOperation::isUnsuccessful)
+            .findFirst()
+            .filter(move -> reported.add(copy.name()))
+            .ifPresent(
+                move ->
+                    problems.add(
+                        ProblemKind.VOLUME_MOVE_FAILED,
+                        copy.name(),
+                        "volume %s and its tasks stay on drained node %s, because the move failed (%s)"
+                            .formatted(copy.name(), node.name(), move.message()),
+                        "to try again, run 'swarm node drain --move-volumes %s'; to stop the tasks, use --stop-pinned instead"
+                            .formatted(node.name())));
+      }
+    }
   }
 
   static void judgeReaders(Snapshot state, ProblemList problems) {

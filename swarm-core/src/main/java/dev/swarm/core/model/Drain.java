@@ -14,7 +14,8 @@ import java.time.Instant;
  *     tasks have moved, instead of at the deadline
  * @param keepVolumes whether replicas with a local volume on the node wait for the node to become
  *     active again, instead of moving without their data
- * @param moveVolumes whether local volumes move to other nodes, followed by their replicas
+ * @param moveVolumes whether local volumes move to other nodes, followed by their replicas. Without
+ *     {@code keepVolumes}, only the volumes of services that wait indefinitely move
  */
 @PublicApi
 public record Drain(
@@ -39,7 +40,12 @@ public record Drain(
 
   /** Returns the drain that begins when a node update sets the availability to drain. */
   public static Drain unpaced(Instant now) {
-    return new Drain(now, now.plus(DEFAULT_DEADLINE), false, false, false);
+    return unpaced(now, false);
+  }
+
+  /** Like {@link #unpaced(Instant)}, and optionally moves the data that services must not leave. */
+  public static Drain unpaced(Instant now, boolean moveVolumes) {
+    return new Drain(now, now.plus(DEFAULT_DEADLINE), false, false, false, moveVolumes);
   }
 
   public boolean isOverdue(Instant now) {

@@ -36,7 +36,7 @@ public record NodeVolume(
     LEFT_BEHIND,
     /** A move or an import to this node has not finished. */
     INCOMPLETE,
-    /** Its node reports it, but no service is known to have written it. */
+    /** Its node reports it, but no record accounts for its writes. */
     FOUND,
     /** It should be current, but its node reports that the latest data is no longer there. */
     MISSING
@@ -85,7 +85,7 @@ public record NodeVolume(
 
   /** Whether a task started here without its latest data, and the operator has not accepted it. */
   public boolean isUnresolved() {
-    return outdated || !dataLeftOn.isNone();
+    return state != State.FOUND && (outdated || !dataLeftOn.isNone());
   }
 
   /** Whether tasks expect their latest data here. */

@@ -15,6 +15,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
 import java.util.List;
 import java.util.Optional;
@@ -145,7 +146,11 @@ public record VolumeControl(String name, NodeId node) {
   public Optional<Rejection> refusalOfRemoval(Snapshot snapshot, boolean force) {
     return inTransfer(snapshot)
         .or(() -> inUse(snapshot))
-        .or(() -> force ? Optional.empty() : neededByService(snapshot))
+        .or(
+            () ->
+                force
+                    ? Optional.empty()
+                    : neededByService(snapshot).or(() -> mayBeNewest(snapshot)))
         .map(why -> refusal(snapshot, "remove", why));
   }
 
@@ -172,6 +177,21 @@ public record VolumeControl(String name, NodeId node) {
                     .findFirst())
         .map(Service::name)
         .map("it has the current data of service %s; use --force to delete it"::formatted);
+  }
+
+  /** The operator has yet to choose between this copy and another. */
+  private Optional<String> mayBeNewest(Snapshot snapshot) {
+    return Stream.concat(
+            VolumeConflict.of(snapshot, name).stream()
+                .flatMap(VolumeConflict::copies)
+                .filter(copy -> copy.node().equals(node)),
+            Volumes.named(snapshot, name).stream().filter(copy -> copy.dataLeftOn().equals(node)))
+        .filter(copy -> Volumes.isMounted(snapshot, copy))
+        .findFirst()
+        .map(
+            copy ->
+                "it may have writes that no other copy has; choose a copy with 'swarm volume"
+                    + " resolve', or use --force to delete it");
   }
 
   /** Records that the node has installed an imported archive. */

@@ -4,6 +4,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.VolumeOperation;
@@ -12,9 +13,9 @@ import dev.swarm.core.orchestrator.DrainPolicy;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.DrainStatus;
 import java.time.Instant;
@@ -35,20 +36,12 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
         .or(
             () ->
                 VolumeGroup.nodeObstacle(snapshot, node)
-                    .filter(unused -> !remaining().isEmpty())
+                    .filter(unused -> !evicted().isEmpty())
                     .map(why -> Refuse.precondition("cannot move volumes: " + why)));
   }
 
-  /** Forgets the failed moves, so that a new drain tries them again. */
-  public List<Change> forgetFailures() {
-    return VolumeOperations.from(snapshot, node)
-        .filter(VolumeOperation::isUnsuccessful)
-        .map(VolumeOperations::remove)
-        .toList();
-  }
-
   /** Returns the volumes that have data of an existing service which the drain evicts. */
-  private List<String> remaining() {
+  private List<String> evicted() {
     return VolumeGroup.written(snapshot, node).stream()
         .filter(
             copy ->
@@ -59,6 +52,27 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
                     .anyMatch(service -> !DrainPolicy.exempts(service)))
         .map(NodeVolume::name)
         .toList();
+  }
+
+  /** Returns the volumes that the node's drain has yet to move. */
+  private List<String> remaining() {
+    VolumeRule rule = new VolumeRule(snapshot);
+    Node drained = snapshot.nodes().find(node).orElseThrow();
+    return evicted().stream().filter(name -> rule.drainMoves(drained, name)).toList();
+  }
+
+  /**
+   * Whether a drain must move the volumes without being asked to: a service must not leave one of
+   * them, and no task uses a volume for which the operator has yet to choose.
+   */
+  public boolean isRequired() {
+    VolumeRule rule = new VolumeRule(snapshot);
+    List<String> kept = evicted().stream().filter(name -> rule.mustKeep(name, node)).toList();
+    return !kept.isEmpty()
+        && refusal().isEmpty()
+        && evicted().stream()
+            .allMatch(
+                name -> kept.contains(name) || Volumes.tasksUsing(snapshot, name, node).isEmpty());
   }
 
   private Optional<Drain> drain() {

@@ -8,6 +8,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.core.wire.VolumeProtocol;
@@ -97,6 +98,9 @@ public final class VolumeReport {
     } else {
       Volumes.kind(snapshot, name).map(VolumeKind::text).ifPresent(copy::setKind);
     }
+    VolumeConflict.of(snapshot, name).stream()
+        .filter(conflict -> conflict.found().node().equals(node))
+        .forEach(conflict -> copy.setConflictsWith(snapshot.nodeName(conflict.first().node())));
     lastMove(snapshot, name, node).ifPresent(copy::setMove);
     return copy;
   }

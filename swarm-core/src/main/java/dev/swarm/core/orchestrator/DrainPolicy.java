@@ -79,7 +79,8 @@ public final class DrainPolicy {
             && Neighbors.targets(snapshot, task.serviceId())
                 .flatMap(target -> rule.homes(target).stream())
                 .flatMap(List::stream)
-                .anyMatch(home -> home.node().equals(node.id())));
+                .anyMatch(
+                    home -> home.node().equals(node.id()) && rule.drainMoves(node, home.volume())));
   }
 
   /** Decides whether a live task on a drained node must stop now. */

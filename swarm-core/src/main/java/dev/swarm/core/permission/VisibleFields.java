@@ -139,7 +139,7 @@ final class VisibleFields {
           NodeImage: id names size_bytes pulled in_use last_used_at node_id node_name kept_for;
           ListVolumesResponse: copies warnings compose_containers;
           ComposeContainer: name node_name service running binds networks;
-          VolumeCopy: name node_id node_name state driver services in_use size_bytes data_left_on
+          VolumeCopy: name node_id node_name state driver services in_use size_bytes data_left_on conflicts_with
             move kind;
           VolumeMove: id name source_node_id source_node_name destination_node_id
             destination_node_name state ended message sent_bytes total_bytes started_at;

@@ -24,7 +24,9 @@ public record Rejection(Kind kind, String message) {
     /** Retry later, or on another manager. */
     UNAVAILABLE,
     /** The requested feature is not implemented. */
-    UNIMPLEMENTED
+    UNIMPLEMENTED,
+    /** A service would no longer reach its data, and the request asked to prevent that. */
+    DATA_LOSS
   }
 
   /** An exception that carries a request's rejection to the caller. */

@@ -20,6 +20,7 @@ import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.VolumeRule.Home;
 import dev.swarm.core.volume.Volumes;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Keeps a task with the data in its node-local volumes, for tasks with the same spec. Only the
@@ -188,6 +190,11 @@ final class VolumeAffinity {
     if (!(task.slot() instanceof Slot.Replica)) {
       return ANYWHERE;
     }
+    Optional<VolumeConflict> undecided =
+        conflicts(task).filter(VolumeConflict::isUndecided).findFirst();
+    if (undecided.isPresent()) {
+      return awaitChoice(undecided.get(), "");
+    }
     Choice byData = byData(task);
     if (byData instanceof Choice.Return(Room home)) {
       Optional<Choice> takeover = awaitTakeover(task, home.node());
@@ -290,7 +297,7 @@ final class VolumeAffinity {
                       + " to leave it",
                   Instant.MAX));
         }
-        if (reads && writer.isUnscheduled() && writer.status().err().isEmpty()) {
+        if (reads && writer.node().isNone() && writer.status().err().isEmpty()) {
           return Optional.of(
               new Choice.Wait(
                   "%sassignment of service %s, which writes volume %s"
@@ -335,7 +342,7 @@ final class VolumeAffinity {
   }
 
   private Choice byData(Task task) {
-    List<Home> binding = homes(task).stream().filter(this::binds).toList();
+    List<Home> binding = homes(task).stream().filter(home -> rule.binds(service, home)).toList();
     // Node-local data outranks data that is inherited or that other nodes share.
     int best = binding.stream().mapToInt(this::rank).min().orElse(0);
     List<Home> needed = binding.stream().filter(home -> rank(home) == best).toList();
@@ -355,18 +362,6 @@ final class VolumeAffinity {
 
   private int rank(Home home) {
     return (rule.isShared(home) ? 2 : 0) + (home.inherited() ? 1 : 0);
-  }
-
-  /** Whether the operator has made no decision that takes the task away from this node. */
-  private boolean binds(Home home) {
-    Node node = snapshot.nodes().get(home.node());
-    return node != null
-        && (!node.isDrained() || keepsVolumes(node) || service.isSystem())
-        && !rule.isGivenUp(service, home);
-  }
-
-  private static boolean keepsVolumes(Node node) {
-    return node.drain().filter(Drain::keepVolumes).isPresent();
   }
 
   private Choice split(List<Home> needed, List<Choice> open) {
@@ -393,7 +388,8 @@ final class VolumeAffinity {
             || (move.isPresent() && node.drain().filter(Drain::moveVolumes).isPresent()))) {
       return beforeMove(task, node, move.filter(VolumeOperation::isUnsuccessful));
     }
-    if (keepsVolumes(node) && !service.isSystem()) {
+    if ((node.isDrained() || node.drain().filter(Drain::keepVolumes).isPresent())
+        && !service.isSystem()) {
       String remedy =
           ", to become active: run 'swarm node update --availability active %s'"
               .formatted(node.name());
@@ -473,17 +469,47 @@ final class VolumeAffinity {
     return filters.explain(List.of(node)).replaceFirst("^no suitable node", "cannot run the task");
   }
 
+  private Stream<VolumeConflict> conflicts(Task task) {
+    return VolumeNames.local(task.template()).stream()
+        .flatMap(mount -> VolumeConflict.of(snapshot, name(task, mount)).stream());
+  }
+
+  private Choice awaitChoice(VolumeConflict conflict, String problem) {
+    return new Choice.Wait(
+        "%s%s, which has volume %s%s, or for a choice between its copy and that of node %s: run 'swarm volume resolve --keep NODE %3$s'"
+            .formatted(
+                VolumeNodes.WAITING,
+                snapshot.nodeName(conflict.first().node()),
+                conflict.volume(),
+                problem,
+                snapshot.nodeName(conflict.found().node())),
+        Instant.MAX);
+  }
+
   private Choice await(Task task, Node node, String problem) {
+    Optional<VolumeConflict> conflict =
+        conflicts(task)
+            .filter(one -> one.first().node().equals(node.id()) && one.mayBeRealData(snapshot))
+            .findFirst();
+    if (conflict.isPresent()) {
+      return awaitChoice(conflict.get(), " but " + problem);
+    }
+    boolean takesAlong =
+        !node.isDown()
+            && volumesOn(task, node).stream().anyMatch(name -> rule.mustKeep(name, node.id()));
     boolean movable =
         node.isReady() && !node.lacksItsEngine() && snapshot.featureLevel() >= FeatureLevel.VOLUMES;
     String reason =
-        "%s but %s: %s, or run 'swarm node update --availability drain %s' to start without the data"
+        "%s but %s: %s, or run 'swarm node %s %s' to start without the data"
             .formatted(
                 describe(task, node),
                 problem,
                 movable
                     ? "run 'swarm volume move %s NODE'".formatted(volumesOn(task, node).getFirst())
                     : "make the node available",
+                takesAlong
+                    ? "drain --allow-pending --leave-volumes"
+                    : "update --availability drain",
                 node.name());
     return timeouts.waitForData(task, node, homes(task), reason);
   }

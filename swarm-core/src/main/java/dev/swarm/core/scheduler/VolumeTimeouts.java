@@ -53,10 +53,9 @@ record VolumeTimeouts(Snapshot snapshot, Service service, VolumeRule rule, Insta
             .map(VolumeUsers.User::service)
             .toList();
     boolean reads = VolumeNames.written(task.template()).isEmpty();
-    // The data of a node that is only full can be moved, so a default timeout does not give it up.
+    // The data of a full or paused node can be moved, so a default timeout does not give it up.
     boolean full =
         node.isReady()
-            && node.isActive()
             && !node.lacksItsEngine()
             && snapshot.featureLevel() >= FeatureLevel.VOLUMES
             && !homes.stream().allMatch(rule::isShared)

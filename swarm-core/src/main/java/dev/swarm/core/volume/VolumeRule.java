@@ -103,16 +103,50 @@ public final class VolumeRule {
     if (!(task.slot() instanceof Slot.Replica)) {
       return false;
     }
-    boolean drains = node.isDrained() && node.drain().filter(Drain::moveVolumes).isPresent();
     String service = task.template().service().getName();
     return homes(task).stream()
         .filter(home -> home.node().equals(node.id()) && !isShared(home))
         .anyMatch(
             home ->
-                drains
+                drainMoves(node, home.volume())
                     || copy(home)
                         .filter(copy -> copy.departs(service, NodeVolume.Departure.WITH_DATA))
                         .isPresent());
+  }
+
+  /**
+   * Whether the node's drain takes the volume along. A drain that does not keep the node's volumes
+   * takes only those that a service must not leave.
+   */
+  public boolean drainMoves(Node node, String volume) {
+    return node.isDrained()
+        && node.drain()
+            .filter(Drain::moveVolumes)
+            .filter(drain -> drain.keepVolumes() || mustKeep(volume, node.id()))
+            .isPresent();
+  }
+
+  /** Whether a service waits for this data indefinitely, as those of a Compose project do. */
+  public boolean mustKeep(String volume, NodeId node) {
+    return !Volumes.isShared(snapshot, volume, node)
+        && Stream.concat(
+                Volumes.users(snapshot, volume).stream().map(VolumeUsers.User::service),
+                Volumes.find(snapshot, volume, node).stream()
+                    .flatMap(copy -> Volumes.services(snapshot, copy).stream()))
+            .filter(service -> !service.mode().isGlobal())
+            .anyMatch(
+                service -> delay(snapshot, service, Storage.LOCAL).equals(RescheduleDelay.NEVER));
+  }
+
+  /** Whether the operator has made no decision that takes the service's tasks from this data. */
+  public boolean binds(Service service, Home home) {
+    Node node = snapshot.nodes().get(home.node());
+    return node != null
+        && (!node.isDrained()
+            || service.isSystem()
+            || node.drain().filter(Drain::keepVolumes).isPresent()
+            || drainMoves(node, home.volume()))
+        && !isGivenUp(service, home);
   }
 
   /**
@@ -282,6 +316,17 @@ public final class VolumeRule {
         .toList();
   }
 
+  /** Returns the data that each replica's next task will wait for, also if it has no task now. */
+  public List<List<Home>> needed(Service service) {
+    return !Storage.mountsLocal(service.spec().getTask())
+        ? List.of()
+        : homes(service).stream()
+            .limit(Math.max(1, service.replicas()))
+            .map(
+                all -> all.stream().filter(one -> !one.inherited() && binds(service, one)).toList())
+            .toList();
+  }
+
   /** Whether data on a node's disk decides where a replica of the service runs. */
   public boolean hasData(Service service) {
     return Storage.mountsLocal(service.spec().getTask())
@@ -377,10 +422,14 @@ public final class VolumeRule {
                     && !Volumes.isShared(snapshot, name, task.node()));
   }
 
+  private static boolean backsOff(Task task) {
+    return task.isRunnable() && task.node().isNone() && task.attempt().restart();
+  }
+
   private Stream<Task> activeTasks(Service service, Slot slot) {
     List<Task> tasks =
         snapshot.tasksIn(service.id(), slot).reversed().stream()
-            .filter(task -> task.occupiesNode() || task.isUnscheduled())
+            .filter(task -> task.occupiesNode() || task.isUnscheduled() || backsOff(task))
             .toList();
     return Stream.concat(
         tasks.stream().limit(1),

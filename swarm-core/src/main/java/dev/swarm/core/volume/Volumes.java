@@ -5,6 +5,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.model.VolumeWriter;
@@ -165,6 +166,36 @@ public final class Volumes {
         .filter(Task::occupiesNode)
         .filter(task -> VolumeNames.mounted(task.template(), task.slot(), node).contains(name))
         .toList();
+  }
+
+  /** Returns the tasks that may write the copy and have not ended. */
+  public static Stream<Task> writing(Snapshot snapshot, NodeVolume copy) {
+    Node node = snapshot.nodes().get(copy.node());
+    return tasksUsing(snapshot, copy.name(), copy.node()).stream()
+        .filter(
+            task ->
+                VolumeNames.written(task.template()).stream()
+                    .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), node))
+                    .anyMatch(copy.name()::equals));
+  }
+
+  /** Whether a writer runs on the copy, and its node confirms that. */
+  public static boolean isBeingWritten(Snapshot snapshot, NodeVolume copy) {
+    return snapshot.nodes().find(copy.node()).filter(Node::isReady).isPresent()
+        && writing(snapshot, copy).anyMatch(task -> task.state() == TaskState.RUNNING);
+  }
+
+  /** Whether a service mounts the copy's volume. */
+  public static boolean isMounted(Snapshot snapshot, NodeVolume copy) {
+    return !users(snapshot, copy.name()).isEmpty() || !services(snapshot, copy).isEmpty();
+  }
+
+  /** Whether the node has a recorded copy, or a task that is about to make one. */
+  public static boolean hasData(Snapshot snapshot, NodeId node) {
+    return !on(snapshot, node).isEmpty()
+        || snapshot
+            .tasksOnInOrder(node)
+            .anyMatch(task -> Storage.mountsLocal(task.template().spec()));
   }
 
   /** Whether no task may use the copy, because of a move's last pass or an export. */

@@ -8,7 +8,6 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
-import dev.swarm.core.scheduler.NeededData;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
@@ -95,7 +94,7 @@ final class ImportPlacement {
 
   /** Omits the volumes that only the simulated tasks have created. */
   private Stream<Home> existingData(Service service) {
-    return NeededData.of(after, rule, service).stream()
+    return rule.needed(service).stream()
         .limit(1)
         .flatMap(List::stream)
         .filter(home -> hasData(home.volume()));

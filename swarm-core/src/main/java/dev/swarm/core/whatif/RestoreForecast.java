@@ -4,10 +4,13 @@ import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeConflict;
+import dev.swarm.core.volume.Volumes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,6 +46,30 @@ public final class RestoreForecast {
           .ifPresent(why -> stops.add(new Stop(task.id(), task.node(), task.serviceName(), why)));
     }
     return stops;
+  }
+
+  /** Names the volumes with conflicting copies, and the copy that their tasks will use. */
+  public static List<String> conflicts(Snapshot paused, List<Returned> nodes, Instant now) {
+    List<VolumeConflict> conflicts = VolumeConflict.open(paused);
+    Snapshot settled = conflicts.isEmpty() ? paused : finished(paused, nodes, now);
+    return conflicts.stream()
+        .map(
+            conflict ->
+                "Volume %s has conflicting copies on %s and %s; %s. See 'swarm health'."
+                    .formatted(
+                        conflict.volume(),
+                        paused.nodeName(conflict.first().node()),
+                        paused.nodeName(conflict.found().node()),
+                        conflict
+                            .copies()
+                            .flatMap(one -> Volumes.find(settled, one.name(), one.node()).stream())
+                            .filter(NodeVolume::isLatest)
+                            .findFirst()
+                            .map(
+                                one ->
+                                    "its tasks will use the one on " + paused.nodeName(one.node()))
+                            .orElse("its tasks will wait")))
+        .toList();
   }
 
   private record Running(TaskId id, NodeId node, String serviceName) {}

@@ -110,7 +110,7 @@ class DrainRisksTest {
   }
 
   private List<String> warnedServices(DrainNodeRequest.Builder request) {
-    Snapshot after = cluster.accept(DrainControl.start(request.build()));
+    Snapshot after = cluster.accept(DrainControl.start(request.build())).state();
     return DrainReport.of(after, cluster.node(a), cluster.now()).getWarningsList().stream()
         .map(warning -> warning.split(" ", -1)[1])
         .toList();

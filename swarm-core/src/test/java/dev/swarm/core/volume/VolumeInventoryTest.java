@@ -6,62 +6,26 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.health.MissingData;
-import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
-import dev.swarm.core.model.NodeVolume.State;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.store.Change;
 import dev.swarm.v1.VolumeClaim;
-import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeMark;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class VolumeInventoryTest extends VolumeScenario {
-  private static final VolumeMark WRITTEN =
-      VolumeMark.newBuilder().setDataId(7).setGeneration(10).build();
-  private static final VolumeMark SENT = VolumeMarks.sent(WRITTEN, 20);
-  private static final VolumeMark RECEIVED = VolumeMarks.received(SENT);
-
-  @BeforeEach
-  void reportFirstCopy() {
-    cluster.cluster(FeatureLevel.VOLUME_MARKS, 5);
-    report(a, WRITTEN);
-  }
-
-  private void report(NodeId node, VolumeMark mark) {
-    report(node, Map.of("data", mark));
-  }
-
-  private void report(NodeId node, Map<String, VolumeMark> marks) {
-    accept(InventoryControl.record(node, VolumeInventory.newBuilder().putAllMarks(marks).build()));
-  }
-
-  private Optional<State> stateOn(NodeId node) {
-    return Volumes.find(cluster.snapshot(), "data", node).map(NodeVolume::state);
-  }
-
-  /** Makes the marks above date from before a restore. */
-  private void restore() {
-    Cluster old = cluster.snapshot().cluster().orElseThrow();
-    cluster.apply(
-        new Change.PutCluster(old.withObject(old.object().toBuilder().setGeneration(1).build())));
-  }
-
+class VolumeInventoryTest extends MarkedVolumeScenario {
   @ParameterizedTest
   @ValueSource(strings = {"abc", "acb", "bac", "bca", "cab", "cba"})
   void restoreFindsTheNewestCopyInAnyOrderOfReports(String order) {
@@ -97,17 +61,6 @@ class VolumeInventoryTest extends VolumeScenario {
     assertRunOn(a, "db");
     claim = VolumeMarks.claims(cluster.snapshot(), task("db")).getFirst();
     assertFalse(VolumeMarks.lacks(SENT, claim.getExpected(), claim.getRestoredAt()));
-  }
-
-  @Test
-  void diskThatReturnsUnderANewNodeIdKeepsItsTasks() {
-    cluster.state(a, Node.State.DOWN);
-    NodeId again = node("again");
-
-    report(again, WRITTEN);
-
-    assertRunOn(again, "db");
-    assertEquals(List.of(), MissingData.of(cluster.snapshot()));
   }
 
   @Test

@@ -202,15 +202,18 @@ class VolumeRuleTest {
   }
 
   @Test
-  void updateKeepsTheOldTaskOnAPausedNodeUntilTheDelayEnds() {
+  void updateKeepsTheOldTaskOnAPausedNodeUnlessTheServiceHasItsOwnDelay() {
     ServiceId id = start(DB);
     Task old = current(id);
     cluster.availability(home, Availability.PAUSE);
     cluster.update(id, image(DB, "two"));
     assertWaits(id, "is paused: run 'swarm volume move data NODE'");
-    cluster.advanceTime(RescheduleDelay.LOCAL_VOLUME.minusMillis(1));
+    cluster.advanceTime(RescheduleDelay.LOCAL_VOLUME.multipliedBy(2));
     assertTrue(cluster.task(old.id()).isRunnable());
-    cluster.advanceTime(Duration.ofMillis(1));
+
+    ServiceSpec.Builder impatient = image(DB, "two").toBuilder();
+    impatient.getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, "1m");
+    cluster.update(id, impatient.build());
     assertRunsOn(SPARE, id);
     assertEquals(
         List.of(new MissingData("data", "spare", List.of("db"), "home", false, true)), missing());

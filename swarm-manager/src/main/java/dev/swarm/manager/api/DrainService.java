@@ -55,7 +55,7 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
             .whenCompleteAsync(
                 (snapshot, failure) -> {
                   if (failure == null) {
-                    drainNode(snapshot, request, observer);
+                    drainNode(snapshot, DrainControl.completed(snapshot, request), observer);
                   } else {
                     observer.onError(Replies.status(failure).asRuntimeException());
                   }
@@ -100,21 +100,25 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
     if (refusal.isPresent()) {
       observer.onError(Replies.status(refusal.get()).asRuntimeException());
     } else {
-      report(
-          requests.submit(retried.once(DrainControl.start(request))),
-          request.getNodeId(),
+      Replies.answer(
+          requests
+              .submit(retried.once(DrainControl.start(request)))
+              .thenComposeAsync(
+                  started ->
+                      report(started.state(), request.getNodeId())
+                          .thenApply(
+                              status ->
+                                  status.toBuilder().addAllWarnings(started.warnings()).build()),
+                  executor),
           observer);
     }
   }
 
   @Override
   public void getDrainStatus(GetDrainStatusRequest request, StreamObserver<DrainStatus> observer) {
-    report(requests.read(), request.getNodeId(), observer);
-  }
-
-  private void report(
-      CompletionStage<Snapshot> state, String node, StreamObserver<DrainStatus> observer) {
-    Replies.answer(state.thenComposeAsync(snapshot -> report(snapshot, node), executor), observer);
+    Replies.answer(
+        requests.read().thenComposeAsync(state -> report(state, request.getNodeId()), executor),
+        observer);
   }
 
   private DrainStatus withProgress(DrainStatus status) {

@@ -29,6 +29,7 @@ public final class Replies {
           case PERMISSION_DENIED -> Status.PERMISSION_DENIED;
           case UNAVAILABLE -> Status.UNAVAILABLE;
           case UNIMPLEMENTED -> Status.UNIMPLEMENTED;
+          case DATA_LOSS -> Status.DATA_LOSS;
         };
     return status.withDescription(rejection.message());
   }

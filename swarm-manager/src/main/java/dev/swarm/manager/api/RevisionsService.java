@@ -2,6 +2,7 @@ package dev.swarm.manager.api;
 
 import dev.swarm.core.control.revision.DataVersionControl;
 import dev.swarm.core.control.revision.StackRevisionControl;
+import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.deploy.StackTakeovers;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Requests;
@@ -90,6 +91,9 @@ public final class RevisionsService extends RevisionsGrpc.RevisionsImplBase {
       RollBackStackRequest request, StreamObserver<RollBackStackResponse> observer) {
     // The answer to a repeated request must name the first attempt's deploy.
     Optional<String> deployId = Optional.of(RequestIds.current().id()).filter(id -> !id.isEmpty());
-    Replies.submit(requests, StackTakeovers.rollBack(request, deployId), observer);
+    Replies.submit(
+        requests,
+        DataGate.guard(request.getKeepData(), StackTakeovers.rollBack(request, deployId)),
+        observer);
   }
 }

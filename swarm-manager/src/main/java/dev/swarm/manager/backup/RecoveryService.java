@@ -116,6 +116,7 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
     DescribeRestoreResponse.Builder response =
         DescribeRestoreResponse.newBuilder().setHoldsStill(now.holdsStill());
     if (now.holdsStill() && !OrchestrationPause.isAdoption(now)) {
+      response.addAllWarnings(RestoreForecast.conflicts(now, nodes, clock.now()));
       for (RestoreForecast.Stop stop : RestoreForecast.stops(now, nodes, clock.now())) {
         response.addUnknown(
             UnknownTask.newBuilder()

@@ -20,14 +20,24 @@ class RepliesTest {
   private static final Map<Rejection.Kind, Status.Code> CODES =
       new EnumMap<>(
           Map.of(
-              Rejection.Kind.INVALID, Status.Code.INVALID_ARGUMENT,
-              Rejection.Kind.NOT_FOUND, Status.Code.NOT_FOUND,
-              Rejection.Kind.ALREADY_EXISTS, Status.Code.ALREADY_EXISTS,
-              Rejection.Kind.STALE, Status.Code.ABORTED,
-              Rejection.Kind.FAILED_PRECONDITION, Status.Code.FAILED_PRECONDITION,
-              Rejection.Kind.PERMISSION_DENIED, Status.Code.PERMISSION_DENIED,
-              Rejection.Kind.UNAVAILABLE, Status.Code.UNAVAILABLE,
-              Rejection.Kind.UNIMPLEMENTED, Status.Code.UNIMPLEMENTED));
+              Rejection.Kind.INVALID,
+              Status.Code.INVALID_ARGUMENT,
+              Rejection.Kind.NOT_FOUND,
+              Status.Code.NOT_FOUND,
+              Rejection.Kind.ALREADY_EXISTS,
+              Status.Code.ALREADY_EXISTS,
+              Rejection.Kind.STALE,
+              Status.Code.ABORTED,
+              Rejection.Kind.FAILED_PRECONDITION,
+              Status.Code.FAILED_PRECONDITION,
+              Rejection.Kind.PERMISSION_DENIED,
+              Status.Code.PERMISSION_DENIED,
+              Rejection.Kind.UNAVAILABLE,
+              Status.Code.UNAVAILABLE,
+              Rejection.Kind.UNIMPLEMENTED,
+              Status.Code.UNIMPLEMENTED,
+              Rejection.Kind.DATA_LOSS,
+              Status.Code.DATA_LOSS));
 
   @ParameterizedTest
   @EnumSource

@@ -54,7 +54,8 @@ final class NodeVolumes {
         VolumeCopy.Builder copy = response.addCopiesBuilder().setName(name);
         copy.setDriver(volume.driver()).setInUse(used.contains(name));
         if (request.getSizes() && volume.directory().isPresent()) {
-          copy.setSizeBytes(TreeSize.of(volume.directory().get()).bytes());
+          TreeSize size = TreeSize.of(volume.directory().get());
+          copy.setSizeBytes(size.bytes()).setLastWrite(size.lastWrite());
         }
       }
     }

@@ -4,12 +4,16 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.cluster.Blacklist;
 import dev.swarm.core.control.cluster.FeatureLevels;
+import dev.swarm.core.control.volume.DataGate;
+import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.control.volume.VolumeSettlement;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
@@ -19,6 +23,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
@@ -46,7 +51,9 @@ public final class NodeControl {
                 !request.hasNodeVersion(),
                 "the update request does not specify the node's current version")
             .or(() -> check(request.hasSpec(), request.getSpec()));
-    return Refuse.unless(wrong, () -> (draft, context) -> update(request, voters, draft, context));
+    return DataGate.guard(
+        request.getKeepData(),
+        Refuse.unless(wrong, () -> (draft, context) -> update(request, voters, draft, context)));
   }
 
   static Optional<Rejection> check(boolean present, NodeSpec spec) {
@@ -86,12 +93,23 @@ public final class NodeControl {
     Node updated = old.withSpec(request.getSpec());
     boolean startsDrain =
         updated.isDrained() && !old.isDrained() && draft.featureLevel() >= FeatureLevel.TASK_MOVES;
-    Node made = startsDrain ? updated.withDrain(Drain.unpaced(context.now())) : updated;
+    boolean movesData =
+        startsDrain
+            && draft.featureLevel() >= FeatureLevel.VOLUME_MARKS
+            && !old.isDown()
+            && Volumes.hasData(draft, old.id());
+    Node made = startsDrain ? updated.withDrain(Drain.unpaced(context.now(), movesData)) : updated;
+    List<Change> changes = new ArrayList<>(List.of(new Change.PutNode(made)));
+    if (movesData) {
+      changes.addAll(VolumeChanges.forgetFailedMoves(draft, old.id()));
+    }
+    List<String> warnings = DataGate.warnings(draft, changes, old, context.now());
     Meta touched = old.meta().touched(context.index(), context.now().toEpochMilli());
     return Verdict.accept(
-        List.of(new Change.PutNode(made)),
+        changes,
         snapshot ->
             UpdateNodeResponse.newBuilder()
+                .addAllWarnings(warnings)
                 .setNode(
                     ToWire.node(
                         snapshot.nodes().find(made.id()).orElseGet(() -> made.withMeta(touched))))
@@ -144,6 +162,11 @@ public final class NodeControl {
   /** Also removes a manager that is left over from a failed join, unless it {@code votes}. */
   public static Decision<RemoveNodeResponse> remove(
       RemoveNodeRequest request, Predicate<NodeId> votes) {
+    return DataGate.guard(request.getKeepData(), unguardedRemove(request, votes));
+  }
+
+  private static Decision<RemoveNodeResponse> unguardedRemove(
+      RemoveNodeRequest request, Predicate<NodeId> votes) {
     return (draft, context) -> {
       Optional<Node> found = draft.nodes().find(new NodeId(request.getNodeId()));
       if (found.isEmpty()) {
@@ -156,10 +179,13 @@ public final class NodeControl {
           .filter(rejection -> !leftOver)
           .map(Verdict::<RemoveNodeResponse>reject)
           .orElseGet(
-              () ->
-                  Verdict.accept(
-                      removal(node, draft, context),
-                      snapshot -> RemoveNodeResponse.getDefaultInstance()));
+              () -> {
+                List<Change> changes = removal(node, draft, context);
+                List<String> warnings = DataGate.warnings(draft, changes, node, context.now());
+                return Verdict.accept(
+                    changes,
+                    snapshot -> RemoveNodeResponse.newBuilder().addAllWarnings(warnings).build());
+              });
     };
   }
 
@@ -221,7 +247,8 @@ public final class NodeControl {
         .filter(task -> !task.state().isTerminal())
         .forEach(task -> changes.add(Change.AdvanceTask.report(task.id(), givenUp)));
     changes.add(new Change.RemoveNode(node.id()));
-    return changes;
+    return VolumeSettlement.after(
+        draft, changes, Volumes.on(draft, node.id()).stream().map(NodeVolume::name).toList());
   }
 
   private static Change banned(Cluster cluster, Node node, Decision.Context context) {

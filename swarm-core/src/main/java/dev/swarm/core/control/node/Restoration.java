@@ -1,5 +1,6 @@
 package dev.swarm.core.control.node;
 
+import dev.swarm.core.control.volume.VolumeSettlement;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -112,6 +113,11 @@ public final class Restoration {
       Snapshot now = after(draft, changes, context.now());
       for (Returned node : nodes) {
         for (Returned.Told task : node.unknown(now)) {
+          List<Change> kept = VolumeSettlement.keepRunning(now, node.node(), task.serviceName());
+          if (!kept.isEmpty()) {
+            changes.addAll(kept);
+            now = after(now, kept, context.now());
+          }
           if (changes.size() < CHANGES_MAX && node.objection(now, task).isEmpty()) {
             List<Change> takeOver = node.takeOver(now, task);
             changes.addAll(takeOver);

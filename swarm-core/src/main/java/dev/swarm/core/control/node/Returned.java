@@ -13,6 +13,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -128,6 +129,13 @@ public record Returned(NodeId node, List<Told> tasks) {
     if (service.mode().isGlobal() != (task.slot() == 0)) {
       return Optional.of(
           "the task's slot number does not match the service's mode (replicated or global)");
+    }
+    if (snapshot.tasksIn(task.service(), slot(task)).stream()
+        .filter(old -> old.isRunnable() && old.state() == TaskState.RUNNING)
+        .filter(old -> Storage.of(old.template().spec()) == Storage.LOCAL)
+        .flatMap(old -> snapshot.nodes().find(old.node()).stream())
+        .anyMatch(other -> other.isReady() && !other.id().equals(node))) {
+      return Optional.of("the replica still runs with its volume on another node");
     }
     return task.networks().stream()
         .flatMap(place -> objection(snapshot, place).stream())

@@ -2,6 +2,7 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.SpecChange.Origin;
+import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
@@ -117,11 +118,13 @@ public final class ServiceAdmission {
     Endpoint endpoint = EndpointAllocator.allocate(change);
     Service made =
         change.old().isPresent() ? update(change.old().get(), endpoint) : create(endpoint);
+    List<Change> changes =
+        Stream.concat(Stream.of(new Change.PutService(made)), change.changes().stream()).toList();
+    if (change.origin() != Origin.ADOPTION) {
+      DataGate.warnings(state, changes, made, now).forEach(change::warn);
+    }
     warnings(made).forEach(change::warn);
-    return new Admitted(
-        made,
-        Stream.concat(Stream.of(new Change.PutService(made)), change.changes().stream()).toList(),
-        change.warnings());
+    return new Admitted(made, changes, change.warnings());
   }
 
   /** An operation on many services does not repeat what the user was told about each spec. */

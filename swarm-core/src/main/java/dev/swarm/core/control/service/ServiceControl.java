@@ -3,6 +3,7 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.SpecChange.Origin;
+import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -38,7 +39,7 @@ public final class ServiceControl {
 
   /** Stores a new service with its ports allocated. The orchestrator creates its tasks. */
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
-    return create(request, Origin.REQUEST);
+    return DataGate.guard(request.getKeepData(), create(request, Origin.REQUEST));
   }
 
   /** Like {@link #create(CreateServiceRequest)}, as a step of another operation. */
@@ -66,7 +67,7 @@ public final class ServiceControl {
    * Updates or rolls back a service. Rejected as stale unless the request has the current version.
    */
   public static Decision<UpdateServiceResponse> update(UpdateServiceRequest request) {
-    return update(request, Origin.REQUEST);
+    return DataGate.guard(request.getKeepData(), update(request, Origin.REQUEST));
   }
 
   /** Like {@link #update(UpdateServiceRequest)}, as a step of another operation. */

@@ -182,9 +182,6 @@ final class VolumeAdmission {
 
   private void separate(Home home) {
     Optional<Departure> earlier = copy(home).map(copy -> copy.departures().get(service.name()));
-    String what =
-        "the constraints of service %s exclude node %s, which has volume %s"
-            .formatted(service.name(), node(home).name(), home.volume());
     if (change.movesVolumes()) {
       departures.put(id(home), Departure.WITH_DATA);
     } else if (earlier.isPresent()
@@ -194,10 +191,6 @@ final class VolumeAdmission {
         || undoesLoss(home)
         || !new VolumeRule(trial).needsConsent(service, home)) {
       departures.put(id(home), Departure.WITHOUT_DATA);
-      warnings.add(
-          what
-              + ", so its tasks start without that data. To take data along, update or deploy with"
-              + " --move-volumes.");
     } else {
       warnings.add(
           "the tasks of service %s wait, because its constraints exclude the node with volume %s. To take the data along, update or deploy with --move-volumes."

@@ -3,7 +3,6 @@ package dev.swarm.core.control.volume;
 import com.google.protobuf.UnknownFieldSet;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.State;
@@ -13,26 +12,31 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.VolumeCopy;
 import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeMark;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
- * Reconciles the records with the volumes that a node reports. The records decide which copy is
- * current, unless they cannot know: after a restore, or if a disk returns under a new node ID.
+ * Records the volumes that a node reports. A report confirms the records, or adds a found copy;
+ * {@link VolumeSettlement} decides whether that copy takes over.
  */
 public final class InventoryControl {
   private final Snapshot snapshot;
   private final NodeId node;
   private final long restoredAt;
   private final List<Change> changes = new ArrayList<>();
+  private final Set<String> changedNames = new TreeSet<>();
 
   private InventoryControl(Snapshot snapshot, NodeId node) {
     this.snapshot = snapshot;
@@ -54,6 +58,25 @@ public final class InventoryControl {
     };
   }
 
+  /** Records when a copy was last written, unless a writer has started on it since the request. */
+  public static Decision<Boolean> recordLastWrite(NodeVolume asked, ListVolumesResponse answer) {
+    return (draft, context) -> {
+      long reported =
+          answer.getCopiesList().stream().mapToLong(VolumeCopy::getLastWrite).max().orElse(0);
+      VolumeMark mark =
+          asked.mark().toBuilder()
+              .setLastWrite(Math.clamp(reported, 0, context.now().getEpochSecond()))
+              .build();
+      return Verdict.accept(
+          Volumes.find(draft, asked.name(), asked.node())
+              .filter(copy -> copy.mark().equals(asked.mark()) && !mark.equals(asked.mark()))
+              .<Change>map(copy -> new Change.Put<>(StoredKinds.VOLUMES, copy.withMark(mark)))
+              .stream()
+              .toList(),
+          snapshot -> true);
+    };
+  }
+
   private List<Change> compare(VolumeInventory inventory) {
     for (NodeVolume copy : Volumes.on(snapshot, node)) {
       if (!inventory.containsMarks(copy.name())
@@ -69,11 +92,12 @@ public final class InventoryControl {
                 reported(
                     name,
                     mark.toBuilder()
+                        .clearLastWrite()
                         .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                         .build());
               }
             });
-    return changes;
+    return VolumeSettlement.after(snapshot, changes, changedNames);
   }
 
   private void gone(NodeVolume copy) {
@@ -89,7 +113,8 @@ public final class InventoryControl {
   private void reported(String name, VolumeMark mark) {
     Optional<NodeVolume> recorded = Volumes.find(snapshot, name, node);
     NodeVolume old = recorded.orElseGet(() -> NodeVolume.of(name, node).withState(State.FOUND));
-    if (old.mark().equals(mark) && (old.state() != State.MISSING || mark.getSent() != 0)) {
+    boolean same = old.mark().toBuilder().clearLastWrite().build().equals(mark);
+    if (same && (old.state() != State.MISSING || mark.getSent() != 0)) {
       return;
     }
     if (old.isLatest()) {
@@ -106,101 +131,46 @@ public final class InventoryControl {
     } else if (mark.getGeneration() < old.mark().getGeneration()) {
       put(Volumes.isGuarded(snapshot, old) ? old.withState(State.MISSING) : copy);
     } else {
-      rival(copy)
-          .filter(other -> other.mark().getGeneration() >= mark.getSent())
-          .ifPresentOrElse(
-              newer -> supersede(copy, newer), () -> put(copy.withState(State.MISSING)));
+      put(copy.withState(State.MISSING)); // a move has sent it away
     }
   }
 
+  /** Records a copy that tasks do not use. */
   private void challenge(NodeVolume copy, boolean isNew) {
-    NodeVolume rival = rival(copy).orElse(null);
-    if (rival != null && (isNewer(copy, rival) || (isNew && isSameDisk(copy, rival)))) {
-      supersede(rival, copy);
-      return;
-    }
-    boolean older = rival != null && copy.mark().getGeneration() < rival.mark().getGeneration();
-    if (copy.state() != State.FOUND || (!older && copy.mark().getSent() == 0)) {
+    NodeVolume latest = VolumeConflict.latestLike(snapshot, copy).orElse(null);
+    VolumeMark mark = copy.mark();
+    if (latest == null) {
+      // Tasks must wait for the move's destination.
+      boolean sentAway =
+          isNew
+              && mark.getSent() != 0
+              && Volumes.named(snapshot, copy.name()).stream()
+                  .noneMatch(
+                      other ->
+                          other.state() == State.FOUND
+                              && VolumeConflict.isSame(snapshot, other, copy));
+      put(sentAway ? copy.withState(State.MISSING) : copy);
+    } else if (mark.getGeneration() > latest.mark().getGeneration()) {
+      // A task that takes over on this copy has started on older data.
+      put(
+          copy.state() == State.LEFT_BEHIND
+              ? copy.withState(State.FOUND).withLoss(NodeId.NONE, true)
+              : copy);
+    } else if (!isNew || mark.getGeneration() == latest.mark().getGeneration()) {
       put(copy);
-    } else if (rival == null) {
-      put(isNew ? copy.withState(State.MISSING) : copy);
-    } else {
+    } else if (!latest.dataLeftOn().isNone() && !snapshot.nodes().contains(latest.dataLeftOn())) {
       put(copy.withState(State.LEFT_BEHIND));
-      if (!rival.dataLeftOn().isNone() && !snapshot.nodes().contains(rival.dataLeftOn())) {
-        put(rival.withLoss(node, rival.outdated())); // the removed node has joined again
-      }
-    }
-  }
-
-  /** Returns the copy of the same data, on another node, that counts as the newest. */
-  private Optional<NodeVolume> rival(NodeVolume copy) {
-    return Volumes.named(snapshot, copy.name()).stream()
-        .filter(
-            other ->
-                !other.node().equals(node) && (other.isLatest() || other.state() == State.FOUND))
-        .filter(
-            other ->
-                other.mark().getDataId() == copy.mark().getDataId()
-                    || (other.mark().getDataId() == 0 && hasSameHostname(other)))
-        .max(
-            Comparator.comparing(NodeVolume::isLatest)
-                .thenComparingLong(other -> other.mark().getGeneration()));
-  }
-
-  /**
-   * A start that these managers know did not take over, such as a cancelled failover, does not
-   * count.
-   */
-  private boolean isNewer(NodeVolume copy, NodeVolume rival) {
-    long generation = copy.mark().getGeneration();
-    return generation > rival.mark().getGeneration()
-        && (generation < restoredAt
-            || (rival.services().isEmpty()
-                && rival.state() != State.CURRENT
-                && copy.state() == State.FOUND));
-  }
-
-  private boolean isSameDisk(NodeVolume copy, NodeVolume rival) {
-    boolean absent = snapshot.nodes().find(rival.node()).filter(Node::isReady).isEmpty();
-    if (rival.mark().getDataId() == 0) {
-      return absent;
-    }
-    return copy.mark().getGeneration() >= rival.mark().getGeneration()
-        && copy.mark().getBranch() == rival.mark().getBranch()
-        && (absent || hasSameHostname(rival) || rival.state() == State.MISSING);
-  }
-
-  private boolean hasSameHostname(NodeVolume other) {
-    return snapshot
-        .nodes()
-        .find(other.node())
-        .map(Node::hostname)
-        .equals(snapshot.nodes().find(node).map(Node::hostname));
-  }
-
-  private void supersede(NodeVolume old, NodeVolume newer) {
-    VolumeMark mark = newer.mark();
-    // The newer copy lacks writes of the old one, which the operator may prefer.
-    boolean diverged =
-        old.isLatest()
-            && old.mark().getDataId() != 0
-            && mark.getBranch() > old.mark().getGeneration();
-    boolean movedOn =
-        mark.getSent() > old.mark().getSent()
-            && (mark.getSent() < restoredAt || old.services().isEmpty());
-    NodeVolume next = VolumeChanges.successor(snapshot, old, newer);
-    if (diverged) {
-      next = next.withLoss(old.node(), false);
-    }
-    State state = old.state() == State.FOUND ? State.FOUND : State.CURRENT;
-    changes.addAll(
-        VolumeChanges.superseded(snapshot, old, next.withState(movedOn ? State.MISSING : state)));
-    if (!snapshot.nodes().contains(old.node())) {
-      changes.add(new Change.Remove(StoredKinds.VOLUMES, old.id()));
+      put(latest.withLoss(node, latest.outdated())); // the removed node has joined again
+    } else {
+      // On one branch, a later generation has all writes of an earlier one.
+      put(mark.getBranch() == latest.mark().getBranch() ? copy.withState(State.LEFT_BEHIND) : copy);
     }
   }
 
   private void put(NodeVolume copy) {
+    if (Volumes.named(snapshot, copy.name()).stream().anyMatch(one -> !one.node().equals(node))) {
+      changedNames.add(copy.name());
+    }
     if (!Volumes.find(snapshot, copy.name(), copy.node()).equals(Optional.of(copy))) {
       changes.add(new Change.Put<>(StoredKinds.VOLUMES, copy));
     }

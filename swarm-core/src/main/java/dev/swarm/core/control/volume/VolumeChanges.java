@@ -6,6 +6,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.State;
+import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.plan.Rejection;
@@ -14,6 +15,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
 import java.util.ArrayList;
@@ -82,6 +84,20 @@ public final class VolumeChanges {
     return changes;
   }
 
+  static Change leftBehind(NodeVolume copy) {
+    return put(copy.resolved().withState(State.LEFT_BEHIND));
+  }
+
+  /** Forgets the failed moves from a node, so that a new drain tries them again. */
+  public static List<Change> forgetFailedMoves(Snapshot snapshot, NodeId node) {
+    return snapshot.table(StoredKinds.VOLUME_OPERATIONS).stream()
+        .filter(move -> move.source().equals(node) && move.isUnsuccessful())
+        .map(VolumeOperation::id)
+        .sorted()
+        .<Change>map(id -> new Change.Remove(StoredKinds.VOLUME_OPERATIONS, id))
+        .toList();
+  }
+
   /** The copy is about to be written by a move or an import, so no task may use it. */
   public static List<Change> incomplete(Snapshot snapshot, String name, NodeId node) {
     return List.of(put(copy(snapshot, name, node).withState(State.INCOMPLETE)));
@@ -108,8 +124,8 @@ public final class VolumeChanges {
   }
 
   /**
-   * Ends the warnings about tasks that run without their earlier data, and replies with what
-   * changed.
+   * Ends the conflicts and the warnings about tasks that run without their earlier data, and
+   * replies with what changed.
    *
    * @param keep the node to which the tasks return; empty to accept the copies that they use
    */
@@ -125,8 +141,18 @@ public final class VolumeChanges {
     if (keep.isPresent()) {
       return keep(snapshot, name, copies, keep.get());
     }
+    List<VolumeConflict> conflicts = VolumeConflict.of(snapshot, name);
+    if (conflicts.stream().anyMatch(VolumeConflict::isUndecided)) {
+      return Verdict.reject(
+          Refuse.precondition(
+              "cannot resolve volume %s: none of its copies is in use; choose one with --keep"
+                  .formatted(name)));
+    }
     List<Change> changes =
-        copies.stream().filter(NodeVolume::isUnresolved).map(c -> put(c.resolved())).toList();
+        Stream.concat(
+                copies.stream().filter(NodeVolume::isUnresolved).map(c -> put(c.resolved())),
+                conflicts.stream().map(conflict -> leftBehind(conflict.found())))
+            .toList();
     String outcome = changes.isEmpty() ? "has nothing to resolve" : "keeps the data now in use";
     return Verdict.accept(changes, unused -> "volume " + name + " " + outcome);
   }
@@ -161,11 +187,12 @@ public final class VolumeChanges {
       List<VolumeWriter> writers = Volumes.writers(snapshot, other);
       boolean left = !writers.isEmpty() && returning.containsAll(writers);
       if ((left && other.isLatest())
+          || (other.state() == State.FOUND && VolumeConflict.isSame(snapshot, kept, other))
           || (writers.isEmpty()
               && !other.equals(kept)
               && other.isLatest()
               && Volumes.isSingle(snapshot, name))) {
-        changes.add(put(other.resolved().withState(State.LEFT_BEHIND)));
+        changes.add(leftBehind(other));
       } else if (other.dataLeftOn().equals(node.id())
           || (other.isUnresolved() && other.state() == State.LEFT_BEHIND)) {
         changes.add(put(other.resolved()));

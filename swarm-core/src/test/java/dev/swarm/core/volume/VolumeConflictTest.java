@@ -1,0 +1,177 @@
+package dev.swarm.core.volume;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.control.node.NodeControl;
+import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.control.node.Returned;
+import dev.swarm.core.control.volume.InventoryControl;
+import dev.swarm.core.health.MissingData;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.move.VolumeControl;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.whatif.RestoreForecast;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.VolumeCopy;
+import dev.swarm.v1.VolumeMark;
+import docker.swarmkit.v1.RemoveNodeRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class VolumeConflictTest extends MarkedVolumeScenario {
+  /** What a task leaves that started on an old copy of the data, after {@link #WRITTEN}. */
+  private static final VolumeMark FORKED =
+      WRITTEN.toBuilder().setGeneration(50).setBranch(50).build();
+
+  /** Joins a machine that was made from an image of the database's disk. */
+  private NodeId joinClone(String hostname) {
+    NodeId id = node("clone");
+    Node clone = cluster.node(id);
+    cluster.apply(
+        new Change.PutNode(
+            clone.withDescription(clone.description().toBuilder().setHostname(hostname).build())));
+    report(id, WRITTEN);
+    return id;
+  }
+
+  private void remove(NodeId node) {
+    accept(
+        NodeControl.remove(
+            RemoveNodeRequest.newBuilder().setNodeId(node.value()).setForce(true).build()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, READY", "clone, READY", "a, DOWN", "clone, DOWN", "clone, UNKNOWN"})
+  void cloneNeverStopsTheWriter(String hostname, Node.State original) {
+    TaskId writer = task("db").id();
+    cluster.state(a, original);
+    NodeId clone = joinClone(hostname);
+    pass(Duration.ofSeconds(20));
+    cluster.state(a, Node.State.READY);
+    report(a, WRITTEN);
+
+    assertRunOn(a, "db");
+    assertEquals(writer, task("db").id());
+    assertContains("volume data has conflicting copies", health());
+    for (NodeId node : List.of(a, clone)) {
+      assertTrue(
+          new VolumeControl("data", node).refusalOfRemoval(cluster.snapshot(), false).isPresent());
+    }
+    assertTrue(
+        new VolumeControl("data", clone).refusalOfRemoval(cluster.snapshot(), true).isEmpty());
+  }
+
+  @Test
+  void healthNamesTheLastWritesUntilTheOperatorChooses() {
+    NodeId clone = joinClone("clone");
+    Instant written = Instant.ofEpochSecond(cluster.now().getEpochSecond() - 60);
+    accept(
+        InventoryControl.recordLastWrite(
+            Volumes.find(cluster.snapshot(), "data", clone).orElseThrow(),
+            ListVolumesResponse.newBuilder()
+                .addCopies(VolumeCopy.newBuilder().setLastWrite(written.getEpochSecond()))
+                .build()));
+    report(clone, WRITTEN);
+    assertContains(
+        "node a (being written now) and node clone (last written %s); its tasks use the first"
+            .formatted(written),
+        health());
+
+    accept(VolumeControl.resolve("data", clone));
+    assertRunOn(clone, "db");
+    assertEquals(List.of(), VolumeConflict.open(cluster.snapshot()));
+  }
+
+  @Test
+  void crashedWriterRestartsOnItsRecordedCopy() {
+    joinClone("a");
+    cluster.report(task("db").id(), TaskState.FAILED);
+    pass(Duration.ofMinutes(1));
+    assertRunOn(a, "db");
+  }
+
+  @Test
+  void diskThatReturnsUnderANewNodeIdTakesOverOnceTheOldNodeIsRemoved() {
+    cluster.state(a, Node.State.DOWN);
+    NodeId again = joinClone("a");
+    pass(Duration.ofDays(1));
+    assertEquals(
+        List.of(), cluster.tasks().stream().filter(task -> isWriterOn(task, again)).toList());
+    assertContains("Down since", health());
+
+    remove(a);
+    assertRunOn(again, "db");
+    assertEquals(List.of(), VolumeConflict.open(cluster.snapshot()));
+  }
+
+  private boolean isWriterOn(Task task, NodeId node) {
+    return task.serviceId().equals(service("db").id()) && task.node().equals(node);
+  }
+
+  @Test
+  void tasksWaitIfNoRecordDecidesBetweenTwoCopies() {
+    report(b, WRITTEN);
+    report(c, FORKED);
+    remove(a);
+    assertWaits("db", "swarm volume resolve");
+    assertContains("its tasks wait", health());
+
+    accept(VolumeControl.resolve("data", b));
+    assertRunOn(b, "db");
+    assertEquals(List.of(), MissingData.of(cluster.snapshot()));
+  }
+
+  /** Restores a backup from before the copy on {@code b} was written, and finishes the restore. */
+  private List<String> restoreWith(Returned... returned) {
+    List<Returned> nodes = List.of(returned);
+    Snapshot backup = cluster.snapshot();
+    cluster.restore(backup, new NodeId("manager"));
+    nodes.forEach(node -> cluster.state(node.node(), Node.State.READY));
+    report(a, WRITTEN);
+    report(b, FORKED);
+    List<String> conflicts = RestoreForecast.conflicts(cluster.snapshot(), nodes, cluster.now());
+    accept(Restoration.finish(nodes));
+    pass(Duration.ofMinutes(1));
+    return conflicts;
+  }
+
+  private Returned running(NodeId node, TaskId id) {
+    Task task = task("db");
+    return new Returned(
+        node,
+        List.of(
+            new Returned.Told(
+                id, task.serviceId(), "db", task.template().specVersion(), 1, true, List.of())));
+  }
+
+  @Test
+  void restoreKeepsTheWriterThatTookOverAfterTheBackup() {
+    TaskId later = new TaskId("later");
+    List<String> warnings = restoreWith(new Returned(a, List.of()), running(b, later));
+
+    assertContains("its tasks will use the one on b", warnings.toString());
+    assertRunOn(b, "db");
+    assertEquals(later, task("db").id());
+  }
+
+  @Test
+  void restoreDoesNotFollowTheNewerMarkOfACancelledStandIn() {
+    TaskId writer = task("db").id();
+    List<String> warnings = restoreWith(running(a, writer), new Returned(b, List.of()));
+
+    assertContains("its tasks will use the one on a", warnings.toString());
+    assertRunOn(a, "db");
+    assertEquals(writer, task("db").id());
+    assertContains("volume data has conflicting copies", health());
+  }
+}
