@@ -148,8 +148,8 @@ public final class ApiClient implements Closeable {
     }
   }
 
-  public void delete(RequestTarget requestTarget) throws IOException {
-    answer(connection(), "DELETE", requestTarget, Map.of(), null, REPLY_TIMEOUT);
+  public JsonNode delete(RequestTarget requestTarget) throws IOException {
+    return answer(connection(), "DELETE", requestTarget, Map.of(), null, REPLY_TIMEOUT);
   }
 
   /**

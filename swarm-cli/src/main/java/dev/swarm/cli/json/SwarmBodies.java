@@ -38,7 +38,8 @@ public final class SwarmBodies {
 
   public record TakeBackup(Optional<String> key) {}
 
-  public record RestoreStatus(boolean holdsStill, List<UnknownTask> unknownTasks) {
+  public record RestoreStatus(
+      boolean holdsStill, List<UnknownTask> unknownTasks, List<String> warnings) {
     public record UnknownTask(String id, String nodeId, String service, String reason) {}
   }
 

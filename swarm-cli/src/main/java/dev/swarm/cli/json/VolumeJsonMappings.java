@@ -47,6 +47,7 @@ public final class VolumeJsonMappings {
           .member(new MeasuredSize())
           .field("Kind", "kind")
           .field("DataLeftOn", "data_left_on")
+          .field("ConflictsWith", "conflicts_with")
           .field("Move", "move", MOVE)
           .build();
 

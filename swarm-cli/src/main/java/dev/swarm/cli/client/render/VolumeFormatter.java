@@ -99,6 +99,9 @@ public final class VolumeFormatter {
     if (!copy.getDataLeftOn().isEmpty()) {
       notes.add("started without the data on " + copy.getDataLeftOn());
     }
+    if (!copy.getConflictsWith().isEmpty()) {
+      notes.add("conflicts with the copy on " + copy.getConflictsWith());
+    }
     if (copy.hasMove() && MoveProgress.isRunning(copy.getMove())) {
       notes.add(moving(copy.getMove()));
     }

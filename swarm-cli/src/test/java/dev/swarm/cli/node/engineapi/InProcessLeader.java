@@ -7,6 +7,7 @@ import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.SystemClock;
@@ -140,6 +141,13 @@ final class InProcessLeader implements AutoCloseable {
 
   Channel channel() {
     return channel;
+  }
+
+  void apply(Change change) {
+    control
+        .submit((_, _) -> Verdict.accept(List.of(change), _ -> true))
+        .toCompletableFuture()
+        .join();
   }
 
   String nodeId() {

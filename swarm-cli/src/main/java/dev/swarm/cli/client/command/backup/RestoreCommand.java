@@ -168,10 +168,10 @@ public final class RestoreCommand {
                   + "Their tasks will be rescheduled on other nodes, and will run twice if these"
                   + " nodes are still running.\n");
     }
-    for (RestoreStatus.UnknownTask task :
-        commandContext
-            .get(RestoreStatus.class, RequestTarget.of("swarm", "restore"))
-            .unknownTasks()) {
+    RestoreStatus status =
+        commandContext.get(RestoreStatus.class, RequestTarget.of("swarm", "restore"));
+    status.warnings().forEach(warning -> losses.append(warning).append('\n'));
+    for (RestoreStatus.UnknownTask task : status.unknownTasks()) {
       String node = task.nodeId();
       losses.append(
           "A task of %s on %s will be stopped: %s.\n"

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.node;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
@@ -19,7 +20,9 @@ public final class NodeRmCommand {
         1,
         Command.ANY,
         "Remove one or more nodes from the swarm",
-        List.of(Flag.toggle("force", "Remove a node even if it is not down").withLetter('f')),
+        List.of(
+            Flag.toggle("force", "Remove a node even if it is not down").withLetter('f'),
+            DataPrompt.flag()),
         NodeRmCommand::run);
   }
 
@@ -30,9 +33,11 @@ public final class NodeRmCommand {
         operands,
         reference -> {
           RequestTarget requestTarget = RequestTarget.of("nodes", reference);
-          commandContext
-              .api()
-              .delete(parsedFlags.on("force") ? requestTarget.with("force", "1") : requestTarget);
+          commandContext.warn(
+              DataPrompt.of(commandContext, parsedFlags)
+                  .send(
+                      parsedFlags.on("force") ? requestTarget.with("force", "1") : requestTarget,
+                      commandContext.api()::delete));
           commandContext.line(reference);
         });
   }

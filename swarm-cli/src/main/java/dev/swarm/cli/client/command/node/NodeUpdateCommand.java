@@ -5,6 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.client.command.spec.FlagValueParsers;
 import dev.swarm.cli.json.JsonSpecEditor;
@@ -38,7 +39,8 @@ public final class NodeUpdateCommand {
             Flag.list("label-add", "list", "Add or update a node label (\"key=value\")"),
             Flag.list("label-rm", "list", "Remove a node label by its key"),
             Flag.value("role", "string", "Role of the node (\"worker\", \"manager\")")
-                .withChoices("worker", "manager")),
+                .withChoices("worker", "manager"),
+            DataPrompt.flag()),
         NodeUpdateCommand::run);
   }
 
@@ -46,8 +48,16 @@ public final class NodeUpdateCommand {
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
     String reference = commandContext.nodeReference(operands.getFirst());
+    DataPrompt prompt = DataPrompt.of(commandContext, parsedFlags);
     change(
-        commandContext, reference, commandContext.node(reference), spec -> edit(parsedFlags, spec));
+        commandContext,
+        reference,
+        commandContext.node(reference),
+        spec -> edit(parsedFlags, spec),
+        now ->
+            prompt.send(
+                now.updateTarget("nodes"),
+                target -> commandContext.api().post(target, now.spec())));
     commandContext.line(operands.getFirst());
     return 0;
   }
@@ -61,14 +71,31 @@ public final class NodeUpdateCommand {
       JsonNode node,
       JsonSpecEditor.Edit<NodeSpec.Builder> edit)
       throws IOException {
-    new OptimisticSpecUpdater<>(
-            "node " + reference,
-            NodeJsonMappings.NODE_SPEC,
-            () -> NodeSpec.newBuilder(),
-            () -> commandContext.node(reference),
-            edit,
-            now -> commandContext.api().post(now.updateTarget("nodes"), now.spec()))
-        .run(commandContext, node, OptimisticSpecUpdater.ConflictPolicy.MERGE);
+    change(
+        commandContext,
+        reference,
+        node,
+        edit,
+        now -> commandContext.api().post(now.updateTarget("nodes"), now.spec()));
+  }
+
+  private static void change(
+      CommandContext commandContext,
+      String reference,
+      JsonNode node,
+      JsonSpecEditor.Edit<NodeSpec.Builder> edit,
+      OptimisticSpecUpdater.Sender sender)
+      throws IOException {
+    var result =
+        new OptimisticSpecUpdater<>(
+                "node " + reference,
+                NodeJsonMappings.NODE_SPEC,
+                () -> NodeSpec.newBuilder(),
+                () -> commandContext.node(reference),
+                edit,
+                sender)
+            .run(commandContext, node, OptimisticSpecUpdater.ConflictPolicy.MERGE);
+    commandContext.warn(result.answer());
   }
 
   private static void edit(ParsedFlags flags, NodeSpec.Builder spec) {

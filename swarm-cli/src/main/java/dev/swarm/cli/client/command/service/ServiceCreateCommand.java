@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.client.command.spec.ServiceSpecBuilder;
 import dev.swarm.cli.http.RequestTarget;
@@ -50,12 +51,14 @@ public final class ServiceCreateCommand {
             ? Optional.empty()
             : ImageDigestResolver.pin(commandContext, spec, parsedFlags.on("with-registry-auth"));
     JsonNode answer =
-        commandContext
-            .api()
-            .post(
+        DataPrompt.of(commandContext, parsedFlags)
+            .send(
                 RequestTarget.of("services", "create"),
-                ServiceJsonMappings.SERVICE_SPEC.write(spec.build()),
-                headers);
+                target ->
+                    commandContext
+                        .api()
+                        .post(
+                            target, ServiceJsonMappings.SERVICE_SPEC.write(spec.build()), headers));
     commandContext.warn(answer);
     unpinned.filter(_ -> !ImageDigestResolver.isPushed(answer)).ifPresent(commandContext::warn);
     String id = ApiViews.Named.of(answer).id();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.client.command.framework.VersionedSpec;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
@@ -11,6 +12,7 @@ import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Implements {@code swarm service rollback}. */
 public final class ServiceRollbackCommand {
@@ -23,7 +25,7 @@ public final class ServiceRollbackCommand {
         1,
         1,
         "Roll back a service to its previous specification",
-        ServiceFlags.waitFlags(),
+        Stream.concat(ServiceFlags.waitFlags().stream(), Stream.of(DataPrompt.flag())).toList(),
         ServiceRollbackCommand::run);
   }
 
@@ -40,7 +42,10 @@ public final class ServiceRollbackCommand {
     VersionedSpec service = VersionedSpec.of(object);
     RequestTarget requestTarget = service.updateTarget("services").with("rollback", "previous");
     try {
-      commandContext.warn(commandContext.api().post(requestTarget, service.spec()));
+      commandContext.warn(
+          DataPrompt.of(commandContext, parsedFlags)
+              .<JsonNode>send(
+                  requestTarget, target -> commandContext.api().post(target, service.spec())));
     } catch (DaemonErrorException e) {
       // Do not retry: after a concurrent update, the previous spec is a different one.
       throw OptimisticSpecUpdater.explainConflict("service " + reference, e);

@@ -5,8 +5,8 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
-import dev.swarm.cli.client.command.framework.VersionedSpec;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.client.command.spec.ServiceSpecUpdater;
 import dev.swarm.cli.http.RequestTarget;
@@ -20,7 +20,7 @@ import java.util.Map;
 /** Implements {@code swarm service update}. */
 public final class ServiceUpdateCommand {
   private static final List<String> BESIDE_ROLLBACK =
-      List.of("rollback", "detach", "quiet", "host");
+      List.of("rollback", "detach", "quiet", "host", "yes");
 
   private ServiceUpdateCommand() {}
 
@@ -69,7 +69,13 @@ public final class ServiceUpdateCommand {
                     .ifPresent(warnings::add);
               }
             },
-            changed -> send(commandContext, parsedFlags, environment, changed));
+            changed ->
+                DataPrompt.of(commandContext, parsedFlags)
+                    .send(
+                        changed.updateTarget("services"),
+                        target ->
+                            send(
+                                commandContext, parsedFlags, environment, target, changed.spec())));
     OptimisticSpecUpdater.UpdateResult updateResult =
         update.run(commandContext, service, OptimisticSpecUpdater.ConflictPolicy.MERGE);
     commandContext.warn(updateResult.answer());
@@ -88,10 +94,9 @@ public final class ServiceUpdateCommand {
       CommandContext commandContext,
       ParsedFlags parsedFlags,
       Map<String, String> environment,
-      VersionedSpec service)
+      RequestTarget requestTarget,
+      JsonNode spec)
       throws IOException {
-    JsonNode spec = service.spec();
-    RequestTarget requestTarget = service.updateTarget("services");
     if (!parsedFlags.on("with-registry-auth")) {
       return commandContext.api().post(requestTarget.with("registryAuthFrom", "spec"), spec);
     }

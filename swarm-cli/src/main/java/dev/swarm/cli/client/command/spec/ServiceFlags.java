@@ -4,6 +4,7 @@ import static dev.swarm.cli.terminal.Flag.list;
 import static dev.swarm.cli.terminal.Flag.toggle;
 import static dev.swarm.cli.terminal.Flag.value;
 
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.spec.Defaults;
 import java.time.Duration;
@@ -126,6 +127,7 @@ public final class ServiceFlags {
 
   private static List<Flag> common() {
     List<Flag> flags = new ArrayList<>(waitFlags());
+    flags.add(DataPrompt.flag());
     flags.addAll(
         List.of(
             list("cap-add", "list", "Add Linux capabilities"),

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.stack;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeFile;
@@ -75,7 +76,8 @@ public final class ComposeCommands {
             "quiet",
             "timeout",
             "rollback-on-failure",
-            "with-registry-auth");
+            "with-registry-auth",
+            "yes");
     return Command.of(
         "compose up",
         "",
@@ -128,7 +130,8 @@ public final class ComposeCommands {
         flags(
             Stream.of(
                 Flag.toggle("volumes", "Also delete the project's volumes, except external ones")
-                    .withLetter('v'))),
+                    .withLetter('v'),
+                DataPrompt.flag())),
         (context, flags, _) -> runDown(context, flags));
   }
 
@@ -174,7 +177,8 @@ public final class ComposeCommands {
         .forEach(note -> context.line(Printable.of(note)));
     return flags.on("dry-run")
         ? StackPlanCommand.print(context, deploy.request(), deploy.plan(), "")
-        : StackDeployCommand.deploy(context, flags, deploy.prepare());
+        : StackDeployCommand.deploy(
+            context, flags, deploy.prepare(), DataPrompt.strict(context, flags));
   }
 
   private static int runDown(CommandContext context, ParsedFlags flags) throws IOException {
@@ -185,8 +189,19 @@ public final class ComposeCommands {
       throw new IOException(
           "cannot remove the volumes of " + stack + ": only an admin may; omit --volumes");
     }
-    int code = StackRmCommand.remove(context, List.of(new StackNamespace(stack)), true);
     List<String> names = file.volumeNames(stack);
+    DataPrompt prompt = DataPrompt.of(context, flags);
+    if (flags.on("volumes") && prompt.mayAsk()) {
+      List<String> copies =
+          cluster.volumes().getCopiesList().stream()
+              .filter(copy -> names.contains(copy.getName()))
+              .map(copy -> Printable.of(copy.getName() + " on " + copy.getNodeName()))
+              .toList();
+      if (!copies.isEmpty()) {
+        prompt.confirm("This deletes the data in volume " + String.join(", ", copies) + ".");
+      }
+    }
+    int code = StackRmCommand.remove(context, List.of(new StackNamespace(stack)), true);
     if (code != 0 || names.isEmpty()) {
       return code;
     }

@@ -260,7 +260,8 @@ class RemoteStackCluster implements StackCluster {
 
   @Override
   public RollBackStackResponse rollBack(long revision) throws RejectedException {
-    return orRejected(() -> requests.rollBack(revision, false, Duration.ZERO));
+    return orRejected(
+        () -> requests.rollBack(revision, false, Duration.ZERO, requests.target("rollback")));
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.core.deploy.DryRun;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -33,13 +34,20 @@ public final class StackDeployCommand {
 
   private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
-    return deploy(context, flags, StackDeployRequest.read(context, flags, operands.getFirst()));
+    return deploy(
+        context,
+        flags,
+        StackDeployRequest.read(context, flags, operands.getFirst()),
+        DataPrompt.of(context, flags));
   }
 
-  static int deploy(CommandContext context, ParsedFlags flags, DeployRequest request)
+  static int deploy(
+      CommandContext context, ParsedFlags flags, DeployRequest request, DataPrompt prompt)
       throws IOException {
     String stack = request.getStack();
-    Optional<JsonNode> reply = new StackRequests(context, stack).postIfSupported("deploy", request);
+    StackRequests requests = new StackRequests(context, stack);
+    Optional<JsonNode> reply =
+        prompt.send(requests.target("deploy"), target -> requests.postIfSupported(target, request));
     DeployWatcher watcher = new DeployWatcher(context, flags);
     if (reply.isPresent()) {
       DeployResponse response =

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.stack;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.service.ImageDigestResolver;
 import dev.swarm.cli.client.command.service.RegistryAuthHeaderBuilder;
 import dev.swarm.cli.terminal.Flag;
@@ -41,6 +42,7 @@ final class StackDeployRequest {
         List.of(
             StackConfigCommand.filesFlag(),
             StackConfigCommand.profileFlag(),
+            DataPrompt.flag(),
             Flag.toggle(
                 "move-volumes", "Move local volumes along if the tasks must leave their node"),
             Flag.toggle("ordered", "Deploy each service after those in its depends_on"),

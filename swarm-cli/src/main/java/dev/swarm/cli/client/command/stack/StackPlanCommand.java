@@ -45,8 +45,8 @@ public final class StackPlanCommand {
   }
 
   static StackPlan plan(CommandContext commandContext, DeployRequest request) throws IOException {
-    Optional<JsonNode> reply =
-        new StackRequests(commandContext, request.getStack()).postIfSupported("plan", request);
+    StackRequests requests = new StackRequests(commandContext, request.getStack());
+    Optional<JsonNode> reply = requests.postIfSupported(requests.target("plan"), request);
     return reply.isPresent()
         ? DeployJsonMappings.PLAN.readResponse(StackPlan.class, reply.get())
         : RemoteStackPlanner.plan(commandContext, request);

@@ -27,7 +27,8 @@ import java.util.Optional;
 /** Sends a stack's requests to the daemon, and converts its errors for the code in swarm-core. */
 record StackRequests(CommandContext context, String stack) {
   /** Returns empty if the managers cannot run the request themselves. */
-  Optional<JsonNode> postIfSupported(String operation, DeployRequest request) throws IOException {
+  Optional<JsonNode> postIfSupported(RequestTarget target, DeployRequest request)
+      throws IOException {
     if (request.getMoveVolumes()) {
       context.requireFeatureLevel(FeatureLevel.VOLUME_MARKS, "use --move-volumes");
     }
@@ -36,12 +37,7 @@ record StackRequests(CommandContext context, String stack) {
       return Optional.empty();
     }
     Requests<JsonNode> post =
-        () ->
-            context
-                .api()
-                .post(
-                    RequestTarget.of("stacks", stack, operation),
-                    DeployJsonMappings.REQUEST.write(request));
+        () -> context.api().post(target, DeployJsonMappings.REQUEST.write(request));
     try {
       return Optional.of(repeatIfLost(post));
     } catch (DaemonErrorException e) {
@@ -74,21 +70,20 @@ record StackRequests(CommandContext context, String stack) {
         DeployStatus.class, poller.get(RequestTarget.of("stacks", stack, "deploy").with("id", id)));
   }
 
-  RollBackStackResponse rollBack(long revision, boolean rerunJobs, Duration timeout)
-      throws IOException {
+  RollBackStackResponse rollBack(
+      long revision, boolean rerunJobs, Duration timeout, RequestTarget target) throws IOException {
     var request =
         RollBackStackRequest.newBuilder()
             .setNumber(revision)
             .setRerunJobs(rerunJobs)
             .setTimeout(Durations.toWire(timeout))
             .build();
-    JsonNode reply =
-        context
-            .api()
-            .post(
-                RequestTarget.of("stacks", stack, "rollback"),
-                RevisionJsonMappings.ROLLBACK.write(request));
+    JsonNode reply = context.api().post(target, RevisionJsonMappings.ROLLBACK.write(request));
     return RevisionJsonMappings.ROLLED_BACK.readResponse(RollBackStackResponse.class, reply);
+  }
+
+  RequestTarget target(String operation) {
+    return RequestTarget.of("stacks", stack, operation);
   }
 
   RequestTarget revisions() {

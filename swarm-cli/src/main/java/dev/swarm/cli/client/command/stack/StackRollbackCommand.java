@@ -4,6 +4,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.DeployRun;
 import dev.swarm.core.deploy.StackNamespace;
@@ -24,6 +25,7 @@ public final class StackRollbackCommand {
   public static Command command() {
     List<Flag> flags = new ArrayList<>(StackDeployRequest.waitFlags());
     flags.add(Flag.toggle("rerun-jobs", "Also restore jobs, which runs them again"));
+    flags.add(DataPrompt.flag());
     return Command.of(
         "stack rollback",
         "STACK [REVISION]",
@@ -40,9 +42,14 @@ public final class StackRollbackCommand {
     StackNamespace stack = StackResourceFetcher.named(operands.getFirst());
     OptionalLong revision = revision(operands);
     Duration timeout = StackDeployRequest.timeout(parsedFlags);
+    StackRequests requests = new StackRequests(commandContext, stack.name());
     RollBackStackResponse rollback =
-        new StackRequests(commandContext, stack.name())
-            .rollBack(revision.orElse(0), parsedFlags.on("rerun-jobs"), timeout);
+        DataPrompt.strict(commandContext, parsedFlags)
+            .send(
+                requests.target("rollback"),
+                target ->
+                    requests.rollBack(
+                        revision.orElse(0), parsedFlags.on("rerun-jobs"), timeout, target));
     Deployment deploy = DeployRun.awaiting(stack.name(), rollback, timeout);
     DeployWatcher watcher = new DeployWatcher(commandContext, parsedFlags);
     // Managers below feature level 7 store no deploy, so this client runs it.

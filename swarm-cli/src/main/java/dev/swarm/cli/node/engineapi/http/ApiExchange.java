@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import dev.swarm.cli.json.JsonValueWithPath;
 import dev.swarm.cli.json.ProtobufJsonMapping;
 import dev.swarm.core.access.Principal;
+import dev.swarm.v1.KeepData;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -147,6 +148,17 @@ public final class ApiExchange {
       case "1", "t", "T", "true", "TRUE", "True" -> true;
       case "0", "f", "F", "false", "FALSE", "False" -> false;
       default -> throw ApiErrorException.badRequest("invalid value for " + name + ": " + value);
+    };
+  }
+
+  /** Returns the {@code keepData} parameter: which losses of data make the request fail. */
+  public KeepData keepData() {
+    String value = parameter("keepData").orElse("none");
+    return switch (value) {
+      case "none" -> KeepData.KEEP_DATA_NONE;
+      case "mounted" -> KeepData.KEEP_DATA_MOUNTED;
+      case "all" -> KeepData.KEEP_DATA_ALL;
+      default -> throw ApiErrorException.badRequest("invalid value for keepData: " + value);
     };
   }
 

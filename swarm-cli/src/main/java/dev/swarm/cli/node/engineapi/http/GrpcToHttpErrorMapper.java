@@ -22,10 +22,11 @@ public final class GrpcToHttpErrorMapper {
       case PERMISSION_DENIED -> 403;
       case NOT_FOUND -> 404;
       case ALREADY_EXISTS -> 409;
+      case DATA_LOSS -> 428;
       case UNIMPLEMENTED -> 501;
       // Docker Engine returns 500 if the leader is too slow, but 503 tells clients to retry.
       case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED -> 503;
-      case OK, CANCELLED, UNKNOWN, ABORTED, INTERNAL, DATA_LOSS -> 500;
+      case OK, CANCELLED, UNKNOWN, ABORTED, INTERNAL -> 500;
     };
   }
 

@@ -553,10 +553,10 @@ class ServiceFlagsTest {
   @Test
   void everySpecFlagHasATestCase() {
     assertEquals(
-        Set.of("detach", "quiet", "env-file", "no-resolve-image", "with-registry-auth"),
+        Set.of("detach", "quiet", "env-file", "no-resolve-image", "with-registry-auth", "yes"),
         untested(ServiceFlags.create(), created()));
     assertEquals(
-        Set.of("detach", "quiet", "no-resolve-image", "with-registry-auth", "rollback"),
+        Set.of("detach", "quiet", "no-resolve-image", "with-registry-auth", "rollback", "yes"),
         untested(ServiceFlags.update(), updated()));
   }
 

@@ -90,7 +90,9 @@ public final class BackupRestoreRoutes {
                     new RestoreStatus.UnknownTask(
                         task.getId(), task.getNodeId(), task.getServiceName(), task.getReason()))
             .toList();
-    apiExchange.reply(200, RecordJson.write(new RestoreStatus(said.getHoldsStill(), unknown)));
+    apiExchange.reply(
+        200,
+        RecordJson.write(new RestoreStatus(said.getHoldsStill(), unknown, said.getWarningsList())));
   }
 
   public void finish(ApiExchange apiExchange) throws IOException {

@@ -1,6 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes.node;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.json.NodeJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
@@ -15,6 +16,7 @@ import docker.swarmkit.v1.RemoveNodeRequest;
 import docker.swarmkit.v1.UpdateNodeRequest;
 import docker.swarmkit.v1.Version;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 
 /** Lists, inspects, updates, readmits and removes nodes under {@code /nodes}. */
@@ -55,19 +57,21 @@ public final class NodeRoutes {
     NodeSpec spec = apiExchange.body(NodeJsonMappings.NODE_SPEC, NodeSpec.class);
     long version = apiExchange.objectVersion("node");
     Node current = swarm.node(apiExchange.variable("id"));
-    swarm
-        .control()
-        .updateNode(
-            UpdateNodeRequest.newBuilder()
-                .setNodeId(current.getId())
-                .setNodeVersion(Version.newBuilder().setIndex(version))
-                // The JSON has no membership field, so keep the current value.
-                .setSpec(spec.toBuilder().setMembership(current.getSpec().getMembership()))
-                .build());
+    var updated =
+        swarm
+            .control()
+            .updateNode(
+                UpdateNodeRequest.newBuilder()
+                    .setKeepData(apiExchange.keepData())
+                    .setNodeId(current.getId())
+                    .setNodeVersion(Version.newBuilder().setIndex(version))
+                    // The JSON has no membership field, so keep the current value.
+                    .setSpec(spec.toBuilder().setMembership(current.getSpec().getMembership()))
+                    .build());
     if (spec.getDesiredRole() != current.getSpec().getDesiredRole()) {
       roles.await(current, spec.getDesiredRole());
     }
-    apiExchange.reply(200);
+    reply(apiExchange, updated.getWarningsList());
   }
 
   public void readmit(ApiExchange apiExchange) throws IOException {
@@ -82,13 +86,26 @@ public final class NodeRoutes {
 
   public void remove(ApiExchange apiExchange) throws IOException {
     String id = swarm.node(apiExchange.variable("id")).getId();
-    swarm
-        .control()
-        .removeNode(
-            RemoveNodeRequest.newBuilder()
-                .setNodeId(id)
-                .setForce(apiExchange.flag("force"))
-                .build());
-    apiExchange.reply(200);
+    var removed =
+        swarm
+            .control()
+            .removeNode(
+                RemoveNodeRequest.newBuilder()
+                    .setKeepData(apiExchange.keepData())
+                    .setNodeId(id)
+                    .setForce(apiExchange.flag("force"))
+                    .build());
+    reply(apiExchange, removed.getWarningsList());
+  }
+
+  /** Docker's response has no body, so only a warning adds one. */
+  private static void reply(ApiExchange apiExchange, List<String> warnings) throws IOException {
+    if (warnings.isEmpty()) {
+      apiExchange.reply(200);
+    } else {
+      ObjectNode body = JsonNodeFactory.instance.objectNode();
+      warnings.forEach(body.putArray("Warnings")::add);
+      apiExchange.reply(200, body);
+    }
   }
 }

@@ -120,7 +120,13 @@ public final class ServiceRoutes {
     apiExchange.header(REGISTRY_AUTH).ifPresent(auth -> authenticate(spec, auth));
     resolveNetworks(spec);
     var created =
-        swarm.control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build());
+        swarm
+            .control()
+            .createService(
+                CreateServiceRequest.newBuilder()
+                    .setSpec(spec)
+                    .setKeepData(apiExchange.keepData())
+                    .build());
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("ID", created.getService().getId());
     apiExchange.reply(
@@ -154,7 +160,8 @@ public final class ServiceRoutes {
             .setServiceId(current.getId())
             .setServiceVersion(Version.newBuilder().setIndex(version))
             .setSpec(spec)
-            .setRollback(rollback);
+            .setRollback(rollback)
+            .setKeepData(apiExchange.keepData());
     if (apiExchange.strictFlag("adopted")) {
       request.setPreviousSpec(adoptedPrevious(body, current));
     }

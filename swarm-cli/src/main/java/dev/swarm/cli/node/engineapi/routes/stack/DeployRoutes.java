@@ -32,7 +32,7 @@ public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
 
   public void deploy(ApiExchange exchange) throws IOException {
     Stacks stacks = stacks();
-    DeployRequest request = request(exchange);
+    DeployRequest request = request(exchange).toBuilder().setKeepData(exchange.keepData()).build();
     networks.requireNoLocal(request.getSpec().getNetworksList());
     exchange.reply(200, DeployJsonMappings.RESPONSE.write(stacks.deploy(request).response()));
   }

@@ -95,6 +95,7 @@ public final class RevisionRoutes extends LeaderRoutes<RevisionsBlockingStub> {
     String stack = stackName(exchange);
     RollBackStackRequest request =
         exchange.body(RevisionJsonMappings.ROLLBACK, RollBackStackRequest.class).toBuilder()
+            .setKeepData(exchange.keepData())
             .setStack(stack)
             .build();
     exchange.reply(200, RevisionJsonMappings.ROLLED_BACK.write(leader().rollBackStack(request)));

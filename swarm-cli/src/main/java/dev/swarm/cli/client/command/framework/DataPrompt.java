@@ -1,0 +1,91 @@
+package dev.swarm.cli.client.command.framework;
+
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.Printable;
+import java.io.IOException;
+
+/**
+ * Sends a request that the managers refuse if it separates a service from its data, asks the user,
+ * and repeats the request.
+ */
+public final class DataPrompt {
+  private static final int PRECONDITION_REQUIRED = 428;
+
+  private final CommandContext context;
+  private final boolean confirmed;
+  private final boolean strict;
+
+  /** Sends a request to a target. */
+  public interface Sender<R> {
+    R send(RequestTarget target) throws IOException;
+  }
+
+  private DataPrompt(CommandContext context, ParsedFlags flags, boolean strict) {
+    this.context = context;
+    this.strict = strict;
+    confirmed = flags.on("yes");
+  }
+
+  public static Flag flag() {
+    return Flag.toggle("yes", "Do not ask before a service is separated from a volume's data");
+  }
+
+  /** For a command that Docker also has. Without a terminal, the managers only warn. */
+  public static DataPrompt of(CommandContext context, ParsedFlags flags) {
+    return new DataPrompt(context, flags, false);
+  }
+
+  /** For Swarm's own commands. Without a terminal, dropping a volume's mount needs the flag. */
+  public static DataPrompt strict(CommandContext context, ParsedFlags flags) {
+    return new DataPrompt(context, flags, true);
+  }
+
+  public <R> R send(RequestTarget target, Sender<R> sender) throws IOException {
+    if (confirmed) {
+      return sender.send(target);
+    }
+    if (context.clientEnvironment().terminal()) {
+      try {
+        return sender.send(target.with("keepData", "all"));
+      } catch (DaemonErrorException e) {
+        String loss = loss(e);
+        if (mayAsk()) {
+          confirm(loss);
+          return sender.send(target);
+        }
+      }
+    }
+    try {
+      return sender.send(strict ? target.with("keepData", "mounted") : target);
+    } catch (DaemonErrorException e) {
+      throw new IOException(loss(e) + " No service was changed; to continue, add --yes", e);
+    }
+  }
+
+  /** Returns the managers' description of a loss, and throws any other error. */
+  private static String loss(DaemonErrorException e) throws DaemonErrorException {
+    if (e.status() != PRECONDITION_REQUIRED) {
+      throw e;
+    }
+    return Printable.of(String.valueOf(e.getMessage()));
+  }
+
+  /** Whether the user can be asked. The process's standard input may be a pipe with a file. */
+  public boolean mayAsk() {
+    CommandContext.ClientEnvironment environment = context.clientEnvironment();
+    return !confirmed
+        && environment.terminal()
+        && (environment.in() != System.in || LocalTerminal.settings().isPresent());
+  }
+
+  /** Shows a loss, and throws unless the user accepts it. */
+  public void confirm(String loss) throws IOException {
+    context.line(loss);
+    if (!ConfirmationPrompt.confirm(context, "Continue?")) {
+      throw new IOException("cancelled: no service was changed");
+    }
+  }
+}
