@@ -79,9 +79,29 @@ record ClusterCommands(SimClient client) {
                           .exceptionally(_ -> result));
       case "swarm restore" ->
           line.operands().isEmpty()
-              ? client.submit(
-                  RecoveryGrpc.getFinishRestoreMethod(), FinishRestoreRequest.getDefaultInstance())
+              ? client
+                  .leader()
+                  .api()
+                  .describeRestore()
+                  .thenAccept(client.operation()::exchanged)
+                  .thenCompose(
+                      _ ->
+                          client.submit(
+                              RecoveryGrpc.getFinishRestoreMethod(),
+                              FinishRestoreRequest.getDefaultInstance()))
               : done(simulation.membership()::restore);
+      case "swarm init" ->
+          done(
+              () ->
+                  simulation
+                      .membership()
+                      .forceNewCluster(
+                          simulation
+                              .manager(line.target())
+                              .orElseThrow(() -> SimClient.refusal("no such manager")),
+                          client.operation()));
+      case "disk snapshot" ->
+          done(() -> simulation.host(line.target()).ifPresent(SimWorkerHost::takeDiskSnapshot));
       case "upgrade" ->
           client
               .leader()

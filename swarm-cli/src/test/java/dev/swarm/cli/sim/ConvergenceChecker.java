@@ -226,6 +226,7 @@ final class ConvergenceChecker {
         tasks.stream()
             .filter(task -> task.attempt().cause() != Cause.Plain.NODE_RETURNED)
             .filter(task -> task.attempt().cause() != Cause.Plain.MOVE_CANCELLED)
+            .filter(task -> tasks.stream().noneMatch(other -> outlived(other, task)))
             .sorted(
                 Comparator.comparingLong((Task t) -> t.meta().createdAtMillis())
                     .thenComparingLong(t -> t.meta().version()))
@@ -261,6 +262,16 @@ final class ConvergenceChecker {
     return never || done || policy.getMaxAttempts() > 0;
   }
 
+  /** A stand-in that was stopped before it ran leaves the outcome to the original. */
+  private static boolean outlived(Task original, Task standIn) {
+    long created = standIn.meta().createdAtMillis();
+    return standIn.state() == TaskState.SHUTDOWN
+        && !standIn.attempt().hasRun()
+        && original.state() == TaskState.FAILED
+        && original.meta().createdAtMillis() < created
+        && original.meta().updatedAtMillis() > created;
+  }
+
   static boolean hasCurrentSpec(Service service, Task task) {
     return withoutPlacement(task.template().spec())
             .equals(withoutPlacement(service.spec().getTask()))
@@ -285,6 +296,7 @@ final class ConvergenceChecker {
   private boolean volumesAllow(Snapshot now, Service service, Task task, Node node) {
     // The task's status must name the node that it waits for, and that node must have the volume.
     return !isIncomplete(now, task, node)
+        && !(task.status().err().contains("for a choice between") && hasCopy(now, task, node))
         && !waitsForHostPath(now, service, task, node)
         && now.nodes().stream()
             .filter(
@@ -303,6 +315,9 @@ final class ConvergenceChecker {
             .allMatch(
                 holder ->
                     holder.drain().filter(Drain::keepVolumes).isEmpty()
+                        && !(holder.isDrained()
+                            && holder.drain().filter(Drain::moveVolumes).isPresent()
+                            && waitsWithoutLimit(now, service, task, holder))
                         && (holder.isDrained()
                             || (!waitsWithoutLimit(now, service, task, holder)
                                 && !hasCopy(now, task, node))));
@@ -358,8 +373,8 @@ final class ConvergenceChecker {
         || task.status().err().contains("bring them together")
         || !PlacementInvariant.meets(holder, service.spec().getTask().getPlacement())
         || !Mounts.Kind.of(task.template().spec()).isLocal()
-        || (holder.isActive()
-            && !service.spec().getAnnotations().containsLabels(Mounts.DELAY_LABEL))
+        || task.status().err().contains("volume resolve")
+        || (holder.isReady() && !service.spec().getAnnotations().containsLabels(Mounts.DELAY_LABEL))
         || sharesVolume(now, service, task, holder)
         || isIncomplete(now, task, holder);
   }
@@ -430,8 +445,7 @@ final class ConvergenceChecker {
     NetworkView wanted = simulation.invariants().networksOf(host.nodeId(), now.index());
     NetworkView applied = host.dataPlane().applied();
     if (!ViewChange.between(applied, wanted).networks().isEmpty()) {
-      return "%s has networks %s, and should have %s"
-          .formatted(host, applied.networks(), wanted.networks());
+      return "%s lacks the network change %s".formatted(host, ViewChange.between(applied, wanted));
     }
     Set<String> running = new TreeSet<>();
     simulation.hosts().forEach(each -> running.addAll(each.engine().running()));

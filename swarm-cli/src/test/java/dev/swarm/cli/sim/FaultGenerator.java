@@ -38,12 +38,44 @@ record FaultGenerator(Choices choose) {
       case CLOCK_JUMPS ->
           "fault set-clock --ahead=" + (random.below(7200) - 3600) + "s " + choose.manager();
       case REPLACED_MACHINES -> "fault replace " + choose.host();
+      case LONG_POWER_LOSSES -> longPowerLoss(choose.host());
+      case COPIED_DISKS -> copiedDisk(choose.host(), choose.host());
+      case REVERTED_DISKS -> {
+        String host = choose.host();
+        yield random.oneIn(2) ? "disk snapshot " + host : fault("revert-disk", host, 1000, 20_000);
+      }
+      case LOST_QUORUMS -> "swarm init --force-new-cluster " + choose.manager();
       default -> throw new IllegalArgumentException(kind + " has no generator");
     };
   }
 
   private String fault(String kind, String targets, long millisMin, long millisMax) {
-    return "fault " + kind + " --for=" + choose.seconds(millisMin, millisMax) + " " + targets;
+    String machines =
+        choose.has(Feature.MANAGER_MACHINES)
+                && targets.matches("\\w+-[0-2]")
+                && kind.matches("crash|power-off|pause|partition")
+            ? targets.replaceFirst("\\w+-(\\d)", "host-$1 manager-$1")
+            : targets;
+    return "fault " + kind + " --for=" + choose.seconds(millisMin, millisMax) + " " + machines;
+  }
+
+  /** Outlasts the reschedule delays. The machine may then boot without reaching a manager. */
+  private String longPowerLoss(String host) {
+    return fault("power-off", host, 40_000, 130_000)
+        + (choose.random().oneIn(2) ? "\nfault partition --for=170s " + host : "");
+  }
+
+  /** Replaces a machine with one made from another's disk, while the original may be away. */
+  private String copiedDisk(String original, String host) {
+    return "disk snapshot "
+        + original
+        + "\nsleep "
+        + choose.seconds(100, 5000)
+        + choose.maybe(50, "\n" + fault("partition", original, 5000, 30_000))
+        + "\nfault copy-disk --from="
+        + original
+        + " "
+        + host;
   }
 
   /** Takes a machine, which may also be a manager, away once or repeatedly. */

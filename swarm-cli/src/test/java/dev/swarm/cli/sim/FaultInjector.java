@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.ScriptLine;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -81,7 +82,11 @@ final class FaultInjector {
         host.disk().full(true);
         simulation.time().after(length, () -> host.disk().full(false));
       }
-      case "replace", "rejoin" -> simulation.membership().replace(host, kind.equals("rejoin"));
+      case "replace" -> simulation.membership().replace(host, Optional.empty());
+      case "rejoin" -> simulation.membership().replace(host, Optional.of(host));
+      case "copy-disk" ->
+          simulation.membership().replace(host, line.value("from").flatMap(simulation::host));
+      case "revert-disk" -> stop(host, host::revertDisk, length);
       default -> throw new IllegalArgumentException("unknown fault: " + line);
     }
   }

@@ -5,6 +5,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the generator can put into a run. Each seed enables a random subset. */
 enum Feature {
@@ -67,14 +69,23 @@ enum Feature {
   FULL_DISKS,
   CLOCK_JUMPS,
   REPLACED_MACHINES,
-  HANDOVERS;
+  HANDOVERS,
+  LONG_POWER_LOSSES,
+  COPIED_DISKS,
+  REVERTED_DISKS,
+  LOST_QUORUMS,
+  /** The first three hosts are the managers' nodes, and fail with them. */
+  MANAGER_MACHINES;
 
   /** The features that are flags of a script's {@code cluster} line. */
   static final Set<Feature> CONDITIONS =
-      Collections.unmodifiableSet(EnumSet.range(NETWORKS, NO_FORWARDING));
+      Collections.unmodifiableSet(
+          Stream.concat(
+                  EnumSet.range(NETWORKS, NO_FORWARDING).stream(), Stream.of(MANAGER_MACHINES))
+              .collect(Collectors.toCollection(() -> EnumSet.noneOf(Feature.class))));
 
   boolean isFault() {
-    return compareTo(TASKS_FAIL) >= 0;
+    return compareTo(TASKS_FAIL) >= 0 && this != MANAGER_MACHINES;
   }
 
   String flag() {
@@ -101,6 +112,8 @@ enum Feature {
                 ON_DISCONNECT,
                 MAINTENANCE ->
                 requests / 3;
+            case COPIED_DISKS, REVERTED_DISKS, LOST_QUORUMS -> faults / 2;
+            case MANAGER_MACHINES -> 35;
             case VOLUMES, JOBS, SLOW_STARTS -> 65;
             case BRIEF_OUTAGES -> faults == 0 ? 0 : 100 - faults;
             default -> feature.isFault() ? faults : requests;
@@ -108,6 +121,10 @@ enum Feature {
       if ((feature == PUSHED_IMAGES ? SimRandom.of(~seed).split() : random).percent(percent)) {
         enabled.add(feature);
       }
+    }
+    // A simulated host cannot change its role, and a drill fails only workers.
+    if (Stream.of(ROLE_CHANGES, RESTORES, DRILL).anyMatch(enabled::contains)) {
+      enabled.remove(MANAGER_MACHINES);
     }
     return enabled;
   }

@@ -106,6 +106,12 @@ enum InjectedBug {
   DEPLOY_SUCCEEDS_EARLY("TRUTH: a reported success is false"),
   /** An ordered deploy does not wait for the promotion of a dependency. */
   DEPLOY_PASSES_CANARIES("NO_HARM: a version spreads without promotion"),
+  /** A drain or a node's removal does not name the volumes that it leaves. */
+  SILENT_DRAIN("DATA: a task starts without its data"),
+
+  /** The engine reports a job's success as a failure. */
+  COMPLETION_LOST("ONCE: "),
+
   /** An alert counts as delivered, but does not arrive. */
   ALERT_LOST("ALERTS: no alert"),
   /** The end of an alert is not sent. */
@@ -195,6 +201,8 @@ enum InjectedBug {
                   DeployBugInjector.losingUpdates(now, key, plan, Deployment.State.ROLLING_BACK));
       case EARLY_STOP_REPLY,
           NO_LAST_PASS,
+          SILENT_DRAIN,
+          COMPLETION_LOST,
           JUDGED_BY_NEW_PERIOD,
           SKIPPED_ASSIGNMENT,
           LOST_WRITE,

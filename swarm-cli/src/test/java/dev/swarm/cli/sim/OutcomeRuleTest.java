@@ -14,6 +14,7 @@ import dev.swarm.cli.sim.outcome.ScriptLine;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.TaskChange;
 import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.UpdateNodeResponse;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
 import java.util.List;
@@ -80,12 +81,19 @@ class OutcomeRuleTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"--leave-volumes, false", "--move-volumes, true"})
-  void dataIsLeftBehindOnlyOnRequestAndHealthMustNoticeALoss(String flag, boolean broken) {
+  @CsvSource({
+    "volume data stays on host-0, false",
+    "volume data stays on host-2, true",
+    "volume files stays on host-0, true",
+    "'', true"
+  })
+  void dataIsLeftBehindOnlyIfAReplyNamesItAndHealthMustNoticeALoss(String warning, boolean broken) {
     Container db = start("db:0", 1, "host-0");
     history.wrote(db, "data", later());
     db.end(End.STOPPED, later());
-    run("swarm node drain " + flag + " host-0");
+    Operation drain = begin("swarm node drain --leave-volumes host-0");
+    drain.noteWarnings(UpdateNodeResponse.newBuilder().addWarnings(warning).build());
+    drain.end(Result.SUCCEEDED, later());
     start("db:0", 1, "host-1").read("data", Set.of());
     run("swarm health");
     expect(OutcomeRule.DATA, broken);

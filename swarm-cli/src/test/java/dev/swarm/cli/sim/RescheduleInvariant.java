@@ -13,6 +13,7 @@ import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.NodeRole;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -152,6 +153,7 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
     Map<NodeId, Instant> recent = new HashMap<>();
     for (SimWorkerHost host : simulation.hosts()) {
       downSince(now, host.nodeId())
+          .filter(_ -> host.role() == NodeRole.WORKER)
           .filter(since -> !since.isAfter(now.at()) && since.plus(MASS_WINDOW).isAfter(now.at()))
           .ifPresent(since -> recent.put(host.nodeId(), since));
     }

@@ -92,6 +92,7 @@ final class ScheduleWorkload {
             seed,
             Stream.of(Feature.values())
                 .filter(one -> one.isFault() && random.percent(50))
+                .filter(one -> one != Feature.LOST_QUORUMS) // the year is judged on one Raft log
                 .collect(Collectors.toSet()));
     Simulation simulation = new Simulation(faults.setup(), bugs).judgedBy(Set.of());
     simulation.simulate(

@@ -65,7 +65,11 @@ final class ScriptGenerator {
                 .formatted(
                     seed,
                     Mounts.SWARM_DELAY_SECONDS,
-                    features.contains(Feature.CLIENTS) || random.oneIn(2) ? 3 : 1,
+                    features.contains(Feature.CLIENTS)
+                            || random.oneIn(2)
+                            || features.contains(Feature.MANAGER_MACHINES)
+                        ? 3
+                        : 1,
                     random.of(List.of(1, 2, 2, 3, 3, 3, 4, 5)),
                     random.of(List.of(0, 1, 2, 5))));
     if (features.contains(Feature.OLD_LEVEL)) {

@@ -275,6 +275,36 @@ class ScriptedSimulationTest {
   }
 
   @Test
+  void databaseKeepsItsDataIfAClonedDiskJoinsDuringAPartition() {
+    passes(
+        """
+        cluster --workers=2
+        DB_NODE===host-0 swarm stack deploy --compose-file=db.yml shop
+        swarm stack deploy --compose-file=db.yml shop
+        disk snapshot host-0
+        swarm service update --force shop_db
+        fault partition --for=20s host-0
+        fault copy-disk --from=host-0 host-1
+        sleep 40s
+        idle
+        swarm service update --force shop_db
+        swarm health
+        """);
+  }
+
+  @Test
+  void bootedHostDoesNotWriteSharedStorageBesideItsReplacement() {
+    passes(
+        """
+        cluster --workers=2
+        swarm service create --name=db --replicas=2 --mount=type=bind,source=/shared,target=/data db:0 serve
+        fault power-off --for=60s host-0
+        fault partition --for=120s host-0
+        sleep 130s
+        """);
+  }
+
+  @Test
   void healthReportsAMissingReplicaAfterTheClockWasSetBack() {
     passes(
         """

@@ -10,6 +10,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.whatif.RestoreForecast;
 import dev.swarm.manager.alert.AlertsService;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
@@ -23,6 +24,7 @@ import dev.swarm.manager.api.WhatIfService;
 import dev.swarm.manager.backup.RecoveryService;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.maintenance.MaintenanceService;
+import dev.swarm.v1.DescribeRestoreResponse;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -108,6 +110,23 @@ final class SimApi {
     return call.reply;
   }
 
+  /** Returns the warnings of DescribeRestore, whose handler blocks. */
+  CompletionStage<DescribeRestoreResponse> describeRestore() {
+    return process
+        .dispatcher()
+        .returned()
+        .exceptionally(_ -> List.of()) // finishing then fails too
+        .thenApply(
+            nodes ->
+                DescribeRestoreResponse.newBuilder()
+                    .addAllWarnings(
+                        process.control().snapshot().holdsStill()
+                            ? RestoreForecast.conflicts(
+                                process.control().snapshot(), nodes, clock.now())
+                            : List.of())
+                    .build());
+  }
+
   Diagnosis diagnose(Predicate<SimManager> reachable) {
     return HealthRules.diagnose(health(reachable), process.control().snapshot(), Optional.empty());
   }
@@ -123,7 +142,7 @@ final class SimApi {
                 one ->
                     new ManagerHealth(
                         one.nodeId().value(),
-                        one.nodeId().value(),
+                        simulation.host(one.nodeId()).map(Object::toString).orElse(one.name()),
                         Simulation.address(one.index()),
                         simulation.raft().leads(one.index()),
                         one.process()

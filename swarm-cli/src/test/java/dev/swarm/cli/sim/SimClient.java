@@ -121,7 +121,10 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
     return send(method, request)
         .thenApply(
             reply -> {
-              operation.exchanged(reply);
+              if (!(simulation.hasBug(InjectedBug.SILENT_DRAIN)
+                  && line().name().startsWith("swarm node"))) {
+                operation.exchanged(reply);
+              }
               simulation.acknowledged().add(operation, method, request, reply);
               return reply;
             });

@@ -113,7 +113,7 @@ final class SimEngine implements Engine {
                 simulation.elapsed());
         healthy.completeExceptionally(
             new EngineException("the container exited before it was healthy"));
-        exitCode = code;
+        exitCode = code == 0 && simulation.hasBug(InjectedBug.COMPLETION_LOST) ? 1 : code;
         phase = Phase.EXITED;
         Exit exit = Exit.of(unit(), "");
         if (!unheard) {
@@ -180,11 +180,31 @@ final class SimEngine implements Engine {
     return volumes;
   }
 
-  /** Continues on the disk of a machine that joins again, with the same software. */
-  void keepVolumesOf(SimEngine old) {
-    volumes.putAll(old.volumes);
-    marks.marks().putAll(old.marks.marks());
-    namesRuntime = old.namesRuntime;
+  /** A disk's software, volumes and marks at one time. */
+  record Image(
+      Duration at,
+      boolean isNative,
+      Map<String, Set<Container.Write>> volumes,
+      Map<String, VolumeMark> marks) {}
+
+  Image image() {
+    Map<String, Set<Container.Write>> copy = new HashMap<>();
+    volumes.forEach((name, writes) -> copy.put(name, Set.copyOf(writes)));
+    return new Image(simulation.elapsed(), namesRuntime, copy, Map.copyOf(marks.marks()));
+  }
+
+  /** Replaces the disk's contents. */
+  void load(Image image) {
+    volumes.forEach(
+        (name, writes) ->
+            writes.stream()
+                .filter(write -> !image.volumes().getOrDefault(name, Set.of()).contains(write))
+                .forEach(write -> simulation.history().reverted(write, image.at())));
+    volumes.clear();
+    image.volumes().forEach((name, writes) -> volumes.put(name, new HashSet<>(writes)));
+    marks.marks().clear();
+    marks.marks().putAll(image.marks());
+    namesRuntime = image.isNative();
   }
 
   SimVolumeMarks marks() {
@@ -223,7 +243,8 @@ final class SimEngine implements Engine {
         .map(mount -> Mounts.source(mount, container.task))
         .forEach(
             name ->
-                Objects.requireNonNull(volumes.get(name))
+                volumes
+                    .computeIfAbsent(name, _ -> new HashSet<>())
                     .add(
                         simulation
                             .history()

@@ -90,8 +90,16 @@ final class SimManager {
     started.start();
   }
 
+  String name() {
+    return log.id();
+  }
+
   NodeId nodeId() {
-    return new NodeId(log.id());
+    return simulation
+        .host("host-" + index)
+        .filter(host -> host.role() == NodeRole.MANAGER)
+        .map(SimWorkerHost::nodeId)
+        .orElseGet(() -> new NodeId(name()));
   }
 
   void followRole() {
@@ -294,7 +302,11 @@ final class SimManager {
           .map(
               peer ->
                   WeightedPeer.newBuilder()
-                      .setPeer(Peer.newBuilder().setNodeId(peer.id()).setAddr(peer.address()))
+                      .setPeer(
+                          Peer.newBuilder()
+                              .setNodeId(
+                                  simulation.manager(peer.id()).orElseThrow().nodeId().value())
+                              .setAddr(peer.address()))
                       .setWeight(10)
                       .build())
           .toList();

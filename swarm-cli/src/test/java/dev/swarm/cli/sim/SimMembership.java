@@ -1,8 +1,8 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.control.node.NodeAdmission;
-import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Meta;
@@ -20,11 +20,11 @@ import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.NodeSpec.Availability;
-import docker.swarmkit.v1.RemoveNodeRequest;
 import docker.swarmkit.v1.RootCA;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Initializes, backs up and restores the simulated swarm, and replaces its machines. */
 final class SimMembership {
@@ -67,12 +67,13 @@ final class SimMembership {
             List.of(new Change.PutCluster(new Cluster("cluster", Meta.NONE, cluster.build()))));
     simulation
         .hosts()
-        .forEach(host -> changes.add(new Change.PutNode(node(host.nodeId(), NodeRole.WORKER))));
+        .forEach(host -> changes.add(new Change.PutNode(node(host.nodeId(), host.role(), true))));
     if (simulation.has(Feature.ROLE_CHANGES)) {
       simulation
           .managers()
           .forEach(
-              manager -> changes.add(new Change.PutNode(node(manager.nodeId(), NodeRole.MANAGER))));
+              manager ->
+                  changes.add(new Change.PutNode(node(manager.nodeId(), NodeRole.MANAGER, false))));
     }
     if (simulation.has(Feature.NETWORKS)) {
       changes.add(network("ingress", NetworkPlan.ingress().toBuilder(), 0, empty));
@@ -82,22 +83,21 @@ final class SimMembership {
     return changes;
   }
 
-  /** A manager's node is drained, because simulated managers have no agent. */
-  private static Node node(NodeId id, NodeRole role) {
-    boolean manager = role == NodeRole.MANAGER;
+  /** A node without an agent is drained. */
+  private static Node node(NodeId id, NodeRole role, boolean hasAgent) {
     return new Node(
         id,
         Meta.NONE,
         NodeSpec.newBuilder()
             .setMembership(NodeSpec.Membership.ACCEPTED)
             .setDesiredRole(role)
-            .setAvailability(manager ? Availability.DRAIN : Availability.ACTIVE)
+            .setAvailability(hasAgent ? Availability.ACTIVE : Availability.DRAIN)
             .build(),
         NodeDescription.getDefaultInstance(),
         Node.Status.NEW,
-        manager
-            ? Certificate.getDefaultInstance()
-            : FakeCertificateAuthority.issued(FakeCertificateAuthority.first()),
+        hasAgent
+            ? FakeCertificateAuthority.issued(FakeCertificateAuthority.first())
+            : Certificate.getDefaultInstance(),
         role);
   }
 
@@ -113,15 +113,20 @@ final class SimMembership {
         new Network(name, Meta.NONE, NetworkPlan.of(spec.build(), snapshot).object()));
   }
 
-  /** Removes the host's node, and joins its machine or an empty one as a new node. */
-  void replace(SimWorkerHost host, boolean keepsVolumes) {
-    if (!host.isRetired()) {
+  /**
+   * Removes a worker's node, and joins a machine as a new node.
+   *
+   * @param disk the host itself, another host whose disk snapshot is copied, or none
+   */
+  void replace(SimWorkerHost host, Optional<SimWorkerHost> disk) {
+    if (!host.isRetired() && host.role() == NodeRole.WORKER) {
       host.retire();
+      boolean same = disk.equals(Optional.of(host));
       join(
           host,
           new NodeId(simulation.ids().next()),
-          keepsVolumes,
-          !keepsVolumes || !host.engine().isNative() || random.oneIn(3));
+          same ? Optional.of(host.engine().image()) : disk.flatMap(SimWorkerHost::diskSnapshot),
+          !same || !host.engine().isNative() || random.oneIn(3));
     }
   }
 
@@ -131,10 +136,7 @@ final class SimMembership {
       return;
     }
     if (readySeconds > 5) {
-      simulation.submit(
-          NodeControl.remove(
-              RemoveNodeRequest.newBuilder().setNodeId(former.value()).setForce(true).build(),
-              _ -> false));
+      simulation.start("swarm node rm --force " + former.value() + " " + host);
     }
     boolean ready = state().nodes().find(host.nodeId()).filter(Node::isReady).isPresent();
     simulation
@@ -143,14 +145,15 @@ final class SimMembership {
             Duration.ofSeconds(1), () -> removeFormer(host, former, ready ? readySeconds + 1 : 0));
   }
 
-  private void join(SimWorkerHost host, NodeId id, boolean keepsVolumes, boolean removesFirst) {
+  private void join(
+      SimWorkerHost host, NodeId id, Optional<SimEngine.Image> disk, boolean removesFirst) {
     RootCA root = state().cluster().orElseThrow().object().getRootCa();
     if (removesFirst && state().nodes().contains(host.nodeId())) {
       simulation.start("swarm node rm --force " + host);
     } else if (state().nodes().contains(id)) {
       simulation.note(id + " joins as " + host);
       NodeId former = host.nodeId();
-      host.begin(id, root, keepsVolumes);
+      host.begin(id, root, disk);
       removeFormer(host, former, 0);
       return;
     } else {
@@ -164,9 +167,21 @@ final class SimMembership {
                       ? Verdict.accept(List.of(), _ -> id)
                       : joins.decide(draft, context));
     }
-    simulation
-        .time()
-        .after(random.millis(100, 3000), () -> join(host, id, keepsVolumes, removesFirst));
+    simulation.time().after(random.millis(100, 3000), () -> join(host, id, disk, removesFirst));
+  }
+
+  /** Continues from one manager's state, as if the other managers had then joined it again. */
+  void forceNewCluster(SimManager survivor, Operation command) {
+    Snapshot own =
+        survivor
+            .process()
+            .map(process -> process.control().snapshot())
+            .filter(state -> state.cluster().isPresent() && !simulation.has(Feature.ROLE_CHANGES))
+            .orElseThrow(() -> SimClient.refusal("this manager cannot continue the swarm"));
+    if (own.index() < state().index()) {
+      simulation.history().forgotChanges(command);
+    }
+    continueFrom(own);
   }
 
   void backUp() {
@@ -178,13 +193,10 @@ final class SimMembership {
    * worker that the backup does not know or trust joins again.
    */
   void restore() {
-    RootCA root =
-        backup
-            .cluster()
-            .orElseThrow(() -> SimClient.refusal("there is no backup"))
-            .object()
-            .getRootCa();
-    Node restorer = node(new NodeId("restorer"), NodeRole.MANAGER);
+    if (backup.cluster().isEmpty()) {
+      throw SimClient.refusal("there is no backup");
+    }
+    Node restorer = node(new NodeId("restorer"), NodeRole.MANAGER, false);
     Snapshot begun = Restoration.begin(backup, restorer, simulation.time().now());
     List<Change> managers = new ArrayList<>(List.of(new Change.RemoveNode(restorer.id())));
     simulation
@@ -195,7 +207,11 @@ final class SimMembership {
                     .nodes()
                     .find(manager.nodeId())
                     .ifPresent(node -> managers.add(new Change.PutNode(node))));
-    Snapshot restored = begun.apply(begun.index() + 1, begun.at(), managers).snapshot();
+    continueFrom(begun.apply(begun.index() + 1, begun.at(), managers).snapshot());
+  }
+
+  private void continueFrom(Snapshot restored) {
+    RootCA root = restored.cluster().orElseThrow().object().getRootCa();
     simulation.restartFrom(restored);
     simulation.hosts().stream()
         .filter(host -> !restored.nodes().contains(host.nodeId()) || !host.isTrustedBy(root))

@@ -38,6 +38,7 @@ final class SimWorkerHost {
 
   private boolean hasSession;
   private int boots;
+  private Optional<SimEngine.Image> diskSnapshot = Optional.empty();
 
   SimWorkerHost(Simulation simulation, int index, NodeId nodeId, SimRandom simRandom) {
     this.simulation = simulation;
@@ -52,6 +53,12 @@ final class SimWorkerHost {
 
   int index() {
     return index;
+  }
+
+  NodeRole role() {
+    return simulation.has(Feature.MANAGER_MACHINES) && index < simulation.setup().managers()
+        ? NodeRole.MANAGER
+        : NodeRole.WORKER;
   }
 
   NodeId nodeId() {
@@ -102,7 +109,7 @@ final class SimWorkerHost {
     leader
         .get()
         .control()
-        .submit(NodeAdmission.renew(nodeId, NodeRole.WORKER, FakeCertificateAuthority.issued(root)))
+        .submit(NodeAdmission.renew(nodeId, role(), FakeCertificateAuthority.issued(root)))
         .whenComplete(
             (done, failure) -> {
               leader.get().forgetAtDeath(again);
@@ -240,6 +247,20 @@ final class SimWorkerHost {
     }
   }
 
+  void takeDiskSnapshot() {
+    diskSnapshot = Optional.of(engine.image());
+  }
+
+  Optional<SimEngine.Image> diskSnapshot() {
+    return diskSnapshot;
+  }
+
+  /** Powers the machine off, and returns its volumes to the snapshot, if it has one. */
+  void revertDisk() {
+    crash();
+    diskSnapshot.ifPresent(engine::load);
+  }
+
   /** Fails the machine permanently. */
   void retire() {
     crash();
@@ -251,8 +272,8 @@ final class SimWorkerHost {
   }
 
   /** Starts the retired machine as a new node that has joined. It keeps at most its volumes. */
-  void begin(NodeId joined, RootCA root, boolean keepsVolumes) {
-    SimEngine old = engine;
+  void begin(NodeId joined, RootCA root, Optional<SimEngine.Image> image) {
+    diskSnapshot = Optional.empty();
     retired = false;
     nodeId = joined;
     signer = root;
@@ -260,9 +281,7 @@ final class SimWorkerHost {
     disk = new SimDisk(simulation, simRandom.split(), this::stall);
     engine = new SimEngine(simulation, this, simRandom.split());
     dataPlane = new SimDataPlane(simulation, this, simRandom.split());
-    if (keepsVolumes) {
-      engine.keepVolumesOf(old);
-    }
+    image.ifPresent(engine::load);
     start();
   }
 
@@ -341,7 +360,7 @@ final class SimWorkerHost {
     loop.ifPresent(SimEventLoop::kill);
     loop = Optional.empty();
     agent = Optional.empty();
-    hasSession = false;
+    sessionChanged(false);
   }
 
   void stall(Duration length) {

@@ -179,7 +179,7 @@ final class Simulation {
   }
 
   Optional<SimManager> manager(String name) {
-    return managers.stream().filter(manager -> manager.nodeId().value().equals(name)).findFirst();
+    return managers.stream().filter(manager -> manager.name().equals(name)).findFirst();
   }
 
   /** Returns one of the managers that believe they lead. */

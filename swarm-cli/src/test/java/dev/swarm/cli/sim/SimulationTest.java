@@ -3,6 +3,8 @@ package dev.swarm.cli.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.sim.outcome.DataCheck;
+import dev.swarm.cli.sim.outcome.DataExcuse;
 import dev.swarm.cli.sim.outcome.OutcomeRule;
 import dev.swarm.testing.TestSuite;
 import java.io.IOException;
@@ -10,8 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -39,12 +43,14 @@ class SimulationTest {
     }
     long first = Long.getLong("sim.seed", Long.getLong("sim.first", 1));
     int count = Long.getLong("sim.seed") == null ? Integer.getInteger("sim.seeds", SEEDS) : 1;
+    Map<DataExcuse, Integer> excused = new ConcurrentSkipListMap<>();
     List<SimulationFailure> failures =
         LongStream.range(first, first + count)
             .parallel()
-            .mapToObj(seed -> run(seed, rules))
+            .mapToObj(seed -> run(seed, rules, excused))
             .flatMap(Optional::stream)
             .toList();
+    System.out.println("seeds that need each excuse, of " + count + ": " + excused);
     if (!failures.isEmpty()) {
       SimulationFailure shrunk = failures.getFirst().shrink(rules);
       throw new AssertionError(
@@ -64,11 +70,15 @@ class SimulationTest {
         : Stream.of(names.split(",")).map(OutcomeRule::valueOf).collect(Collectors.toSet());
   }
 
-  private static Optional<SimulationFailure> run(long seed, Set<OutcomeRule> rules) {
+  private static Optional<SimulationFailure> run(
+      long seed, Set<OutcomeRule> rules, Map<DataExcuse, Integer> excused) {
     ScriptGenerator generator = new ScriptGenerator(seed);
+    Simulation simulation = new Simulation(generator.setup()).judgedBy(rules);
     Optional<SimulationFailure> failure =
-        SimulationFailure.of(
-            () -> new Simulation(generator.setup()).judgedBy(rules).simulate(generator));
+        SimulationFailure.of(() -> simulation.simulate(generator));
+    new DataCheck(simulation.history())
+        .excuses()
+        .forEach(one -> excused.merge(one, 1, Integer::sum));
     failure
         .map(SimulationTest::summary)
         .ifPresent(System.out::println); // in case the test is aborted

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.Assignment;
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.core.control.task.TaskControl;
 import dev.swarm.core.model.Drain;
@@ -21,12 +22,14 @@ import dev.swarm.core.volume.Volumes;
 import docker.swarmkit.v1.ListTasksRequest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -98,6 +101,10 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
 
   @Override
   public void check(Snapshot before, Snapshot after) {
+    after.tasks().stream()
+        .filter(task -> task.isDispatched())
+        .filter(task -> before.tasks().find(task.id()).filter(Task::isDispatched).isEmpty())
+        .forEach(task -> noteAssignment(before, after, task));
     if (started.isEmpty()) {
       return;
     }
@@ -121,6 +128,41 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
             .forEach(writer -> checkAssignment(before, after, task, writer));
       }
     }
+  }
+
+  /** Gives the data check what the user could see of an assignment. */
+  private void noteAssignment(Snapshot before, Snapshot after, Task task) {
+    List<Service> versions =
+        Stream.of(before, after)
+            .flatMap(state -> state.services().find(task.serviceId()).stream())
+            .toList();
+    boolean own =
+        versions.stream()
+            .anyMatch(one -> one.spec().getAnnotations().containsLabels(Mounts.DELAY_LABEL));
+    Duration patience =
+        versions.stream()
+            .map(
+                one ->
+                    one.spec().getAnnotations().containsLabels(Mounts.DELAY_LABEL)
+                        ? Mounts.rescheduleDelay(one.spec(), task)
+                        : Duration.ofSeconds(Mounts.SWARM_DELAY_SECONDS))
+            .min(Comparator.naturalOrder())
+            .orElse(Mounts.NEVER);
+    Set<String> refusing =
+        before.nodes().stream()
+            .filter(node -> own && node.isReady() && !node.isDrained())
+            .filter(node -> !canTake(before, node.id(), task) || !canTake(after, node.id(), task))
+            .map(Node::name)
+            .collect(Collectors.toSet());
+    simulation
+        .history()
+        .assigned(
+            task.id().value(),
+            new Assignment(
+                simulation.elapsed(),
+                Duration.between(task.meta().createdAt(), after.at()).abs(),
+                patience,
+                refusing));
   }
 
   /** Follows the moves that the entry completes, and the requests about volumes that it holds. */

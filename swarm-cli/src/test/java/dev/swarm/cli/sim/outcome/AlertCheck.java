@@ -32,7 +32,7 @@ record AlertCheck(RunHistory history, Operation add) {
             && commands()
                 .noneMatch(
                     one ->
-                        one.is("swarm restore")
+                        one.is("swarm restore", "swarm init")
                             || (one.is("swarm alert rm", "swarm alert silence")
                                 && one.mentions(add.line().target())));
     return listens
@@ -50,6 +50,7 @@ record AlertCheck(RunHistory history, Operation add) {
                   one ->
                       one.is(
                           "swarm restore",
+                          "swarm init",
                           "swarm node rm",
                           "swarm node demote",
                           "fault set-clock",
@@ -71,7 +72,7 @@ record AlertCheck(RunHistory history, Operation add) {
     // The user's own requests can also leave a task without a node, its data or its turn.
     return !undisturbed
         || alert.taskPending()
-        || commands().anyMatch(one -> one.is("swarm restore"))
+        || commands().anyMatch(one -> one.is("swarm restore", "swarm init"))
         || switch (alert.kind()) {
           case "Test" -> commands().anyMatch(one -> one.is("swarm alert test"));
           case "AlertDeliveryFailed" ->
@@ -124,13 +125,21 @@ record AlertCheck(RunHistory history, Operation add) {
             ? Stream.of("swarm")
             : machines.stream()
                 .filter(name -> !mayBeOutOfService(name))
-                .map(name -> "node/" + name);
+                .map(name -> "node/" + (isAlsoHost(name) ? name.replace("manager", "host") : name));
     return objects
         .filter(
             object ->
                 received()
                     .noneMatch(one -> opens(one, object, due) && OUTAGES.contains(one.kind())))
         .map(object -> "no alert about " + object + " after " + fault);
+  }
+
+  private boolean isAlsoHost(String manager) {
+    return hasCondition("manager-machines")
+        && commands()
+            .filter(one -> one.is("cluster"))
+            .flatMap(one -> one.line().value("workers").stream())
+            .anyMatch(hosts -> manager.compareTo("manager-" + hosts) < 0);
   }
 
   /** The downtime of a drained or removed node is planned. */

@@ -2,16 +2,22 @@ package dev.swarm.cli.sim.outcome;
 
 import com.google.protobuf.Timestamp;
 import dev.swarm.cli.sim.outcome.Container.Write;
+import docker.swarmkit.v1.Mount;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A task sees all earlier writes to its volumes, unless the operator was told and gave them up. */
-record DataCheck(RunHistory history) {
+/**
+ * A task sees all earlier writes to its volumes, except for a {@link DataExcuse}. A task that a
+ * power loss ended does not write shared storage beside its replacement.
+ */
+public record DataCheck(RunHistory history) {
   private static final Duration REPORTED_WITHIN = Duration.ofSeconds(5);
 
   Stream<String> violations() {
@@ -19,14 +25,33 @@ record DataCheck(RunHistory history) {
         .containers()
         .flatMap(
             reader ->
-                missedBy(reader).stream()
-                    .map(
-                        write ->
-                            "a task starts without its data: %s lacks what %s wrote to %s"
-                                .formatted(reader, write.by(), write.volume())));
+                Stream.concat(
+                    missedBy(reader).stream()
+                        .map(
+                            write ->
+                                "a task starts without its data: %s lacks what %s wrote to %s"
+                                    .formatted(reader, write.by(), write.volume())),
+                    replacementOfRevived(reader).stream()
+                        .map(
+                            other ->
+                                "both write: %s starts again beside %s".formatted(reader, other))));
   }
 
   Optional<Write> missedBy(Container reader) {
+    return lacking(reader).filter(write -> excuse(write, reader).isEmpty()).findFirst();
+  }
+
+  /** Returns the excuses that the run needs. */
+  public Set<DataExcuse> excuses() {
+    Set<DataExcuse> used = EnumSet.noneOf(DataExcuse.class);
+    history
+        .containers()
+        .forEach(
+            reader -> lacking(reader).forEach(write -> excuse(write, reader).ifPresent(used::add)));
+    return used;
+  }
+
+  private Stream<Write> lacking(Container reader) {
     return history
         .writes()
         .filter(
@@ -37,13 +62,51 @@ record DataCheck(RunHistory history) {
         .filter(
             write ->
                 history.isSameReplica(write.by(), reader)
-                    || !isPerNode(write.volume(), reader.started()))
+                    || !isPerNode(write.volume(), reader.started()));
+  }
+
+  private Optional<DataExcuse> excuse(Write write, Container reader) {
+    return Arrays.stream(DataExcuse.values())
         .filter(
-            write ->
-                isTracked(write, reader)
-                    && !isGivenUp(write, reader)
-                    && !cameFirstAndWasReplaced(reader, write)
-                    && !neverTookOver(write, reader))
+            excuse ->
+                switch (excuse) {
+                  case NAMED -> wasNamed(write, reader);
+                  case WAIT_RAN_OUT ->
+                      tookOver(write, reader).anyMatch(next -> outwaited(write, next));
+                  case NO_ROOM ->
+                      tookOver(write, reader).anyMatch(next -> foundNoRoom(write, next));
+                  case NEVER_TOOK_OVER -> neverTookOver(write, reader);
+                  case REPLY_LOST -> mayHaveBeenNamed(write, reader);
+                  case READER_CAME_FIRST -> cameFirstAndWasReplaced(reader, write);
+                  case REVERTED_UNNOTICED -> wasRevertedUnnoticed(write);
+                  case OLD_LEVEL -> isBelowLevel8(write, reader);
+                  case RECORDS_LOST -> wasForgotten(write, reader);
+                })
+        .findFirst();
+  }
+
+  private Optional<Container> replacementOfRevived(Container again) {
+    boolean shared =
+        again.task().getSpec().getContainer().getMountsList().stream()
+            .filter(mount -> !mount.getReadonly() && !mount.getSource().endsWith(".sock"))
+            .anyMatch(
+                mount ->
+                    mount.getType() == Mount.Type.BIND
+                        || mount.getVolumeOptions().hasDriverConfig());
+    List<Container> replica =
+        shared
+            ? history
+                .containers(again.service())
+                .filter(one -> one != again && history.isSameReplica(one, again))
+                .toList()
+            : List.of();
+    boolean revived =
+        replica.stream()
+            .filter(one -> one.task().getId().equals(again.task().getId()))
+            .anyMatch(one -> one.ended(Container.End.POWER_LOSS, Duration.ZERO, again.started()));
+    return replica.stream()
+        .filter(
+            other -> revived && !other.host().equals(again.host()) && other.runsAt(again.started()))
         .findFirst();
   }
 
@@ -63,25 +126,45 @@ record DataCheck(RunHistory history) {
                         && outage.from().compareTo(restore.ended().plus(REPORTED_WITHIN)) < 0);
   }
 
+  private boolean isBelowLevel8(Write write, Container reader) {
+    return history.mayBeBelowLevel(8, write.by().created())
+        || history.mayBeBelowLevel(8, reader.created().minus(REPORTED_WITHIN))
+        || history.mayBeBelowLevel(8, reader.started());
+  }
+
   /**
-   * The promise needs feature level 8 and, across a restore, a node that reports its volumes before
-   * the operator finishes it. A mark does not say which of a per-node volume's copies a replica
-   * used.
+   * Across a restore, the promise needs a node that reports its volumes before the operator
+   * finishes it. A mark does not say which of a per-node volume's copies a replica used.
    */
-  private boolean isTracked(Write write, Container reader) {
-    return !history.mayBeBelowLevel(8, write.by().created())
-        && !history.mayBeBelowLevel(8, reader.created().minus(REPORTED_WITHIN))
-        && !history.mayBeBelowLevel(8, reader.started())
-        && history
-            .events(write.by().created().minus(REPORTED_WITHIN), reader.started())
-            .filter(event -> event.is("swarm restore") && !event.line().has("finish"))
-            .allMatch(
-                restore ->
-                    couldReport(write.by(), restore)
-                        && history.hadDaemon(reader)
-                        && (write.by().host().equals(reader.host())
-                            || reader.volumes().get(write.volume()).isEmpty()
-                            || !isPerNode(write.volume(), reader.started())));
+  private boolean wasForgotten(Write write, Container reader) {
+    return history
+        .events(write.by().created().minus(REPORTED_WITHIN), reader.started())
+        .anyMatch(
+            event ->
+                history.forgets(event)
+                    || (event.is("swarm restore")
+                        && !event.line().has("finish")
+                        && !(couldReport(write.by(), event)
+                            && history.hadDaemon(reader)
+                            && (write.by().host().equals(reader.host())
+                                || reader.volumes().get(write.volume()).isEmpty()
+                                || !isPerNode(write.volume(), reader.started())))));
+  }
+
+  private boolean wasRevertedUnnoticed(Write write) {
+    Container by = write.by();
+    return history
+        .snapshotBefore(write)
+        .filter(
+            snapshot ->
+                by.created().compareTo(snapshot) <= 0
+                    || !history.hadDaemon(by)
+                    || isPerNode(write.volume(), RunHistory.NEVER)
+                    || Outage.of(history, by.host()).stream()
+                        .anyMatch(
+                            outage ->
+                                outage.overlaps(by.started(), by.started().plus(REPORTED_WITHIN))))
+        .isPresent();
   }
 
   /**
@@ -92,7 +175,10 @@ record DataCheck(RunHistory history) {
         && history
             .writes()
             .filter(other -> other.volume().equals(write.volume()))
-            .filter(other -> !isGivenUp(other, reader))
+            .filter(
+                other ->
+                    !wasNamed(other, reader)
+                        && tookOver(other, reader).noneMatch(next -> outwaited(other, next)))
             .allMatch(
                 other ->
                     other.by() != reader
@@ -107,6 +193,12 @@ record DataCheck(RunHistory history) {
   /** A start without the earlier data that fails or is cancelled must not displace that data. */
   private boolean neverTookOver(Write write, Container reader) {
     Container by = write.by();
+    if (history.isSameReplica(by, reader)
+        && createdAt(reader).isBefore(createdAt(by))
+        && by.ended(Container.End.STOPPED, by.started(), reader.started())
+        && wasNeverSeenRunning(by)) {
+      return true; // the reader is the original, whose node returned in time
+    }
     return history
             .writes()
             .anyMatch(
@@ -168,112 +260,119 @@ record DataCheck(RunHistory history) {
                                             || spec.getReplicatedJob().getMaxConcurrent() > 1))));
   }
 
-  private boolean isGivenUp(Write write, Container reader) {
+  /** Returns the hosts that may have a single volume's data; none if it has never been written. */
+  Set<String> placesOf(String volume, Duration at) {
+    Set<String> hosts = new HashSet<>();
+    if (!isPerNode(volume, at)
+        && history
+            .events(Duration.ZERO, at)
+            .noneMatch(one -> one.mentions(volume) || one.is("swarm node rm"))) {
+      history
+          .writes()
+          .filter(write -> write.volume().equals(volume) && write.at().compareTo(at) <= 0)
+          .forEach(write -> hosts.addAll(holders(write)));
+    }
+    return hosts;
+  }
+
+  /** Returns the hosts whose disks have had the write. */
+  private Set<String> holders(Write write) {
     Set<String> holders = new HashSet<>(Set.of(write.by().host()));
     history
         .containers()
         .filter(one -> one.volumes().getOrDefault(write.volume(), Set.of()).contains(write))
         .forEach(one -> holders.add(one.host()));
     holders.addAll(history.destinationsOf(write));
-    Duration patience = patience(write.by().service(), reader.started());
-    if (timedOutAsAsked(write, reader)
-        || holders.stream()
-            .flatMap(host -> Outage.of(history, host).stream())
-            .anyMatch(outage -> outlasts(outage, patience, write, reader))) {
-      return true;
-    }
-    // A pause, and a constraint that keeps the reader away, also hold for later writes.
-    if (history
+    return holders;
+  }
+
+  private boolean wasNamed(Write write, Container reader) {
+    Set<String> holders = holders(write);
+    String volume = "olume " + write.volume();
+    Stream<String> since =
+        history.events(write.by().created(), reader.started()).flatMap(Operation::warnings);
+    // A constraint that keeps two services apart also holds for later writes.
+    Stream<String> standing =
+        history
             .events(Duration.ZERO, write.by().created())
+            .flatMap(Operation::warnings)
+            .filter(_ -> !reader.service().equals(write.by().service()))
+            .filter(
+                warning ->
+                    Stream.of(reader, write.by())
+                        .anyMatch(
+                            one -> warning.contains("service " + one.service() + " exclude")));
+    return since.anyMatch(
+            warning -> warning.contains(volume) && holders.stream().anyMatch(warning::contains))
+        || standing.anyMatch(warning -> warning.contains(volume))
+        || history
+            .events(write.by().created(), reader.started())
+            .filter(event -> event.mentions(write.volume()))
             .anyMatch(
                 event ->
-                    event
-                        .warnings()
-                        .anyMatch(
-                            warning ->
-                                Stream.of(reader, write.by())
-                                        .anyMatch(
-                                            one ->
-                                                warning.contains(
-                                                    "service " + one.service() + " exclude"))
-                                    && warning.contains(write.volume())
-                                    && !reader.service().equals(write.by().service())))
-        || history
-            .events(Duration.ZERO, write.by().created().plus(patience))
-            .filter(event -> event.mentions(write.by().host()) && event.line().has("availability"))
-            .reduce((_, last) -> last)
-            .filter(last -> outlasts(last, write.by().host(), patience, reader))
-            .isPresent()) {
-      return true;
-    }
+                    event.is("swarm volume resolve", "swarm volume import")
+                        || (event.is("swarm volume rm")
+                            && (event.line().has("force") || mayBeUnused(write, event.began()))));
+  }
+
+  private boolean mayHaveBeenNamed(Write write, Container reader) {
+    Set<String> holders = holders(write);
     return history
         .events(write.by().created(), reader.started())
-        .anyMatch(
-            event ->
-                holders.stream()
-                    .anyMatch(
-                        host ->
-                            givesUp(event, write, host)
-                                || outlasts(event, host, patience, reader)));
-  }
-
-  /** A service's own {@code --reschedule-after} also ends the wait for a node that has no room. */
-  private boolean timedOutAsAsked(Write write, Container reader) {
-    return history
-        .containers(write.by().service())
         .filter(
-            next ->
-                next.started().compareTo(reader.started()) <= 0
-                    && !next.host().equals(write.by().host())
-                    && next.volumes().containsKey(write.volume()))
-        .anyMatch(
-            next ->
-                history
-                    .events(Duration.ZERO, next.started())
-                    .filter(one -> one.concerns(next.service()))
-                    .flatMap(one -> one.line().values("reschedule-after").stream())
-                    .filter(value -> Character.isDigit(value.charAt(0)))
-                    .anyMatch(
-                        value ->
-                            ScriptLine.seconds(value)
-                                    .plus(
-                                        history
-                                            .containers(next.service())
-                                            .findFirst()
-                                            .orElseThrow()
-                                            .created())
-                                    .compareTo(next.started())
-                                <= 0));
+            event ->
+                event.result() == Operation.Result.UNKNOWN && !event.line().has("move-volumes"))
+        .anyMatch(event -> holders.stream().anyMatch(host -> leaves(event, write, host)));
   }
 
-  private boolean givesUp(Operation event, Write write, String host) {
-    String volume = write.volume();
-    ScriptLine line = event.line();
-    if (event.mentions(volume)
-        && (event.is("swarm volume resolve", "swarm volume import")
-            || (event.is("swarm volume rm")
-                && (line.has("force") || mayBeUnused(write, event.began()))))) {
-      return true;
-    }
-    if (event.mentions(host)
-        && (event.is("fault replace", "swarm node rm")
-            || line.has("leave-volumes")
-            || line.values("availability").contains("drain"))) {
-      return true;
-    }
-    // The reply with the warning was lost, or the operator stopped waiting for it.
-    if (event.result() == Operation.Result.UNKNOWN
-        && !line.has("move-volumes")
-        && event.specs().stream()
-            .anyMatch(
-                spec ->
-                    spec.getAnnotations().getName().equals(write.by().service())
-                        && spec.getTask().getPlacement().getConstraintsList().stream()
-                            .anyMatch(
-                                one -> !one.endsWith("==" + host) && !one.endsWith("!=none")))) {
-      return true;
-    }
-    return event.warnings().anyMatch(warning -> warning.contains(volume) && warning.contains(host));
+  private static boolean leaves(Operation request, Write write, String host) {
+    ScriptLine line = request.line();
+    return (request.is("swarm restore") && line.has("finish"))
+        || (request.mentions(host)
+            && (request.is("swarm node rm")
+                || line.has("leave-volumes")
+                || line.values("availability").contains("drain")))
+        || request.specs().stream()
+            .filter(spec -> spec.getAnnotations().getName().equals(write.by().service()))
+            .flatMap(spec -> spec.getTask().getPlacement().getConstraintsList().stream())
+            .anyMatch(one -> !one.endsWith("==" + host) && !one.endsWith("!=none"));
+  }
+
+  /** Returns the reader, and the earlier writers that lacked the write and became healthy. */
+  private Stream<Container> tookOver(Write write, Container reader) {
+    return history
+        .containers()
+        .filter(
+            one ->
+                one.started().compareTo(reader.started()) <= 0
+                    // A node can restart the writer's task while its replacement starts.
+                    && (one.created().compareTo(write.by().created()) >= 0
+                        || createdAt(one).isAfter(createdAt(write.by()))))
+        .filter(
+            one ->
+                one != write.by()
+                    && !one.volumes().getOrDefault(write.volume(), Set.of(write)).contains(write))
+        .filter(one -> one == reader || one.healthy().compareTo(reader.started()) <= 0);
+  }
+
+  private boolean outwaited(Write write, Container next) {
+    return history.assignment(next).stream()
+        .anyMatch(
+            assigned ->
+                holders(write).stream()
+                    .flatMap(host -> Outage.own(history, host).stream())
+                    .anyMatch(
+                        outage ->
+                            outage.from().plus(assigned.patience()).compareTo(assigned.at()) <= 0
+                                && outage.overlaps(assigned.at(), assigned.at())));
+  }
+
+  private boolean foundNoRoom(Write write, Container next) {
+    return history
+        .assignment(next)
+        .filter(assigned -> assigned.waited().compareTo(assigned.patience()) >= 0)
+        .filter(assigned -> holders(write).stream().anyMatch(assigned.refusing()::contains))
+        .isPresent();
   }
 
   /** Whether the writer has ended after a command that can remove its service or its mount. */
@@ -284,37 +383,5 @@ record DataCheck(RunHistory history) {
         && history
             .events(write.by().created(), at)
             .anyMatch(one -> one.concerns(write.by().service()));
-  }
-
-  private static boolean outlasts(Outage outage, Duration patience, Write write, Container reader) {
-    Duration over = outage.from().plus(patience);
-    return over.compareTo(reader.started()) <= 0
-        && outage.overlaps(over, reader.started())
-        && outage.overlaps(write.by().created(), reader.started());
-  }
-
-  /** Whether the node was unusable for longer than the operator chose to wait for the data. */
-  private static boolean outlasts(
-      Operation event, String host, Duration patience, Container reader) {
-    Duration over = event.began().plus(patience);
-    return event.mentions(host)
-        && over.compareTo(reader.started()) <= 0
-        && (event.line().isFault()
-            ? over.compareTo(event.ended()) <= 0
-            : event.line().values("availability").contains("pause"));
-  }
-
-  /**
-   * Returns the shortest {@code --reschedule-after} that the operator set for the service or swarm.
-   */
-  private Duration patience(String service, Duration at) {
-    return history
-        .events(Duration.ZERO, at)
-        .filter(one -> one.is("cluster") || one.concerns(service))
-        .flatMap(one -> one.line().values("reschedule-after").stream())
-        .filter(value -> Character.isDigit(value.charAt(0)))
-        .map(ScriptLine::seconds)
-        .min(Comparator.naturalOrder())
-        .orElse(RunHistory.NEVER);
   }
 }

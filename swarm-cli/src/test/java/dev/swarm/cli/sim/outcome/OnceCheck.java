@@ -198,7 +198,7 @@ record OnceCheck(RunHistory history) {
             .anyMatch(
                 one ->
                     one.concerns(first)
-                        && (one.is("swarm restore", "client task rm")
+                        && (one.is("swarm restore", "swarm init", "client task rm")
                             || one.began().compareTo(known) <= 0));
     return commanded
         || history

@@ -22,12 +22,19 @@ import java.util.stream.Stream;
 /** What the user saw of one command or fault: its requests, the replies, and how it ended. */
 public final class Operation {
   private static final Set<String> READS =
-      Set.of("idle", "swarm health", "swarm whatif", "swarm stack plan", "swarm backup");
+      Set.of(
+          "idle",
+          "swarm health",
+          "swarm whatif",
+          "swarm stack plan",
+          "swarm backup",
+          "disk snapshot");
 
   /** Commands that can replace any task without naming its service, volume or node. */
   private static final Set<String> SWARM_WIDE =
       Set.of(
           "swarm restore",
+          "swarm init",
           "swarm rebalance",
           "swarm node maintain",
           "swarm secret rotate",
@@ -152,7 +159,7 @@ public final class Operation {
 
   /** Whether the command can bring back a spec that an earlier command submitted. */
   boolean mayRestore() {
-    return is("swarm restore", "swarm service rollback", "swarm stack rollback")
+    return is("swarm restore", "swarm init", "swarm service rollback", "swarm stack rollback")
         || line.has("rollback")
         || messages(DeployRequest.class).anyMatch(DeployRequest::getRollbackOnFailure);
   }

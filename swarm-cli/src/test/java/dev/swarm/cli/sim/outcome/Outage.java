@@ -3,6 +3,7 @@ package dev.swarm.cli.sim.outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,26 +23,44 @@ record Outage(Duration from, Duration until) {
   /** Returns the outages of a host. A manager's fault can cut off every host. */
   static List<Outage> of(RunHistory history, String host) {
     boolean hindered = isHindered(history);
+    return merged(
+        history
+            .operations()
+            .filter(one -> one.line().isFault() && one.mayHaveEffect())
+            .filter(
+                fault ->
+                    fault.mentions(host)
+                        || fault.line().operands().stream()
+                            .anyMatch(name -> name.startsWith("manager")))
+            .map(
+                fault ->
+                    new Outage(
+                        fault.began(), hindered ? fault.ended().plus(HINDERED) : fault.ended())));
+  }
+
+  /** Returns the periods in which the host itself had a fault, or really had no session. */
+  static List<Outage> own(RunHistory history, String host) {
+    return merged(
+        Stream.concat(
+                history
+                    .operations()
+                    .filter(
+                        one -> one.line().isFault() && one.mayHaveEffect() && one.mentions(host))
+                    .map(fault -> new Outage(fault.began(), fault.ended())),
+                history.withoutSession(host).stream())
+            .sorted(Comparator.comparing(Outage::from)));
+  }
+
+  private static List<Outage> merged(Stream<Outage> byStart) {
     List<Outage> outages = new ArrayList<>();
-    history
-        .operations()
-        .filter(one -> one.line().isFault() && one.mayHaveEffect())
-        .filter(
-            fault ->
-                fault.mentions(host)
-                    || fault.line().operands().stream()
-                        .anyMatch(name -> name.startsWith("manager")))
-        .forEach(
-            fault -> {
-              Outage next =
-                  new Outage(
-                      fault.began(), hindered ? fault.ended().plus(HINDERED) : fault.ended());
-              if (!outages.isEmpty() && next.from.compareTo(outages.getLast().reconnected()) <= 0) {
-                Outage last = outages.removeLast();
-                next = new Outage(last.from, Collections.max(List.of(last.until, next.until)));
-              }
-              outages.add(next);
-            });
+    for (Outage next : byStart.toList()) {
+      if (!outages.isEmpty() && next.from.compareTo(outages.getLast().reconnected()) <= 0) {
+        Outage last = outages.removeLast();
+        outages.add(new Outage(last.from, Collections.max(List.of(last.until, next.until))));
+      } else {
+        outages.add(next);
+      }
+    }
     return outages;
   }
 

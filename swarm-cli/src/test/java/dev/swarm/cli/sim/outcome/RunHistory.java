@@ -28,6 +28,10 @@ public final class RunHistory {
 
   private final List<Notification> notifications = new ArrayList<>();
 
+  private final Map<String, List<Assignment>> assignments = new HashMap<>();
+  private final Map<Container.Write, Duration> reverted = new HashMap<>();
+  private final Set<Operation> forgetful = new HashSet<>();
+
   private record FailedStart(Task task, Duration at) {}
 
   private record SessionChange(String host, boolean open, Duration at) {}
@@ -35,6 +39,52 @@ public final class RunHistory {
   /** Records that a host's daemon logged the start or the loss of its session. */
   public void sessionChanged(String host, boolean open, Duration at) {
     sessions.add(new SessionChange(host, open, at));
+  }
+
+  /** Returns the periods in which a host's daemon had lost its session. */
+  List<Outage> withoutSession(String host) {
+    List<Outage> periods = new ArrayList<>();
+    boolean open = true;
+    for (SessionChange change : sessions) {
+      if (change.host().equals(host) && change.open() != open) {
+        open = change.open();
+        periods.add(
+            open
+                ? new Outage(periods.removeLast().from(), change.at())
+                : new Outage(change.at(), NEVER));
+      }
+    }
+    return periods;
+  }
+
+  public void assigned(String task, Assignment assignment) {
+    assignments.computeIfAbsent(task, _ -> new ArrayList<>()).add(assignment);
+  }
+
+  Optional<Assignment> assignment(Container container) {
+    // A restore can assign a task again.
+    return assignments.getOrDefault(container.task().getId(), List.of()).reversed().stream()
+        .filter(one -> one.at().compareTo(container.created()) <= 0)
+        .findFirst();
+  }
+
+  /** Notes that a disk lost a write, by returning to a snapshot from the given time. */
+  public void reverted(Container.Write write, Duration snapshot) {
+    reverted.put(write, snapshot);
+  }
+
+  Optional<Duration> snapshotBefore(Container.Write write) {
+    return Optional.ofNullable(reverted.get(write));
+  }
+
+  /** Notes that a command continued the swarm from a manager that lacked committed changes. */
+  public void forgotChanges(Operation command) {
+    forgetful.add(command);
+  }
+
+  /** Whether the command returned the managers to an earlier state. */
+  boolean forgets(Operation command) {
+    return forgetful.contains(command);
   }
 
   boolean hadNoSession(String host, Duration at) {
@@ -153,7 +203,8 @@ public final class RunHistory {
                     one.is("upgrade")
                         && one.result() == Operation.Result.ACCEPTED
                         && one.ended().compareTo(at) < 0
-                        && events(one.ended(), at).noneMatch(later -> later.is("swarm restore")));
+                        && events(one.ended(), at)
+                            .noneMatch(later -> later.is("swarm restore", "swarm init")));
   }
 
   /** Notes that a container's host runs Docker Engine without the Swarm daemon. */

@@ -23,6 +23,8 @@ record TruthCheck(RunHistory history) {
   /** The managers cannot know of a failure that is more recent than this. */
   private static final Duration NEWS = Duration.ofSeconds(10);
 
+  private static final String SCHEDULE = "dev.swarm.schedule";
+
   Stream<String> violations() {
     return history
         .operations()
@@ -49,17 +51,18 @@ record TruthCheck(RunHistory history) {
     String image = Container.image(spec.getTask());
     Duration at = report.ended();
     // The client polls, so a later command can overtake a true report.
-    if (spec.getAnnotations().containsLabels("dev.swarm.schedule")
-        || history
-            .events(at.minusSeconds(2), at)
-            .anyMatch(
-                other ->
-                    other != report
-                        && !other.line().isFault()
-                        && (other.concerns(name)
-                            || history.containers(name).anyMatch(other::concerns))
-                        && other.began().compareTo(at.minusSeconds(2)) > 0)) {
+    if (history
+        .events(at.minusSeconds(2), at)
+        .anyMatch(
+            other ->
+                other != report
+                    && !other.line().isFault()
+                    && (other.concerns(name) || history.containers(name).anyMatch(other::concerns))
+                    && other.began().compareTo(at.minusSeconds(2)) > 0)) {
       return Optional.empty();
+    }
+    if (spec.getAnnotations().containsLabels(SCHEDULE)) {
+      return outdatedRun(name, image, report);
     }
     List<Container> serving =
         history
@@ -88,6 +91,60 @@ record TruthCheck(RunHistory history) {
         .filter(one -> one.runsAt(at.plus(stopDelay())) && !one.image().equals(image))
         .findFirst()
         .map(one -> one + " still runs");
+  }
+
+  /** Unless the job is changed again, each run that begins after the report has the new version. */
+  private Optional<String> outdatedRun(String job, String image, Operation report) {
+    return history
+        .containers(job)
+        .filter(one -> one.created().compareTo(report.ended()) > 0 && !one.image().equals(image))
+        .filter(
+            one ->
+                history
+                    .containers(job)
+                    .noneMatch(
+                        earlier ->
+                            earlier.task().getJobIteration().equals(one.task().getJobIteration())
+                                && earlier.image().equals(one.image())
+                                && earlier.created().compareTo(report.ended()) <= 0))
+        .filter(
+            one ->
+                history
+                    .assignment(one)
+                    .filter(
+                        assigned ->
+                            assigned.at().minus(assigned.waited()).compareTo(report.ended()) > 0)
+                    .isPresent())
+        .filter(
+            one ->
+                history
+                    .events(Duration.ZERO, one.created())
+                    .filter(
+                        other ->
+                            other != report
+                                && other.concerns(job)
+                                && !other.is("swarm service run"))
+                    .noneMatch(
+                        other ->
+                            other.mayContinue() || other.overlaps(report.began(), one.created())))
+        .findFirst()
+        .map(one -> "a later run starts " + one);
+  }
+
+  /** A job between runs needs one host that has the last write to each of its volumes. */
+  private Optional<String> scatteredVolumes(ServiceSpec job, Duration at) {
+    DataCheck data = new DataCheck(history);
+    List<Set<String>> places =
+        job.getTask().getContainer().getMountsList().stream()
+            .map(mount -> data.placesOf(mount.getSource(), at))
+            .filter(hosts -> !hosts.isEmpty())
+            .toList();
+    return places.isEmpty()
+            || places.getFirst().stream()
+                .anyMatch(host -> places.stream().allMatch(all -> all.contains(host)))
+        ? Optional.empty()
+        : Optional.of(
+            "the volumes of %s are on %s".formatted(job.getAnnotations().getName(), places));
   }
 
   /**
@@ -190,8 +247,11 @@ record TruthCheck(RunHistory history) {
             .filter(_ -> history.events(at.minus(NEWS), at).findAny().isEmpty())
             .flatMap(list -> list.getServicesList().stream())
             .map(Service::getSpec)
-            .filter(ServiceSpec::hasReplicated)
-            .flatMap(spec -> vacancy(spec, at).stream());
+            .filter(spec -> spec.hasReplicated() || spec.getAnnotations().containsLabels(SCHEDULE))
+            .flatMap(
+                spec ->
+                    (spec.hasReplicated() ? vacancy(spec, at) : scatteredVolumes(spec, at))
+                        .stream());
     return Stream.concat(broken, missing).map(what -> "health is green: " + what);
   }
 
