@@ -160,6 +160,9 @@ public final class LoopbackNode implements AutoCloseable {
   }
 
   public void losePower() {
+    if (!process.isAlive()) {
+      return; // descendants() would list those of another process that has reused the PID
+    }
     List<ProcessHandle> all = new ArrayList<>(process.descendants().toList());
     all.add(process.toHandle());
     all.forEach(ProcessHandle::destroyForcibly);
