@@ -39,7 +39,7 @@ final class NextStartHealthRules {
       judgeImage(service, lostImages, problems);
       if (!reported.contains(service.name())) {
         rule.needed(service).stream()
-            .flatMap(homes -> obstacle(state, service, homes).stream())
+            .flatMap(homes -> obstacle(state, rule, service, homes).stream())
             .findFirst()
             .ifPresent(
                 obstacle ->
@@ -75,8 +75,9 @@ final class NextStartHealthRules {
                         .formatted(image.stack().isEmpty() ? "" : " --stack " + image.stack())));
   }
 
-  private static Optional<Obstacle> obstacle(Snapshot state, Service service, List<Home> homes) {
-    if (homes.isEmpty() || homes.stream().anyMatch(home -> isMoving(state, home))) {
+  private static Optional<Obstacle> obstacle(
+      Snapshot state, VolumeRule rule, Service service, List<Home> homes) {
+    if (homes.isEmpty() || homes.stream().anyMatch(home -> isMoving(state, rule, home))) {
       return Optional.empty();
     }
     Home first = homes.getFirst();
@@ -124,9 +125,9 @@ final class NextStartHealthRules {
                 "run 'swarm node update --availability active %s'%s".formatted(node.name(), move)));
   }
 
-  private static boolean isMoving(Snapshot state, Home home) {
+  private static boolean isMoving(Snapshot state, VolumeRule rule, Home home) {
     Node node = state.nodes().find(home.node()).orElseThrow();
-    return new VolumeRule(state).drainMoves(node, home.volume())
+    return rule.drainMoves(node, home.volume())
         || Volumes.operations(state, home.volume(), home.node())
             .anyMatch(VolumeOperation::isTransferring);
   }
