@@ -30,9 +30,11 @@ import dev.swarm.manager.ca.InvitationsService;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.exec.ExecBroker;
 import dev.swarm.manager.exec.ExecService;
+import dev.swarm.manager.exec.StopTimeouts;
 import dev.swarm.manager.health.Checkup;
 import dev.swarm.manager.image.ClusterImages;
 import dev.swarm.manager.image.ImageStorage;
+import dev.swarm.manager.image.ImageVolumeFinder;
 import dev.swarm.manager.image.ImagesService;
 import dev.swarm.manager.image.OutdatedImages;
 import dev.swarm.manager.image.PushedImagesService;
@@ -107,10 +109,14 @@ record ApiServices(
         GrpcService.of(watch, MANAGER, OF_PEOPLE).allow(VIEWER, "Watch"),
         GrpcService.of(new LogsService(broker, Replies::status), MANAGER, OF_PEOPLE)
             .allow(DEPLOYER, "SubscribeLogs"),
-        GrpcService.of(new ExecService(execs), MANAGER, OF_NODES)
+        GrpcService.of(
+                new ExecService(execs, new StopTimeouts(control, dispatcher.requests())),
+                MANAGER,
+                OF_NODES)
             .except(ExecGrpc.getAttachMethod(), NODE)
             // The broker audits each session.
-            .allow(DEPLOYER, "Run"),
+            .allow(DEPLOYER, "Run")
+            .allowAudited(DEPLOYER, "SetStopTimeout"),
         GrpcService.of(
                 new VolumesService(control, transfers, volumeMoves, ids, clock, blocking),
                 MANAGER,
@@ -118,7 +124,7 @@ record ApiServices(
             .except(VolumesGrpc.getAttachVolumeMethod(), NODE)
             .allow(VIEWER, "ListVolumes", "GetVolumeMove")
             .allowAudited(ADMIN, "RemoveVolume", "ResolveVolume", "MoveVolume", "CancelVolumeMove")
-            .allowAudited(DEPLOYER, "ExportVolume")
+            .allowAudited(DEPLOYER, "ExportVolume", "SyncVolume")
             .allowAudited(ADMIN, "ImportVolume"),
         GrpcService.of(
                 new StatsService(control, dispatcher.requests(), clock, blocking),
@@ -177,6 +183,7 @@ record ApiServices(
                     control,
                     whatIf,
                     new OutdatedImages(dispatcher.requests(), blocking)::warnings,
+                    new ImageVolumeFinder(dispatcher.requests(), pushedImages, blocking)::addTo,
                     clock,
                     ids,
                     blocking),

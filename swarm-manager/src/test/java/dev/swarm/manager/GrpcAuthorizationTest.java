@@ -123,7 +123,8 @@ class GrpcAuthorizationTest {
           Deploys/Deploy Deploys/PlanDeploy Deploys/CancelDeploy TaskMoves/RestartService Jobs/RunJob
           Updates/PromoteService Updates/PromoteStack Updates/PauseUpdate Updates/ResumeUpdate
           PushedImages/BeginPush PushedImages/WriteLayer PushedImages/FinishPush
-          PushedImages/RemovePushedImage Volumes/ExportVolume
+          PushedImages/RemovePushedImage Volumes/ExportVolume Volumes/SyncVolume
+          Exec/SetStopTimeout
           """);
 
   private static final Set<String> FOR_ADMINS =

@@ -220,6 +220,7 @@ public final class Worker implements AutoCloseable {
     ExecHandler execs =
         new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, NodeThreads::start);
     requests.registerWithLink(ExecProtocol.INVITE, execs::accept);
+    requests.register(ExecProtocol.STOP_TIMEOUT, tasks::setStopTimeout);
 
     agent =
         new Agent(

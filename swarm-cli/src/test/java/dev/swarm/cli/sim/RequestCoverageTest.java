@@ -37,12 +37,14 @@ class RequestCoverageTest {
               + " Exec/Attach Volumes/AttachVolume",
           "Moves only the blobs of pushed images, which are not simulated",
           "PushedImages/BeginPush PushedImages/WriteLayer ImageReplicas",
+          "Changes the state only as ImportVolume does, and otherwise only files",
+          "Volumes/SyncVolume",
           "Always answered with UNIMPLEMENTED",
           "Control/CreateExtension Control/RemoveExtension Control/CreateResource"
               + " Control/UpdateResource Control/RemoveResource Control/CreateVolume"
               + " Control/UpdateVolume Control/RemoveVolume",
           "Needs processes, images or standalone containers, which the simulated engine lacks",
-          "Exec/Run Images/PruneImages ResourceAllocator/AttachNetwork"
+          "Exec/Run Exec/SetStopTimeout Images/PruneImages ResourceAllocator/AttachNetwork"
               + " ResourceAllocator/DetachNetwork",
           "Decides only who may connect, and simulated connections have no authentication",
           "Users/SetUserAccess Users/CreateUser Users/UpdateUser Users/RemoveUser"

@@ -72,6 +72,7 @@ final class SimApi {
                 control,
                 whatIf,
                 (_, _) -> CompletableFuture.completedStage(List.of()),
+                (plan, _, _) -> CompletableFuture.completedStage(plan),
                 clock,
                 simulation.ids(),
                 direct),

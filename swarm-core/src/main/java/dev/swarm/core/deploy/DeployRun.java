@@ -3,6 +3,7 @@ package dev.swarm.core.deploy;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.progress.Progresses;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.DeployStep.Kind;
@@ -12,6 +13,7 @@ import dev.swarm.v1.Progress;
 import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,6 +30,11 @@ public final class DeployRun {
 
   private static final int FAILURES_MAX = 10;
   private static final int NAMES_MAX = 50;
+
+  /**
+   * With the default backoff, a replica that crashes immediately starts four times in this period.
+   */
+  private static final Duration CRASH_PERIOD = Duration.ofSeconds(45);
 
   private final Deployment.Builder deploy;
   private final StackCluster cluster;
@@ -163,6 +170,10 @@ public final class DeployRun {
       }
     }
     Duration timeout = Durations.toJava(deploy.getTimeout());
+    List<ServiceProgress> crashing =
+        waiting.stream().filter(service -> timeout.isZero() && keepsCrashing(service)).toList();
+    waiting.removeAll(crashing);
+    crashing.forEach(service -> failed.add(crashed(service)));
     // If a step depends on the outcome, the first failure decides. Otherwise all are reported.
     boolean decided =
         waiting.isEmpty() || (!failed.isEmpty() && (forDependencies || mayRollBack()));
@@ -194,6 +205,32 @@ public final class DeployRun {
       deploy.addDone(deploy.getPending(0)).removePending(0);
     }
     return true;
+  }
+
+  /** A project's service has time to crash while its database starts, but not for ever. */
+  private boolean keepsCrashing(ServiceProgress progress) {
+    boolean awaitsRestart =
+        progress.getReplicasCount() == 0
+            ? progress.getCrashLoop()
+            : progress.getReplicasList().stream()
+                .anyMatch(
+                    replica ->
+                        replica.getFailures() > 1 && replica.getState() != TaskState.STARTING);
+    return awaitsRestart
+        && cluster
+            .service(progress.getName())
+            .filter(service -> ProjectLabels.isProject(service.spec().getAnnotations()))
+            .filter(service -> hasCome(service.meta().updatedAt().plus(CRASH_PERIOD)))
+            .isPresent();
+  }
+
+  private static ServiceProgress crashed(ServiceProgress service) {
+    return service.toBuilder()
+        .setProgress(
+            Progresses.failed(
+                "tasks of service %s are failing repeatedly: %s"
+                    .formatted(service.getName(), service.getProgress().getMessage())))
+        .build();
   }
 
   private List<ServiceProgress> inState(Progress.State state) {

@@ -27,7 +27,8 @@ record ServiceSpecResolver(StackCluster cluster) {
     spec.getAnnotationsBuilder()
         .clearLabels()
         .putAllLabels(new ContainerOptionGate(cluster, wanted.getSpec(), deployed).labels());
-    TaskSpec.Builder task = spec.getTaskBuilder().setForceUpdate(stored.getTask().getForceUpdate());
+    TaskSpec.Builder task = spec.getTaskBuilder();
+    task.setForceUpdate(Math.max(task.getForceUpdate(), stored.getTask().getForceUpdate()));
     for (NetworkAttachmentConfig.Builder network : task.getNetworksBuilderList()) {
       network.setTarget(networkId(network.getTarget()));
     }

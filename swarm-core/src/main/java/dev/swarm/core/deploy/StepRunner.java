@@ -197,7 +197,10 @@ record StepRunner(
             .progress(
                 ServiceProgressRequest.newBuilder().setServiceId(service.id().value()).build())
             .filter(
-                seen -> seen.getExited() || seen.getProgress().getState() == Progress.State.FAILED)
+                seen ->
+                    seen.getExited()
+                        || seen.getCrashLoop()
+                        || seen.getProgress().getState() == Progress.State.FAILED)
             .isPresent();
   }
 

@@ -142,6 +142,20 @@ public record VolumeControl(String name, NodeId node) {
         .map(why -> refusal(snapshot, "import", why));
   }
 
+  /** Returns why a client's edits may not be written to this copy. */
+  public Optional<Rejection> refusalOfSync(Snapshot snapshot) {
+    return inTransfer(snapshot)
+        .or(
+            () ->
+                Volumes.find(snapshot, name, node)
+                    .filter(copy -> !copy.isLatest())
+                    .filter(
+                        copy ->
+                            Volumes.named(snapshot, name).stream().anyMatch(NodeVolume::isLatest))
+                    .map(copy -> "it is not the current copy"))
+        .map(why -> refusal(snapshot, "send files to", why));
+  }
+
   /** Returns why this copy must stay. */
   public Optional<Rejection> refusalOfRemoval(Snapshot snapshot, boolean force) {
     return inTransfer(snapshot)

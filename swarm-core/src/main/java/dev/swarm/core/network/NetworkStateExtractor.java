@@ -11,6 +11,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.network.PublishedPort.Transport;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.IPAMConfig;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Derives a network's endpoints, services and nodes from the cluster state. IPv6 overlay addresses
@@ -93,6 +95,7 @@ final class NetworkStateExtractor {
         && before.isDispatched() == after.isDispatched()
         && before.isRunnable() == after.isRunnable()
         && isHealthy(before) == isHealthy(after)
+        && isStartingInProject(before) == isStartingInProject(after)
         && before.status().run().containerId().equals(after.status().run().containerId());
   }
 
@@ -138,7 +141,7 @@ final class NetworkStateExtractor {
         names(task, node),
         aliases(snapshot, network, task),
         !task.isRunnable(),
-        isHealthy(task) && isThere(node));
+        (isHealthy(task) || servesEarly(snapshot, task)) && isThere(node));
   }
 
   /** An agent reports RUNNING only after the container's health check, if any, has passed. */
@@ -147,6 +150,25 @@ final class NetworkStateExtractor {
     return task.state() == TaskState.RUNNING
         && reason != TaskReason.Plain.CONVERTING
         && reason != TaskReason.Plain.REBOOTED;
+  }
+
+  /**
+   * Docker Compose routes to a container whatever its health, so a health check may call its own
+   * service, or one that calls back. A project's starting task therefore serves while no other can.
+   */
+  private static boolean servesEarly(Snapshot snapshot, Task task) {
+    return isStartingInProject(task)
+        && siblings(snapshot, task).noneMatch(other -> other.isRunnable() && isHealthy(other));
+  }
+
+  static boolean isStartingInProject(Task task) {
+    return task.state() == TaskState.STARTING && ProjectLabels.isProject(task.template().service());
+  }
+
+  /** Returns the tasks of a task's service. */
+  static Stream<Task> siblings(Snapshot snapshot, Task task) {
+    return snapshot.tasksOf(task.serviceId()).slots().keys().stream()
+        .flatMap(slot -> snapshot.tasksIn(task.serviceId(), slot).stream());
   }
 
   private static List<String> names(Task task, Node node) {

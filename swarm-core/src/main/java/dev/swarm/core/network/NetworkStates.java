@@ -8,6 +8,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
@@ -97,6 +98,11 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
           || !NetworkStateExtractor.isAlike(changed.before().get(), changed.after().get())) {
         changed.before().ifPresent(dirtyObjects::task);
         changed.after().ifPresent(dirtyObjects::task);
+        if (hasProjectTasks(snapshot, changed.latest())) {
+          NetworkStateExtractor.siblings(snapshot, changed.latest())
+              .filter(NetworkStateExtractor::isStartingInProject)
+              .forEach(dirtyObjects::task);
+        }
       }
     }
     for (Delta.Changed<Network> changed : delta.networks()) {
@@ -104,6 +110,13 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
         dirtyObjects.all(snapshot, changed.latest().id());
       }
     }
+  }
+
+  /** A task that is older than its service's label still affects the newer ones. */
+  private static boolean hasProjectTasks(Snapshot snapshot, Task task) {
+    Service service = snapshot.services().get(task.serviceId());
+    return ProjectLabels.isProject(task.template().service())
+        || (service != null && ProjectLabels.isProject(service.spec().getAnnotations()));
   }
 
   private Step after(Snapshot snapshot, DirtyObjects dirtyObjects) {

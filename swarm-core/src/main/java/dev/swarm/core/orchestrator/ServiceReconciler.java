@@ -12,6 +12,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.ServiceTasks;
@@ -224,6 +225,10 @@ public final class ServiceReconciler {
             .filter(slot -> !service.isCanary(slot))
             .sorted()
             .toList();
+    // A later scale-up fills the lowest numbers, which must find their anonymous volumes.
+    boolean ownData =
+        service.spec().getTask().getContainer().getMountsList().stream()
+            .anyMatch(ProjectLabels::isAnonymous);
     Map<NodeId, Integer> seen = new HashMap<>();
     List<Ranked> ranked = new ArrayList<>();
     for (Slot slot : ordered) {
@@ -233,7 +238,10 @@ public final class ServiceReconciler {
           tasks.stream()
               .anyMatch(task -> task.state() == TaskState.RUNNING && !isLeaving(snapshot, task));
       NodeId node = tasks.isEmpty() ? NodeId.NONE : tasks.getLast().node();
-      ranked.add(new Ranked(slot, running, seen.merge(node, 1, Integer::sum)));
+      ranked.add(
+          ownData
+              ? new Ranked(slot, true, 0)
+              : new Ranked(slot, running, seen.merge(node, 1, Integer::sum)));
     }
     return ranked.stream()
         .sorted(

@@ -26,6 +26,7 @@ import dev.swarm.v1.RestartServiceRequest;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.RunJobRequest;
+import dev.swarm.v1.StopTimeout;
 import dev.swarm.v1.UpdateActionRequest;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.WhatIfRequest;
@@ -64,6 +65,7 @@ record RequestRules(Scope scope) {
       case UpdateActionRequest it -> service(it.getServiceId());
       case PromoteStackRequest it -> scope.requireStack(it.getStack());
       case CancelDeployRequest it -> scope.requireStack(it.getStack());
+      case StopTimeout it -> service(it.getServiceId());
       case RunJobRequest it -> service(it.getServiceId());
       case UpdateSecretRequest it -> byId("secret", state.secrets(), it.getSecretId());
       case UpdateConfigRequest it -> byId("config", state.configs(), it.getConfigId());
@@ -89,9 +91,13 @@ record RequestRules(Scope scope) {
         }
       }
       case VolumeFrame frame -> {
-        // An export starts only with this frame, and the others acknowledge its data.
+        // A transfer starts only with one of these frames, and the others carry its data.
         if (frame.hasExportRequest()) {
-          new VolumeRules(scope).requireExportable(frame.getExportRequest().getVolume().getName());
+          new VolumeRules(scope)
+              .requireOwn("export", frame.getExportRequest().getVolume().getName());
+        } else if (frame.hasSyncRequest()) {
+          new VolumeRules(scope)
+              .requireOwn("send files to", frame.getSyncRequest().getVolume().getName());
         }
       }
       case SubscribeLogsRequest it -> logs(it.getSelector());

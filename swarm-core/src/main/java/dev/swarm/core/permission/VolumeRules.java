@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Decides which volumes a deployer may mount and export. Volumes have no stored owner, so names
- * decide.
+ * Decides which volumes a deployer may mount, export and send files to. Volumes have no stored
+ * owner, so names decide.
  */
 record VolumeRules(Scope scope) {
   private static final Pattern TEMPLATE =
@@ -85,10 +85,10 @@ record VolumeRules(Scope scope) {
                     .stream());
   }
 
-  void requireExportable(String name) throws RejectedException {
+  void requireOwn(String action, String name) throws RejectedException {
     Optional<String> problem = problem(name);
     if (problem.isPresent()) {
-      throw scope.denial("export volume %s: %s".formatted(name, problem.get()));
+      throw scope.denial("%s volume %s: %s".formatted(action, name, problem.get()));
     }
   }
 

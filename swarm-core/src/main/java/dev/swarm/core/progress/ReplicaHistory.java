@@ -1,6 +1,7 @@
 package dev.swarm.core.progress;
 
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
@@ -84,6 +85,13 @@ record ReplicaHistory(
     return ended && !isCompleted();
   }
 
+  /** Whether the task has never passed its health check, and keeps running nevertheless. */
+  boolean isUnhealthy() {
+    return task.state() == TaskState.STARTING
+        && task.isRunnable()
+        && HealthCheckError.isIn(task.status().err());
+  }
+
   boolean hasStarted() {
     return running || isCompleted() || (task.state() == TaskState.STARTING && task.isRunnable());
   }
@@ -95,13 +103,16 @@ record ReplicaHistory(
         : task;
   }
 
-  ServiceProgress.Replica toWire(String label) {
+  ServiceProgress.Replica toWire(ServiceObservation seen, String label) {
     Task explanation = explanation();
     return ServiceProgress.Replica.newBuilder()
         .setLabel(label)
         .setState(ToWire.state(task.state()))
         .setStopping(!task.isRunnable())
-        .setError(explanation.status().err())
+        .setError(
+            explanation.status().err().isEmpty() && seen.isStranded(task)
+                ? seen.whyStranded(task)
+                : explanation.status().err())
         .setFailures(explanation == task ? 0 : failures)
         .build();
   }

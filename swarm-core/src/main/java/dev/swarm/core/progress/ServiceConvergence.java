@@ -259,7 +259,7 @@ public final class ServiceConvergence {
     if (out.getTotal() <= REPLICAS_LISTED_MAX) {
       replicas.entrySet().stream()
           .limit(out.getTotal())
-          .forEach(each -> out.addReplicas(each.getValue().toWire(label(each.getKey()))));
+          .forEach(each -> out.addReplicas(each.getValue().toWire(seen, label(each.getKey()))));
     }
     List<Task> obstacles =
         matching(replica -> !isDone(replica) && !replica.isCompleted())
@@ -283,7 +283,8 @@ public final class ServiceConvergence {
     out.setBlocked(
         hasNoNode()
             || stopping.stream().anyMatch(task -> seen.isStuck(task, now))
-            || obstacles.stream().anyMatch(task -> !task.status().err().isEmpty()));
+            || obstacles.stream()
+                .anyMatch(task -> !task.status().err().isEmpty() || seen.isStranded(task)));
     out.setCrashLoop(
         matching(replica -> replica.failures() >= CRASH_LOOP_FAILURES).findAny().isPresent());
     out.setExited(out.getTotal() > 0 && all(ReplicaHistory::ended));
@@ -372,6 +373,12 @@ public final class ServiceConvergence {
                       out.getTotal(),
                       out.getTotal() == 1 ? "task" : "tasks",
                       seen.describe(failed.getFirst().task()))));
+    }
+    Optional<ReplicaHistory> unhealthy = matching(ReplicaHistory::isUnhealthy).findFirst();
+    if (unhealthy.isPresent() && request.getGoal() != Goal.STARTED) {
+      out.setFailedTaskId(unhealthy.get().task().id().value());
+      out.setAdvice("The task keeps running. If it is only slow, give it a longer start_period.");
+      return Optional.of(Progresses.failed(seen.describe(unhealthy.get().task())));
     }
     // An update that tolerates failures completes even if none of its tasks can run.
     if ((request.getFailsOnCrashLoop() || update.getState() == UpdateState.COMPLETED)

@@ -133,7 +133,17 @@ record ServiceObservation(
     if (hasExited(task) && task.status().run() != TaskStatus.Run.NONE) {
       return state + ", exit code " + task.status().run().exitCode();
     }
-    return isStranded(task) ? state + ", but the node is down or drained" : state;
+    return isStranded(task) ? whyStranded(task) : state;
+  }
+
+  String whyStranded(Task task) {
+    return "node %s is %s"
+        .formatted(
+            nodeName(task.node()),
+            nodes
+                .apply(task.node())
+                .map(node -> node.isDown() ? "down" : node.isDrained() ? "drained" : "not ready")
+                .orElse("gone"));
   }
 
   /** Describes the task whose ID ends the message of an update status, if it still exists. */

@@ -13,6 +13,7 @@ import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
 import dev.swarm.core.placement.Room;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
@@ -217,6 +218,7 @@ final class VolumeAffinity {
     return byData instanceof Choice.Wait
         ? byData
         : byWriters(task, unused -> true)
+            .or(() -> homes(task).isEmpty() ? byPredecessor(task) : Optional.empty())
             .or(() -> homes(task).isEmpty() ? byHostPath(task) : Optional.empty())
             .orElse(byData);
   }
@@ -315,6 +317,31 @@ final class VolumeAffinity {
         .find(id)
         .filter(node -> !node.isDown() && !node.isDrained() && VolumeUsers.admits(service, node))
         .isPresent();
+  }
+
+  /** The node of the replica's previous task has the anonymous volumes that this one inherits. */
+  private Optional<Choice> byPredecessor(Task task) {
+    return task.template().spec().getContainer().getMountsList().stream()
+        .filter(ProjectLabels::inherits)
+        .findFirst()
+        .flatMap(
+            mount ->
+                snapshot.tasksIn(service.id(), task.slot()).reversed().stream()
+                    .filter(old -> old.attempt().hasRun() || old.state() == TaskState.COMPLETE)
+                    .findFirst()
+                    .filter(old -> !VolumeNames.local(old.template()).contains(mount))
+                    .flatMap(old -> snapshot.nodes().find(old.node()))
+                    .filter(node -> isUsable(node.id()))
+                    .map(
+                        node ->
+                            place(
+                                task,
+                                node,
+                                needs,
+                                problem ->
+                                    new Choice.Wait(
+                                        describe(node, "its anonymous volume") + " but " + problem,
+                                        Instant.MAX))));
   }
 
   /** A replica stays with the host paths that it writes, unless the operator chose its node. */

@@ -243,6 +243,9 @@ public record TaskPolicy(
                         && PushedReference.isPushed(mount.getSource()))) {
       needed.add(PUSHED_IMAGES);
     }
+    if (spec.getContainer().getMountsList().stream().anyMatch(ProjectLabels::isFile)) {
+      needed.add(ProjectLabels.PLUGIN);
+    }
     if (SecretVariables.needPlugin(spec)) {
       needed.add(SecretVariables.PLUGIN);
     }

@@ -16,6 +16,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeWriter;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Delta;
@@ -126,7 +127,7 @@ public final class VolumeRule {
             .isPresent();
   }
 
-  /** Whether a service waits for this data indefinitely, as those of a Compose project do. */
+  /** Whether this is a Compose project's data, or a service waits for it indefinitely. */
   public boolean mustKeep(String volume, NodeId node) {
     return !Volumes.isShared(snapshot, volume, node)
         && Stream.concat(
@@ -135,7 +136,9 @@ public final class VolumeRule {
                     .flatMap(copy -> Volumes.services(snapshot, copy).stream()))
             .filter(service -> !service.mode().isGlobal())
             .anyMatch(
-                service -> delay(snapshot, service, Storage.LOCAL).equals(RescheduleDelay.NEVER));
+                service ->
+                    ProjectLabels.isProject(service.spec().getAnnotations())
+                        || delay(snapshot, service, Storage.LOCAL).equals(RescheduleDelay.NEVER));
   }
 
   /** Whether the operator has made no decision that takes the service's tasks from this data. */

@@ -5,6 +5,8 @@ import dev.swarm.v1.ExecInvitation;
 import dev.swarm.v1.ExecInvitationAnswer;
 import dev.swarm.v1.ExecOutput;
 import dev.swarm.v1.ExecStart;
+import dev.swarm.v1.StopTimeout;
+import dev.swarm.v1.StopTimeoutResponse;
 import dev.swarm.v1.TerminalSize;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -38,6 +40,9 @@ public final class ExecProtocol {
 
   private static final int PROGRAM_BYTES_MAX = 256;
   private static final Pattern AFTER_PROGRAM = Pattern.compile("(?s)[\\s=].*");
+
+  public static final AgentMethod<StopTimeout, StopTimeoutResponse> STOP_TIMEOUT =
+      new AgentMethod<>("stop-timeout", StopTimeout.parser(), StopTimeoutResponse.parser());
 
   private ExecProtocol() {}
 

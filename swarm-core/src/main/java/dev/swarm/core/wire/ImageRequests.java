@@ -1,6 +1,8 @@
 package dev.swarm.core.wire;
 
 import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.ImageVolumes;
+import dev.swarm.v1.ImageVolumesRequest;
 import dev.swarm.v1.InspectImagesRequest;
 import dev.swarm.v1.InspectImagesResponse;
 import dev.swarm.v1.ListImagesRequest;
@@ -17,6 +19,9 @@ public final class ImageRequests {
   public static final AgentMethod<InspectImagesRequest, InspectImagesResponse> INSPECT =
       new AgentMethod<>(
           "inspect-images", InspectImagesRequest.parser(), InspectImagesResponse.parser());
+
+  public static final AgentMethod<ImageVolumesRequest, ImageVolumes> VOLUMES =
+      new AgentMethod<>("image-volumes", ImageVolumesRequest.parser(), ImageVolumes.parser());
 
   public static final AgentMethod<ListImagesRequest, NodeImages> LIST =
       new AgentMethod<>("list-images", ListImagesRequest.parser(), NodeImages.parser());

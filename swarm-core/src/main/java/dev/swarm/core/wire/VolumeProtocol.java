@@ -29,6 +29,9 @@ public final class VolumeProtocol {
   /** The most bytes in one data frame. */
   public static final int CHUNK_BYTES_MAX = 128 << 10;
 
+  /** The most bytes of a {@code FileSync}, without the files' content. */
+  public static final int SYNC_BYTES_MAX = 32 << 20;
+
   public static final VolumeFrame ACK = VolumeFrame.newBuilder().setAck(true).build();
   public static final VolumeFrame END = VolumeFrame.newBuilder().setEnd(true).build();
   public static final VolumeFrame DONE = VolumeFrame.newBuilder().setDone(true).build();

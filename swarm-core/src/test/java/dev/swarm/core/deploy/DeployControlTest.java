@@ -16,10 +16,12 @@ import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.Deployment;
 import dev.swarm.v1.Deployment.State;
 import dev.swarm.v1.GetDeployRequest;
 import dev.swarm.v1.RecordRevisionRequest;
@@ -195,5 +197,22 @@ class DeployControlTest {
     request.getSpecBuilder().getServicesBuilder(0).setStartExited(true);
     stack.deploy(request);
     return stack.cluster.tasks().size();
+  }
+
+  @Test
+  void projectThatKeepsCrashingFailsItsFirstDeployButAStackWaits() {
+    DeployFixture shop = new DeployFixture();
+    ServiceSpec.Builder web = DeployFixture.spec("shop_web", DeployFixture.BROKEN).toBuilder();
+    shop.start(shop.request(web.build()).clearTimeout());
+    shop.run(Duration.ofMinutes(2));
+    assertEquals(Deployment.State.RUNNING, shop.stored().getState());
+    shop = new DeployFixture();
+    web.getAnnotationsBuilder().putLabels(ProjectLabels.PROJECT, "shop");
+    shop.start(shop.request(web.build()).clearTimeout());
+    shop.run(Duration.ofSeconds(40));
+    assertEquals(Deployment.State.RUNNING, shop.stored().getState());
+    shop.run(Duration.ofSeconds(10));
+    assertTrue(
+        shop.stored().getFailures(0).getProgress().getMessage().contains("failing repeatedly"));
   }
 }

@@ -40,10 +40,16 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
     CompletionStage<List<String>> warnings(Snapshot snapshot, List<Service> services);
   }
 
+  /** Adds the volumes of the services' images to a plan. */
+  public interface ImageInspection {
+    CompletionStage<StackPlan> addTo(StackPlan plan, Snapshot snapshot, DeployRequest request);
+  }
+
   private final Requests requests;
   private final LinearizableReader reader;
   private final WhatIfService whatIf;
   private final ImageCheck images;
+  private final ImageInspection inspection;
   private final Clock clock;
   private final IdSource ids;
   private final Executor executor;
@@ -57,6 +63,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
       Requests requests,
       WhatIfService whatIf,
       ImageCheck images,
+      ImageInspection inspection,
       Clock clock,
       IdSource ids,
       Executor executor) {
@@ -64,6 +71,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
     this.reader = new LinearizableReader(requests, executor);
     this.whatIf = whatIf;
     this.images = images;
+    this.inspection = inspection;
     this.clock = clock;
     this.ids = ids;
     this.executor = executor;
@@ -129,8 +137,10 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
                       CompletionStage<List<String>> outdated =
                           images.warnings(snapshot, preview.run().keptServices());
                       StackPlan plan = WhatIf.deploy(snapshot, preview, now(snapshot), timedOut);
-                      return outdated.thenApply(
-                          warnings -> plan.toBuilder().addAllWarnings(warnings).build());
+                      return outdated.thenCombine(
+                          inspection.addTo(plan, snapshot, request),
+                          (warnings, inspected) ->
+                              inspected.toBuilder().addAllWarnings(warnings).build());
                     })
                 .thenCompose(plan -> plan));
   }

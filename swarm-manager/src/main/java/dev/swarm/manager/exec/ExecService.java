@@ -10,14 +10,23 @@ import dev.swarm.manager.tls.CallerAddress;
 import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
+import dev.swarm.v1.StopTimeout;
+import dev.swarm.v1.StopTimeoutResponse;
 import io.grpc.stub.StreamObserver;
 
 /** Implements the Exec gRPC service. */
 public final class ExecService extends ExecGrpc.ExecImplBase {
   private final ExecBroker broker;
+  private final StopTimeouts timeouts;
 
-  public ExecService(ExecBroker broker) {
+  public ExecService(ExecBroker broker, StopTimeouts timeouts) {
     this.broker = broker;
+    this.timeouts = timeouts;
+  }
+
+  @Override
+  public void setStopTimeout(StopTimeout request, StreamObserver<StopTimeoutResponse> out) {
+    Replies.answer(timeouts.set(request), out);
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.swarm.core.wire.PushProtocol;
 import docker.swarmkit.v1.Platform;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The parts of an image's config JSON that a manager checks.
@@ -43,6 +44,15 @@ record ImageConfig(Platform platform, List<String> layers) {
             .setArchitecture(word(config, "architecture"))
             .build(),
         layers);
+  }
+
+  /** Returns the paths of the VOLUME instructions in a config that {@link #parse} accepted. */
+  static List<String> volumes(ByteString bytes) throws IOException {
+    return JSON.readTree(bytes.toStringUtf8())
+        .at("/config/Volumes")
+        .propertyStream()
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private static String word(JsonNode config, String name) throws RejectedException {

@@ -50,6 +50,7 @@ public final class LeaderGate implements ServerInterceptor {
           PushedImagesGrpc.getGetBlobMethod().getFullMethodName(),
           VolumesGrpc.getExportVolumeMethod().getFullMethodName(),
           VolumesGrpc.getImportVolumeMethod().getFullMethodName(),
+          VolumesGrpc.getSyncVolumeMethod().getFullMethodName(),
           VolumesGrpc.getAttachVolumeMethod().getFullMethodName());
 
   private final BooleanSupplier leads;

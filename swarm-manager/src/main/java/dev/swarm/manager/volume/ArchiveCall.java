@@ -1,9 +1,12 @@
 package dev.swarm.manager.volume;
 
+import com.google.protobuf.ByteString;
+import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.host.VolumeStream;
 import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.v1.ExportVolumeRequest;
 import dev.swarm.v1.ImportVolumeRequest;
+import dev.swarm.v1.SyncVolumeRequest;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeFrame.KindCase;
 import dev.swarm.v1.VolumeTransferStarted;
@@ -49,6 +52,15 @@ public final class ArchiveCall implements AutoCloseable {
     return open(managers, VolumesGrpc.getImportVolumeMethod(), first);
   }
 
+  /** Sends the data of a sync, and returns the node's result. */
+  public static ByteString sync(Channel managers, SyncVolumeRequest request, InputStream data)
+      throws IOException {
+    VolumeFrame first = VolumeFrame.newBuilder().setSyncRequest(request).build();
+    try (ArchiveCall call = open(managers, VolumesGrpc.getSyncVolumeMethod(), first)) {
+      return call.exchange(data, true);
+    }
+  }
+
   private static ArchiveCall open(
       Channel managers, MethodDescriptor<VolumeFrame, VolumeFrame> method, VolumeFrame first) {
     ArchiveCall archive;
@@ -89,11 +101,17 @@ public final class ArchiveCall implements AutoCloseable {
    * @throws io.grpc.StatusRuntimeException if the archive is rejected; the volume is unchanged
    */
   public void upload(InputStream archive) throws IOException {
+    var unused = exchange(archive, false);
+  }
+
+  private ByteString exchange(InputStream archive, boolean hasResult) throws IOException {
     OutputStream output = stream.output();
     try {
       archive.transferTo(output);
       output.close();
+      byte[] result = hasResult ? input.readNBytes(VolumeProtocol.SYNC_BYTES_MAX) : new byte[0];
       stream.receive(KindCase.DONE);
+      return ByteString.copyFrom(result);
     } catch (IOException e) {
       if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
         throw status.asRuntimeException();

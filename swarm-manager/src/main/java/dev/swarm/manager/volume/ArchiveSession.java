@@ -1,5 +1,6 @@
 package dev.swarm.manager.volume;
 
+import dev.swarm.core.control.Refuse;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -12,6 +13,7 @@ import dev.swarm.host.VolumeStream;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.volume.TransferBroker.Transfer;
 import dev.swarm.v1.ExportVolumeRequest;
+import dev.swarm.v1.SyncVolumeRequest;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeFrame.KindCase;
 import dev.swarm.v1.VolumeInvitation;
@@ -20,12 +22,11 @@ import dev.swarm.v1.VolumeReference;
 import dev.swarm.v1.VolumeTransferStarted;
 import io.grpc.Status;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves one client's export or import on the leader. Blocks. */
+/** Serves one client's export, import or sync on the leader. Blocks. */
 record ArchiveSession(
     Requests state,
     VolumeFinder finder,
@@ -38,7 +39,10 @@ record ArchiveSession(
   /** Expects a first frame of the given kind, and ends the client's call. */
   void run(KindCase request) {
     Status outcome = Status.INTERNAL.withDescription("internal error; see the leader's daemon log");
-    String verb = request == KindCase.EXPORT_REQUEST ? "export" : "import";
+    String verb =
+        request == KindCase.EXPORT_REQUEST
+            ? "export"
+            : request == KindCase.SYNC_REQUEST ? "send files to" : "import";
     String volume = "a volume";
     client.frames.ended().thenAccept(transfer::abort);
     transfer.ended().thenAccept(client.frames::closed);
@@ -47,9 +51,14 @@ record ArchiveSession(
       if (first.hasExportRequest()) {
         volume = "volume " + first.getExportRequest().getVolume().getName();
         export(first.getExportRequest());
-      } else {
+      } else if (first.hasImportRequest()) {
         volume = "volume " + first.getImportRequest().getVolume().getName();
-        importArchive(first.getImportRequest().getVolume());
+        importArchive(first.getImportRequest().getVolume(), Role.IMPORT);
+        client.frames.send(VolumeProtocol.DONE);
+      } else {
+        volume = "volume " + first.getSyncRequest().getVolume().getName();
+        sync(first.getSyncRequest());
+        client.frames.send(VolumeProtocol.DONE);
       }
       outcome = Status.OK;
     } catch (RejectedException | CompletionException e) {
@@ -78,29 +87,37 @@ record ArchiveSession(
     LOG.info("exported volume {} from node {}", copy.name(), nodeName(copy));
   }
 
-  private void importArchive(VolumeReference volume) throws IOException, RejectedException {
+  private void sync(SyncVolumeRequest request) throws IOException, RejectedException {
+    if (request.getCreate()) {
+      importArchive(request.getVolume(), Role.CREATE);
+      client.frames.send(VolumeProtocol.END);
+      return;
+    }
+    Snapshot snapshot = finder.read();
+    VolumeControl copy = finder.currentCopy(snapshot, request.getVolume());
+    Refuse.ifPresent(copy.refusalOfSync(snapshot));
+    VolumeStream node = start(copy, VolumeInvitation.newBuilder().setRole(Role.SYNC));
+    TransferBroker.relay(client.frames, node, unused -> {});
+    TransferBroker.relay(node, client.frames, unused -> {});
+    Refuse.ifPresent(copy.refusalOfSync(finder.read()));
+  }
+
+  private void importArchive(VolumeReference volume, Role role)
+      throws IOException, RejectedException {
     Snapshot snapshot = finder.read();
     if (volume.getNode().isEmpty()) {
       throw new RejectedException(Rejection.invalid("specify the node to import the volume to"));
     }
     VolumeControl copy = finder.onlyCopy(snapshot, volume);
-    checkImport(copy, snapshot);
-    VolumeStream node = start(copy, VolumeInvitation.newBuilder().setRole(Role.IMPORT));
+    Refuse.ifPresent(copy.refusalOfImport(snapshot));
+    VolumeStream node = start(copy, VolumeInvitation.newBuilder().setRole(role));
     TransferBroker.relay(client.frames, node, unused -> {});
     node.receive(KindCase.DONE);
-    checkImport(copy, finder.read());
+    Refuse.ifPresent(copy.refusalOfImport(finder.read()));
     node.send(VolumeProtocol.INSTALL);
     node.receive(KindCase.DONE);
     state.submit(copy.imported()).toCompletableFuture().join();
     LOG.info("imported volume {} to node {}", copy.name(), nodeName(copy));
-    client.frames.send(VolumeProtocol.DONE);
-  }
-
-  private static void checkImport(VolumeControl copy, Snapshot snapshot) throws RejectedException {
-    Optional<Rejection> refusal = copy.refusalOfImport(snapshot);
-    if (refusal.isPresent()) {
-      throw new RejectedException(refusal.get());
-    }
   }
 
   private VolumeStream start(VolumeControl copy, VolumeInvitation.Builder invitation)

@@ -211,6 +211,7 @@ public final class MoveRunner implements CommitListener {
       // The last volume's node checks the space for all of them.
       bytes += volume.getSizeBytes();
       invitation.setRole(Role.RECEIVE).setSizeBytes(bytes).putAllLabels(volume.getLabelsMap());
+      invitation.setHasRecord(volume.getHasRecord());
       if (volume.getCompares()) {
         VolumeOperations.overwritten(snapshot, name, move.source(), move.destination())
             .ifPresent(invitation::setOverwrites);
@@ -220,6 +221,10 @@ public final class MoveRunner implements CommitListener {
       VolumeTransferStarted receiver = destination.receive(KindCase.STARTED).getStarted();
       if (receiver.getCompares()) {
         TransferBroker.relay(destination, source, unused -> {});
+      }
+      if (receiver.getHasRecord()) {
+        source.send(VolumeFrame.newBuilder().setSendRecord(true).build());
+        TransferBroker.relay(source, destination, unused -> {});
       }
       Progress counter = new Progress(volume.getSizeBytes(), new AtomicLong());
       counters.put(name, counter);

@@ -194,6 +194,11 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     return serveArchive(KindCase.IMPORT_REQUEST, out);
   }
 
+  @Override
+  public StreamObserver<VolumeFrame> syncVolume(StreamObserver<VolumeFrame> out) {
+    return serveArchive(KindCase.SYNC_REQUEST, out);
+  }
+
   private StreamObserver<VolumeFrame> serveArchive(
       KindCase request, StreamObserver<VolumeFrame> out) {
     PeerStream client = new PeerStream(broker.events(), "");

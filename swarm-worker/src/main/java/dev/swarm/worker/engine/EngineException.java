@@ -9,15 +9,21 @@ public final class EngineException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private final transient ContainerStatus container;
   private final boolean away;
+  private final boolean notYet;
 
   public EngineException(String message) {
     this(message, ContainerStatus.getDefaultInstance());
   }
 
   public EngineException(String message, ContainerStatus container) {
+    this(message, container, false);
+  }
+
+  private EngineException(String message, ContainerStatus container, boolean notYet) {
     super(message);
     this.container = container;
     this.away = false;
+    this.notYet = notYet;
   }
 
   public EngineException(String message, Throwable cause) {
@@ -28,6 +34,7 @@ public final class EngineException extends RuntimeException {
     super(message, cause);
     this.container = ContainerStatus.getDefaultInstance();
     this.away = away;
+    this.notYet = false;
   }
 
   /**
@@ -36,6 +43,16 @@ public final class EngineException extends RuntimeException {
    */
   public static EngineException away(String message, Throwable cause) {
     return new EngineException(message, cause, true);
+  }
+
+  /** Creates an exception for a task that has not started yet, and whose start must be repeated. */
+  public static EngineException notYet(String message) {
+    return new EngineException(message, ContainerStatus.getDefaultInstance(), true);
+  }
+
+  /** Returns whether the task is still starting. */
+  public boolean isNotYet() {
+    return notYet;
   }
 
   /** Returns whether the engine was unreachable. */

@@ -3,6 +3,8 @@ package dev.swarm.worker.engine;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.ImageVolumes;
+import dev.swarm.v1.ImageVolumesRequest;
 import dev.swarm.v1.InspectImagesRequest;
 import dev.swarm.v1.InspectImagesResponse;
 import dev.swarm.v1.NodeImages;
@@ -34,6 +36,11 @@ public interface ImageStore {
   /** Removes an image if Swarm pulled it, and if no container or starting task uses it. */
   default CompletionStage<RemoveImageResponse> removeImage(RemoveImageRequest request) {
     return CompletableFuture.completedStage(RemoveImageResponse.getDefaultInstance());
+  }
+
+  /** Returns the volumes that an image declares. Should complete within 5 s, also during a pull. */
+  default CompletionStage<ImageVolumes> volumesOf(ImageVolumesRequest request) {
+    return CompletableFuture.completedStage(ImageVolumes.getDefaultInstance());
   }
 
   /** Receives the source of pushed images: the agent's connection, while it has a session. */

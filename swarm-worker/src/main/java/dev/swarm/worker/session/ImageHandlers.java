@@ -2,6 +2,7 @@ package dev.swarm.worker.session;
 
 import dev.swarm.core.wire.ImageRequests;
 import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.ImageVolumes;
 import dev.swarm.v1.InspectImagesResponse;
 import dev.swarm.v1.NodeImages;
 import dev.swarm.v1.RemoveImageResponse;
@@ -27,6 +28,10 @@ public final class ImageHandlers {
                 engine,
                 images -> images.inspect(request),
                 InspectImagesResponse.getDefaultInstance()));
+    requests.register(
+        ImageRequests.VOLUMES,
+        request ->
+            ask(engine, images -> images.volumesOf(request), ImageVolumes.getDefaultInstance()));
     requests.register(
         ImageRequests.LIST,
         request -> ask(engine, ImageStore::listImages, NodeImages.getDefaultInstance()));

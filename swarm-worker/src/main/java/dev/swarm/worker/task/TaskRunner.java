@@ -1,8 +1,10 @@
 package dev.swarm.worker.task;
 
 import com.google.protobuf.Timestamp;
+import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.v1.TaskRecord;
 import dev.swarm.worker.engine.Dependencies;
@@ -68,6 +70,7 @@ final class TaskRunner {
   private final List<Instant> restarts;
   private final WritableMounts volumes;
   private Optional<Runnable> withheldReport = Optional.empty();
+  private Optional<Duration> stopTimeout = Optional.empty();
   private Task task;
   private TaskState desired;
   private TaskStatus status;
@@ -359,9 +362,25 @@ final class TaskRunner {
     // Also before PREPARING: after a crash the record may be older than what the engine did.
     run(
         Step.STOP,
-        () -> engine.stop(task),
+        () -> engine.stop(toStop()),
         unit -> report(TaskStatusMapper.reached(status, TaskState.SHUTDOWN, "shutdown", unit)),
         error -> retry(Step.STOP, error));
+  }
+
+  /** Replaces the spec's stop grace period. */
+  void stopWithin(Duration timeout) {
+    stopTimeout = Optional.of(timeout);
+  }
+
+  private Task toStop() {
+    Task.Builder stopped = task.toBuilder();
+    if (stopTimeout.isPresent() && task.getSpec().hasContainer()) {
+      stopped
+          .getSpecBuilder()
+          .getContainerBuilder()
+          .setStopGracePeriod(Durations.toWire(stopTimeout.get()));
+    }
+    return stopped.build();
   }
 
   private void delete() {
@@ -383,7 +402,7 @@ final class TaskRunner {
    * removing the container kills the task.
    */
   private CompletionStage<Unit> stopped() {
-    CompletionStage<Unit> stopped = begin(() -> engine.stop(task));
+    CompletionStage<Unit> stopped = begin(() -> engine.stop(toStop()));
     var unused =
         stopped.thenRun(
             () ->
@@ -466,6 +485,9 @@ final class TaskRunner {
                 .thenCompose(made -> engine.start(next)),
         unit -> report(TaskStatusMapper.reached(status, TaskState.RUNNING, BEGUN_AGAIN, unit)),
         error -> {
+          if (TaskStatusMapper.isNotYet(error)) {
+            return; // it runs, and is awaited next
+          }
           interrupted |= TaskStatusMapper.isAway(error);
           handleExit(false, () -> fail(error));
         });
@@ -476,6 +498,14 @@ final class TaskRunner {
    * retries.
    */
   private void fail(Step step, Throwable error) {
+    if (step == Step.START && TaskStatusMapper.isNotYet(error)) {
+      // A check's output can differ each time, and each report is a Raft entry.
+      if (!HealthCheckError.isIn(status.getErr())) {
+        report(TaskStatusMapper.waiting(status, error));
+      }
+      later(step, AWAY_RETRY_MAX, () -> take(step));
+      return;
+    }
     if (!TaskStatusMapper.isAway(error)) {
       if (step == Step.AWAIT) {
         handleExit(false, () -> fail(error));

@@ -6,6 +6,8 @@ import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.StopGrace;
 import dev.swarm.core.template.TaskContext;
+import dev.swarm.v1.StopTimeout;
+import dev.swarm.v1.StopTimeoutResponse;
 import dev.swarm.v1.TaskRecord;
 import dev.swarm.worker.assignment.TaskChanges;
 import dev.swarm.worker.engine.Dependencies;
@@ -24,6 +26,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -323,6 +327,15 @@ public final class TaskSet {
     if (runner != null) {
       runner.explain(why);
     }
+  }
+
+  /** Replaces the stop grace period of a service's tasks. */
+  public CompletionStage<StopTimeoutResponse> setStopTimeout(StopTimeout request) {
+    Duration timeout = Duration.ofSeconds(Integer.toUnsignedLong(request.getSeconds()));
+    runners.values().stream()
+        .filter(runner -> runner.task().getServiceId().equals(request.getServiceId()))
+        .forEach(runner -> runner.stopWithin(timeout));
+    return CompletableFuture.completedStage(StopTimeoutResponse.getDefaultInstance());
   }
 
   /** Every task that is not being removed. */

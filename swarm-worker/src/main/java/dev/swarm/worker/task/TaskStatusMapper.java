@@ -74,7 +74,11 @@ final class TaskStatusMapper {
     return cause(error) instanceof EngineException known && known.isAway();
   }
 
-  /** Copies {@code status} and sets its error text, for a task whose engine is unreachable. */
+  static boolean isNotYet(Throwable error) {
+    return cause(error) instanceof EngineException known && known.isNotYet();
+  }
+
+  /** Copies {@code status} and sets its error text, for a task whose step will be repeated. */
   static TaskStatus.Builder waiting(TaskStatus status, Throwable error) {
     return status.toBuilder().setErr(bounded(text(error)));
   }

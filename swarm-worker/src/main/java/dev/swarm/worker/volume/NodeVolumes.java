@@ -1,5 +1,6 @@
 package dev.swarm.worker.volume;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.v1.ListVolumesRequest;
@@ -38,6 +39,7 @@ final class NodeVolumes {
   private final VolumeStore store;
   private final NodeMarks marks;
   private final AtomicLong stagingCount = new AtomicLong();
+  private final Set<String> locked = ConcurrentHashMap.newKeySet();
   private final Set<String> activeStaging = ConcurrentHashMap.newKeySet();
 
   NodeVolumes(VolumeStore store, NodeMarks marks) {
@@ -75,6 +77,14 @@ final class NodeVolumes {
 
   Volume get(String name) throws IOException {
     return store.find(name).orElseThrow(() -> new IOException("the volume does not exist"));
+  }
+
+  /** Keeps edits from a volume while another transfer reads or edits it. Returns the release. */
+  Runnable lock(String name) throws IOException {
+    if (!locked.add(name)) {
+      throw new IOException("a move or another deploy is using the volume; try again");
+    }
+    return () -> locked.remove(name);
   }
 
   /** Marks a move's source as superseded, and returns the mark for the destination. */
@@ -231,13 +241,15 @@ final class NodeVolumes {
     }
 
     /** Gives the data, which must be on disk, the volume's name. */
-    void install(Map<String, String> labels, Optional<VolumeMark> mark) throws IOException {
+    void install(Map<String, String> labels, Optional<VolumeMark> mark, ByteString record)
+        throws IOException {
       Optional<Volume> fromImage = requireVacant(target, VolumeMarks.NONE);
       if (fromImage.isPresent()) {
         takeFiles(fromImage.get(), VolumeMarks.NONE, root.resolve("discarded"));
       }
       MarkFile copy = new MarkFile(store.create(target, labels));
       Path directory = directory(copy.volume());
+      new SentRecord(directory).write(record);
       synchronized (marks) {
         // The kernel replaces a directory only if it is empty.
         Files.move(data(), directory, StandardCopyOption.ATOMIC_MOVE);

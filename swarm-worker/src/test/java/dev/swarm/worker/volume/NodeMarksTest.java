@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.v1.VolumeClaim;
 import dev.swarm.v1.VolumeMark;
@@ -127,7 +128,7 @@ class NodeMarksTest {
 
     try (NodeVolumes.Staging staging = volumes.stage("data", 0, VolumeMarks.NONE)) {
       Files.writeString(staging.data().resolve("moved"), "2");
-      staging.install(Map.of(), Optional.empty());
+      staging.install(Map.of(), Optional.empty(), ByteString.EMPTY);
     }
 
     assertEquals(List.of("moved"), List.of(store.data("data").toFile().list()));

@@ -115,6 +115,7 @@ final class InProcessLeader implements AutoCloseable {
                     control,
                     whatIf,
                     (_, _) -> CompletableFuture.completedStage(List.of()),
+                    (plan, _, _) -> CompletableFuture.completedStage(plan),
                     clock,
                     new RandomIds(new SecureRandom()),
                     Runnable::run))

@@ -2,6 +2,7 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.Storage;
@@ -28,6 +29,10 @@ public final class LocalVolumeWarning {
       Supplier<List<Node>> nodes,
       Supplier<Optional<RescheduleDelay>> swarmDefault) {
     if (Storage.of(spec.getTask()) != Storage.LOCAL
+        // 'compose up' explains anonymous volumes itself.
+        || spec.getTask().getContainer().getMountsList().stream()
+            .filter(Storage::isLocal)
+            .allMatch(ProjectLabels::isAnonymous)
         || !ServiceMode.parse(spec).equals(new ServiceMode.Replicated(1))
         || RescheduleDelay.of(spec.getAnnotations(), Storage.LOCAL, swarmDefault.get())
             .equals(RescheduleDelay.NEVER)

@@ -8,6 +8,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -175,7 +176,7 @@ public final class DataGate {
       if (old != null && reaches(before, was, old, home)) {
         if (old.spec().equals(service.spec()) || is.mounts(service, home)) {
           judge(service, home, has);
-        } else if (wrote(old, home)) {
+        } else if (isMissed(old, service, home)) {
           add(
               home,
               true,
@@ -193,6 +194,33 @@ public final class DataGate {
     return Storage.mountsLocal(service.spec().getTask())
         ? rule.homes(service).stream().flatMap(List::stream).distinct().toList()
         : List.of();
+  }
+
+  /**
+   * A writer misses its volume, unless the user asked for a new anonymous one. A project's reader
+   * misses it if other files take its place.
+   */
+  private boolean isMissed(Service old, Service service, Home home) {
+    List<Mount> dropped =
+        VolumeNames.local(old.template()).stream()
+            .filter(
+                mount ->
+                    mount.getSource().contains("{{")
+                        ? home.volume().startsWith(mount.getSource().split("\\{\\{", 2)[0])
+                        : home.volume().equals(mount.getSource()))
+            .toList();
+    List<Mount> instead =
+        service.spec().getTask().getContainer().getMountsList().stream()
+            .filter(
+                next ->
+                    dropped.stream().anyMatch(mount -> mount.getTarget().equals(next.getTarget())))
+            .toList();
+    if (dropped.stream().anyMatch(ProjectLabels::isAnonymous)
+        && instead.stream().anyMatch(ProjectLabels::isAnonymous)) {
+      return false;
+    }
+    return wrote(old, home)
+        || (ProjectLabels.isProject(old.spec().getAnnotations()) && !instead.isEmpty());
   }
 
   private boolean wrote(Service service, Home home) {

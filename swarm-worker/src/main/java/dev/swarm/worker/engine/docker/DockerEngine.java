@@ -5,6 +5,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Disk;
 import dev.swarm.core.spec.Privilege;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.disk.MemoryDisk;
@@ -70,6 +71,7 @@ public final class DockerEngine implements Engine {
   private final Supplier<String> nodeId;
   private final SecretMountPreparer files;
   private final VolumeOptionsMismatchDetector volumes;
+  private final ProjectMountPreparer projectMounts;
   private final EngineDiskMonitor disk = new EngineDiskMonitor();
   private final ExecutorService executor;
   private final EngineCallRunner engineCallRunner;
@@ -200,6 +202,8 @@ public final class DockerEngine implements Engine {
     this.engineCallRunner = new EngineCallRunner(executor);
     this.availability = new EngineAvailability(clock);
     this.containers = new TaskContainerClient(api);
+    this.projectMounts =
+        new ProjectMountPreparer(new DockerVolumeStore(api, this::watchVolumes), containers);
     this.spansNodes = addresses.isPresent();
     this.networks =
         new EngineNetworkManager(api, nodeId, addresses.orElse(network -> Optional.empty()));
@@ -345,7 +349,7 @@ public final class DockerEngine implements Engine {
       }
       SecretEnvironment secrets = SecretEnvironment.resolve(task, dependencies);
       SecretMountPreparer.WrittenFiles writtenFiles = files.write(task, dependencies);
-      Task.Builder resolved = task.toBuilder();
+      Task.Builder resolved = projectMounts.prepare(task).toBuilder();
       resolved.getSpecBuilder().getContainerBuilder().addAllEnv(secrets.entries());
       try {
         createOrAdopt(resolved.build(), writtenFiles.mounts(), taskHandle);
@@ -419,6 +423,11 @@ public final class DockerEngine implements Engine {
   }
 
   private Unit started(Task task, InspectedContainer inspectedContainer, List<String> warnings) {
+    if (inspectedContainer.isUnhealthy()
+        && inspectedContainer.isRunning()
+        && keepsUnhealthy(task)) {
+      throw EngineException.notYet(inspectedContainer.healthError(task));
+    }
     if (inspectedContainer.isUnhealthy()) {
       Exit exit =
           Exit.of(containers.end(task, inspectedContainer), inspectedContainer.healthError(task));
@@ -443,8 +452,15 @@ public final class DockerEngine implements Engine {
   public CompletionStage<Exit> await(Task task) {
     CompletableFuture<InspectedContainer> over =
         async(() -> need(task))
-            .thenCompose(id -> watch.until(id, c -> !c.isRunning() || c.isUnhealthy()));
+            .thenCompose(
+                id ->
+                    watch.until(
+                        id, c -> !c.isRunning() || (c.isUnhealthy() && !keepsUnhealthy(task))));
     return engineCallRunner.then(over, inspectedContainer -> ended(task, inspectedContainer));
+  }
+
+  private static boolean keepsUnhealthy(Task task) {
+    return task.getServiceAnnotations().containsLabels(ProjectLabels.KEEP_UNHEALTHY);
   }
 
   private Exit ended(Task task, InspectedContainer inspectedContainer) {
@@ -534,8 +550,7 @@ public final class DockerEngine implements Engine {
 
   @Override
   public Optional<ImageStore> images() {
-    return Optional.of(
-        new DockerImageStore(api, containers, inventory, engineCallRunner, puller::connect));
+    return Optional.of(new DockerImageStore(api, containers, inventory, engineCallRunner, puller));
   }
 
   @Override

@@ -3,10 +3,13 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.Reason;
 import dev.swarm.core.wire.AgentMethod;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.ImageVolumes;
+import dev.swarm.v1.ImageVolumesRequest;
 import dev.swarm.v1.InspectImagesRequest;
 import dev.swarm.v1.InspectImagesResponse;
 import dev.swarm.v1.LocalImage;
@@ -14,6 +17,7 @@ import dev.swarm.v1.NodeImages;
 import dev.swarm.v1.RemoveImageRequest;
 import dev.swarm.v1.RemoveImageResponse;
 import dev.swarm.v1.ResolveImageRequest;
+import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.ImageStore;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -22,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,7 +37,7 @@ record DockerImageStore(
     TaskContainerClient containers,
     ImageInventory inventory,
     EngineCallRunner calls,
-    Consumer<Supplier<Optional<AgentLink>>> connect)
+    ImagePuller puller)
     implements ImageStore {
   private static final Pattern BASE64 = Pattern.compile("[\\w+/=-]*");
 
@@ -87,6 +90,43 @@ record DockerImageStore(
   }
 
   @Override
+  public CompletionStage<ImageVolumes> volumesOf(ImageVolumesRequest request) {
+    return calls.run(() -> declaredVolumes(request));
+  }
+
+  private ImageVolumes declaredVolumes(ImageVolumesRequest request) {
+    String image = request.getImage();
+    ImageVolumes.Builder answer = ImageVolumes.newBuilder();
+    if (ImageReference.flaw(image).isPresent()
+        || !BASE64.matcher(request.getRegistryAuth()).matches()) {
+      return answer.setMessage("the image's name or credentials are invalid").build();
+    }
+    Optional<JsonNode> found = puller.hides(image) ? Optional.empty() : details(image);
+    if (found.isEmpty() && request.getPull()) {
+      try {
+        Optional<String> pulled = puller.pullBriefly(image, request.getRegistryAuth());
+        if (pulled.isEmpty()) {
+          return answer.setState(ImageVolumes.State.PULLING).build();
+        }
+        found = details(pulled.get());
+        answer.setMessage("No such image: " + image);
+      } catch (EngineException e) {
+        answer.setMessage(Reason.of(e));
+      }
+      answer.setState(ImageVolumes.State.UNAVAILABLE);
+    }
+    found.ifPresent(
+        details -> details.at("/Config/Volumes").fieldNames().forEachRemaining(answer::addPaths));
+    return found.isPresent()
+        ? answer.setState(ImageVolumes.State.KNOWN).clearMessage().build()
+        : answer.build();
+  }
+
+  private Optional<JsonNode> details(String reference) {
+    return api.find("/images/" + inPath(reference) + "/json");
+  }
+
+  @Override
   public CompletionStage<NodeImages> listImages() {
     return calls.run(inventory::list);
   }
@@ -98,7 +138,7 @@ record DockerImageStore(
 
   @Override
   public void fetchPushedThrough(Supplier<Optional<AgentLink>> session) {
-    connect.accept(session);
+    puller.connect(session);
   }
 
   private InspectImagesResponse local(InspectImagesRequest request) {
@@ -132,7 +172,7 @@ record DockerImageStore(
   }
 
   private Optional<LocalImage> find(String reference) {
-    return api.find("/images/" + inPath(reference) + "/json").map(DockerImageStore::image);
+    return details(reference).map(DockerImageStore::image);
   }
 
   private static LocalImage image(JsonNode inspected) {

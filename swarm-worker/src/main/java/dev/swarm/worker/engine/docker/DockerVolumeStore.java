@@ -22,7 +22,7 @@ record DockerVolumeStore(EngineApi api, Consumer<Runnable> listeners) implements
   static final String EVENTS =
       "{\"type\":[\"volume\"],\"event\":[\"unmount\",\"destroy\",\"prune\"]}";
 
-  private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
+  static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
   private static final String TASK_LABEL = ContainerCreateRequest.LABEL + "task.id";
 
   @Override

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.worker.engine.EngineOffer;
@@ -99,6 +100,7 @@ final class EngineDescriptionMapper {
     managed.forEach(plugin -> addManaged(plugins, plugin));
     plugins.add(plugin(EngineOffer.RUNTIME, "container"));
     plugins.add(SecretVariables.PLUGIN);
+    plugins.add(ProjectLabels.PLUGIN);
     known.path("Volume").forEach(name -> plugins.add(plugin("Volume", name.asText())));
     known.path("Log").forEach(name -> plugins.add(plugin("Log", name.asText())));
     for (JsonNode name : known.path("Network")) {

@@ -16,8 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +35,7 @@ final class ImagePuller {
   static final Duration FALLBACK_REUSE = Duration.ofSeconds(60);
 
   private static final Logger LOG = LoggerFactory.getLogger(ImagePuller.class);
+  private static final long BRIEF_WAIT_SECONDS = 4;
 
   /** Tasks share a pull only if both image and credentials match. */
   private record Request(String image, String registryAuth) {
@@ -59,6 +62,7 @@ final class ImagePuller {
   private final ImagePulls pulls;
   private final Optional<NodeCredentials> nodeCredentials;
   private final Map<Request, CompletableFuture<Image>> running = new ConcurrentHashMap<>();
+  private final Map<Request, CompletableFuture<Image>> awaited = new ConcurrentHashMap<>();
   private final Map<FallbackKey, Fallback> fallbacks = new ConcurrentHashMap<>();
 
   ImagePuller(
@@ -105,6 +109,37 @@ final class ImagePuller {
               pending.forEach((name, image) -> images.put(name, image.join()));
               return new ResolvedTaskImages(images);
             });
+  }
+
+  /** Whether the reference names a pushed image, which only its own tasks may use. */
+  boolean hides(String image) {
+    return pushed.hides(image);
+  }
+
+  /**
+   * Starts or joins the pull of a registry's image, and waits a moment. Returns the image's local
+   * reference, or empty while the pull continues.
+   */
+  Optional<String> pullBriefly(String image, String registryAuth) {
+    Request request = new Request(image, registryAuth);
+    // The next call must learn of a failure that comes between two calls.
+    CompletableFuture<Image> pull = awaited.computeIfAbsent(request, this::shared);
+    try {
+      Optional<String> reference =
+          pull.thenApply(found -> Optional.of(found.reference()))
+              .completeOnTimeout(Optional.empty(), BRIEF_WAIT_SECONDS, TimeUnit.SECONDS)
+              .join();
+      var unused =
+          pull.handle((found, error) -> true)
+              .thenRunAsync(
+                  () -> awaited.remove(request, pull),
+                  CompletableFuture.delayedExecutor(
+                      reference.isPresent() ? 0 : BRIEF_WAIT_SECONDS, TimeUnit.SECONDS, executor));
+      return reference;
+    } catch (CompletionException e) {
+      awaited.remove(request, pull);
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
   }
 
   private CompletableFuture<Image> provide(Task task, String image) {

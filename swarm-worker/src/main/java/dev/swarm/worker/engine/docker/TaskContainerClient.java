@@ -111,6 +111,11 @@ final class TaskContainerClient {
         .toList();
   }
 
+  /** Lists the containers of a service's tasks, newest first. */
+  JsonNode ofService(String serviceId) {
+    return list(ContainerCreateRequest.LABEL + "service.id=" + serviceId);
+  }
+
   /** Lists all task containers, even those created under an earlier node ID. */
   JsonNode ofAllTasks() {
     return list(OF_ANY_TASK);

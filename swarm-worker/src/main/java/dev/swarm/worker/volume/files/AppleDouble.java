@@ -2,6 +2,8 @@ package dev.swarm.worker.volume.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.swarm.host.tar.Entry;
+import dev.swarm.host.tar.TarHeader;
 import java.util.Optional;
 
 /**

@@ -3,7 +3,8 @@ package dev.swarm.worker.volume.files;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.swarm.worker.volume.files.Entry.Kind;
+import dev.swarm.host.tar.Entry;
+import dev.swarm.host.tar.Entry.Kind;
 import dev.swarm.worker.volume.files.Linux.Call;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -242,6 +243,11 @@ final class Descriptor implements AutoCloseable {
   void makeHardLink(String name, Descriptor directory, String existing) throws IOException {
     long result = linux.call(Call.LINKAT, directory.fd, child(existing), fd, child(name), 0);
     check("create the hard link", pathOf(name), result);
+  }
+
+  /** Replaces anything but a directory. */
+  void rename(String from, String to) throws IOException {
+    check("replace", pathOf(to), linux.call(Call.RENAMEAT, fd, child(from), fd, child(to), 0));
   }
 
   void unlink(String name, boolean directory) throws IOException {

@@ -2,6 +2,7 @@ package dev.swarm.worker.volume.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.swarm.host.tar.Entry;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -2,6 +2,7 @@ package dev.swarm.worker.volume.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.swarm.host.tar.Entry;
 import dev.swarm.worker.libc.CLibrary;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -18,6 +19,7 @@ final class Linux {
   static final int ENXIO = 6;
   static final int EEXIST = 17;
   static final int EISDIR = 21;
+  static final int ENOTEMPTY = 39;
   static final int ENODATA = 61;
   static final int EOPNOTSUPP = 95;
   private static final int EINTR = 4;
@@ -54,6 +56,7 @@ final class Linux {
     PWRITE64(18, 68),
     READLINKAT(267, 78),
     REMOVEXATTR(197, 14),
+    RENAMEAT(264, 38),
     SETXATTR(188, 5),
     STATFS(137, 43),
     STATX(332, 291),

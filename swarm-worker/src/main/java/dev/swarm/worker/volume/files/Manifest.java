@@ -1,6 +1,7 @@
 package dev.swarm.worker.volume.files;
 
 import dev.swarm.core.pki.NativeCrypto;
+import dev.swarm.host.tar.Entry;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

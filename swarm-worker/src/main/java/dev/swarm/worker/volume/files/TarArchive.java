@@ -1,5 +1,6 @@
 package dev.swarm.worker.volume.files;
 
+import dev.swarm.host.tar.TarEncoder;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,8 +43,17 @@ public final class TarArchive {
    * the directory's content.
    */
   public static void extract(InputStream in, Path emptyDirectory) throws IOException {
+    extract(in, emptyDirectory, true);
+  }
+
+  /** Unless {@code privileged}, rejects devices and extended attributes. */
+  public static void extract(InputStream in, Path emptyDirectory, boolean privileged)
+      throws IOException {
     try (TreeWriter writer = TreeWriter.open(emptyDirectory, emptyDirectory);
         InputStream tar = decompressed(in)) {
+      if (!privileged) {
+        writer.forbidPrivileged();
+      }
       new TarDecoder(tar, writer).extract();
       in.transferTo(OutputStream.nullOutputStream()); // gzip hides a failure after its last member
 

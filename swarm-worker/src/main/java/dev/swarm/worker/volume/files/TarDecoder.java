@@ -2,7 +2,10 @@ package dev.swarm.worker.volume.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.swarm.worker.volume.files.Entry.Kind;
+import dev.swarm.host.tar.Entry;
+import dev.swarm.host.tar.Entry.Kind;
+import dev.swarm.host.tar.Extents;
+import dev.swarm.host.tar.TarHeader;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;

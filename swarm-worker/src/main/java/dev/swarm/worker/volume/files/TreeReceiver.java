@@ -1,6 +1,7 @@
 package dev.swarm.worker.volume.files;
 
-import dev.swarm.worker.volume.files.Entry.Kind;
+import dev.swarm.host.tar.Entry;
+import dev.swarm.host.tar.Entry.Kind;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;

@@ -1,7 +1,8 @@
 package dev.swarm.worker.volume.files;
 
 import dev.swarm.host.SystemClock;
-import dev.swarm.worker.volume.files.Entry.Kind;
+import dev.swarm.host.tar.Entry;
+import dev.swarm.host.tar.Entry.Kind;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

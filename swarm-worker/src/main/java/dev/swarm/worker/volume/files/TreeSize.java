@@ -1,6 +1,6 @@
 package dev.swarm.worker.volume.files;
 
-import dev.swarm.worker.volume.files.Entry.Kind;
+import dev.swarm.host.tar.Entry.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,6 +1,8 @@
 package dev.swarm.worker.volume.files;
 
-import dev.swarm.worker.volume.files.Entry.Kind;
+import dev.swarm.host.tar.Entry;
+import dev.swarm.host.tar.Entry.Kind;
+import dev.swarm.host.tar.TarEncoder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -82,7 +84,7 @@ final class TreeWalker {
   }
 
   /** The content of the entry that is being visited, up to the size in the entry. */
-  final class Source {
+  final class Source implements TarEncoder.Content {
     private final Descriptor file;
     private final Status status;
 
@@ -128,12 +130,14 @@ final class TreeWalker {
     }
 
     /** Returns the first offset from {@code offset} on that is not in a hole, or the size. */
-    long nextData(long offset) throws IOException {
+    @Override
+    public long nextData(long offset) throws IOException {
       return offset >= status.size() || isDense() ? offset : file.seek(offset, true, status.size());
     }
 
     /** Returns the end of the data that starts at {@code offset}. */
-    long nextHole(long offset) throws IOException {
+    @Override
+    public long nextHole(long offset) throws IOException {
       // The lower limit guarantees progress if the container has just made a hole here.
       return isDense()
           ? status.size()
@@ -146,7 +150,8 @@ final class TreeWalker {
     }
 
     /** The buffer is valid until the next read. Zeros fill in for a file that has shrunk. */
-    ByteBuffer read(long offset, int length) throws IOException {
+    @Override
+    public ByteBuffer read(long offset, int length) throws IOException {
       Linux.checkInterrupt();
       data.clear().limit(length);
       int count = file.read(offset, dataAddress, length);

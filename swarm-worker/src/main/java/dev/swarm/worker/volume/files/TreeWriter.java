@@ -1,6 +1,7 @@
 package dev.swarm.worker.volume.files;
 
-import dev.swarm.worker.volume.files.Entry.Kind;
+import dev.swarm.host.tar.Entry;
+import dev.swarm.host.tar.Entry.Kind;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -23,6 +24,7 @@ final class TreeWriter implements AutoCloseable {
   private final ScratchFile directoriesFile;
   private final DataOutputStream directories;
   private @Nullable Descriptor descriptors;
+  private boolean unprivileged;
 
   /** The directory of the previous entry, unless that is the root. */
   private @Nullable Descriptor cached;
@@ -82,6 +84,11 @@ final class TreeWriter implements AutoCloseable {
             }
           }
         });
+  }
+
+  /** Rejects what a container could not create either. */
+  void forbidPrivileged() {
+    unprivileged = true;
   }
 
   /** Removes everything. Must precede all other calls. */
@@ -285,8 +292,17 @@ final class TreeWriter implements AutoCloseable {
     file.setModificationTime(entry.seconds(), entry.nanos());
   }
 
-  private static void check(Entry entry) throws IOException {
+  private void check(Entry entry) throws IOException {
     Linux.checkInterrupt();
+    if (unprivileged
+        && (entry.kind() == Kind.BLOCK_DEVICE
+            || entry.kind() == Kind.CHARACTER_DEVICE
+            || !entry.xattrs().isEmpty())) {
+      throw new IOException(
+          "cannot create "
+              + Entry.quote(entry.path())
+              + ": devices and extended attributes need 'swarm volume import'");
+    }
     int depth = 1;
     for (int at = entry.path().indexOf('/'); at >= 0; at = entry.path().indexOf('/', at + 1)) {
       depth++;
@@ -356,7 +372,7 @@ final class TreeWriter implements AutoCloseable {
     return directory;
   }
 
-  private static @Nullable Status statusOf(Descriptor parent, String name) throws IOException {
+  static @Nullable Status statusOf(Descriptor parent, String name) throws IOException {
     try {
       return parent.status(name);
     } catch (Linux.Failure e) {
@@ -367,11 +383,11 @@ final class TreeWriter implements AutoCloseable {
     }
   }
 
-  private static String directoryOf(String path) {
+  static String directoryOf(String path) {
     return path.substring(0, Math.max(0, path.lastIndexOf('/')));
   }
 
-  private static String nameOf(String path) {
+  static String nameOf(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.host.SystemClock;
 import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.ImageVolumes;
+import dev.swarm.v1.ImageVolumesRequest;
 import dev.swarm.v1.InspectImagesRequest;
 import dev.swarm.v1.InspectImagesResponse;
 import dev.swarm.v1.LocalImage;
@@ -17,6 +19,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,13 +36,22 @@ final class DockerImageStoreTest {
   void start() throws IOException {
     docker = new FakeDocker(directory);
     api = new EngineApi(docker.address());
+    ImageInventory inventory =
+        new ImageInventory(api, new EngineDiskMonitor(), new MemoryDisk(), new SystemClock());
     images =
         new DockerImageStore(
             api,
             new TaskContainerClient(api),
-            new ImageInventory(api, new EngineDiskMonitor(), new MemoryDisk(), new SystemClock()),
+            inventory,
             new EngineCallRunner(Runnable::run),
-            unused -> {});
+            new ImagePuller(
+                api,
+                inventory,
+                ForkJoinPool.commonPool(),
+                new SystemClock(),
+                false,
+                ImagePulls.UNWATCHED,
+                Optional.empty()));
   }
 
   @AfterEach
@@ -123,5 +136,31 @@ final class DockerImageStoreTest {
   private ImageLookup resolve(String image, String auth) {
     var request = ResolveImageRequest.newBuilder().setImage(image).setRegistryAuth(auth).build();
     return images.resolve(request).toCompletableFuture().join();
+  }
+
+  @Test
+  void volumesOfAMissingImageAreKnownOnlyAfterAPull() {
+    ImageVolumesRequest.Builder request = ImageVolumesRequest.newBuilder().setImage("web:1");
+    AtomicBoolean pulled = new AtomicBoolean();
+    docker.answer =
+        call -> {
+          if (call.target().contains("/images/create")) {
+            pulled.set(true);
+            return Optional.of(FakeDocker.Reply.ok("{}"));
+          }
+          return Optional.of(
+              pulled.get()
+                  ? FakeDocker.Reply.ok(
+                      "{\"Id\":\"sha256:ab\",\"Config\":{\"Volumes\":{\"/data\":{}}}}")
+                  : new FakeDocker.Reply(404, "{\"message\":\"No such image\"}"));
+        };
+    assertEquals(
+        ImageVolumes.State.UNKNOWN,
+        images.volumesOf(request.build()).toCompletableFuture().join().getState());
+    ImageVolumes found;
+    do {
+      found = images.volumesOf(request.setPull(true).build()).toCompletableFuture().join();
+    } while (found.getState() == ImageVolumes.State.PULLING);
+    assertEquals(List.of("/data"), found.getPathsList());
   }
 }

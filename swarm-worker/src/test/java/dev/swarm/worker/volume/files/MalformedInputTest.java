@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.worker.volume.files.Entry.Kind;
+import dev.swarm.host.tar.Entry;
+import dev.swarm.host.tar.Entry.Kind;
+import dev.swarm.host.tar.TarEncoder;
+import dev.swarm.host.tar.TarHeader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;

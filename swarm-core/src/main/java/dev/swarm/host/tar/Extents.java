@@ -1,19 +1,19 @@
-package dev.swarm.worker.volume.files;
+package dev.swarm.host.tar;
 
 import java.io.IOException;
 import java.util.Arrays;
 
 /** The ranges of a file that hold data. A tar archive lists all of them before the data. */
-final class Extents {
+public final class Extents {
   /** Limits the list to 8 MiB. */
-  static final int COUNT_MAX = 1 << 19;
+  public static final int COUNT_MAX = 1 << 19;
 
   private long[] values = new long[2];
   private int count;
   private long end;
   private long bytes;
 
-  void add(long offset, long length) throws IOException {
+  public void add(long offset, long length) throws IOException {
     if (offset < end || length < 0 || offset + length < 0) {
       throw TarHeader.malformed("a sparse file has an invalid map");
     }
@@ -33,19 +33,19 @@ final class Extents {
     bytes += length;
   }
 
-  int count() {
+  public int count() {
     return count;
   }
 
-  long offset(int index) {
+  public long offset(int index) {
     return values[2 * index];
   }
 
-  long length(int index) {
+  public long length(int index) {
     return values[2 * index + 1];
   }
 
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 }

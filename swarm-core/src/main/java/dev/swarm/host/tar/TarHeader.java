@@ -1,4 +1,4 @@
-package dev.swarm.worker.volume.files;
+package dev.swarm.host.tar;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -10,54 +10,54 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The block that precedes each member of a tar archive. */
-final class TarHeader {
-  static final int BYTES = 512;
-  static final String USTAR = "ustar";
-  static final String XATTR_PREFIX = "SCHILY.xattr.";
+public final class TarHeader {
+  public static final int BYTES = 512;
+  public static final String USTAR = "ustar";
+  public static final String XATTR_PREFIX = "SCHILY.xattr.";
 
   /** The pax comment of a sparse file whose holes are written as zeros. Other readers ignore it. */
-  static final String SPARSE_COMMENT = "sparse";
+  public static final String SPARSE_COMMENT = "sparse";
 
   private static final Map<String, String> OTHER_FORMATS =
       Map.of("425a68", "bzip2", "fd377a58", "xz", "28b52ffd", "zstd", "504b0304", "zip");
 
   /** A range of the block. */
-  record Field(int offset, int length) {}
+  public record Field(int offset, int length) {}
 
-  static final Field NAME = new Field(0, 100);
-  static final Field MODE = new Field(100, 8);
-  static final Field UID = new Field(108, 8);
-  static final Field GID = new Field(116, 8);
-  static final Field SIZE = new Field(124, 12);
-  static final Field MTIME = new Field(136, 12);
-  static final Field CHECKSUM = new Field(148, 8);
-  static final int TYPE = 156;
-  static final Field LINK = new Field(157, 100);
-  static final Field MAGIC = new Field(257, 6);
-  static final Field VERSION = new Field(263, 2);
-  static final Field MAJOR = new Field(329, 8);
-  static final Field MINOR = new Field(337, 8);
-  static final Field PREFIX = new Field(345, 155);
-  static final Field GNU_REAL_SIZE = new Field(483, 12);
+  public static final Field NAME = new Field(0, 100);
+  public static final Field MODE = new Field(100, 8);
+  public static final Field UID = new Field(108, 8);
+  public static final Field GID = new Field(116, 8);
+  public static final Field SIZE = new Field(124, 12);
+  public static final Field MTIME = new Field(136, 12);
+  public static final Field CHECKSUM = new Field(148, 8);
+  public static final int TYPE = 156;
+  public static final Field LINK = new Field(157, 100);
+  public static final Field MAGIC = new Field(257, 6);
+  public static final Field VERSION = new Field(263, 2);
+  public static final Field MAJOR = new Field(329, 8);
+  public static final Field MINOR = new Field(337, 8);
+  public static final Field PREFIX = new Field(345, 155);
+  public static final Field GNU_REAL_SIZE = new Field(483, 12);
 
-  final byte[] bytes = new byte[BYTES];
+  public final byte[] bytes = new byte[BYTES];
 
-  static int padding(long size) {
+  public static int padding(long size) {
     return (int) (-size & (BYTES - 1));
   }
 
-  static IOException malformed(String cause) {
+  public static IOException malformed(String cause) {
     return new IOException("cannot extract the archive: " + cause);
   }
 
-  IOException damaged() {
+  public IOException damaged() {
     return otherFormat()
         .orElseGet(
             () -> malformed("a header is damaged, or the data is not a tar or tar.gz archive"));
   }
 
   /** Returns an error if this block, which is no header, starts a file of another known format. */
-  Optional<IOException> otherFormat() {
+  public Optional<IOException> otherFormat() {
     String start = HexFormat.of().formatHex(bytes, 0, 4);
     return OTHER_FORMATS.entrySet().stream()
         .filter(format -> start.startsWith(format.getKey()))
@@ -70,21 +70,21 @@ final class TarHeader {
                         + " format; convert it to a tar or tar.gz archive"));
   }
 
-  boolean isZero() {
+  public boolean isZero() {
     return Arrays.equals(bytes, new byte[BYTES]);
   }
 
-  String text(Field field) {
+  public String text(Field field) {
     return untilNul(new String(bytes, field.offset, field.length, ISO_8859_1));
   }
 
-  static String untilNul(String text) {
+  public static String untilNul(String text) {
     int end = text.indexOf(0);
     return end < 0 ? text : text.substring(0, end);
   }
 
   /** Reads an octal number, or GNU's binary form, which the first bit marks. */
-  long number(Field field) throws IOException {
+  public long number(Field field) throws IOException {
     try {
       if (bytes[field.offset] < 0) {
         byte[] binary = Arrays.copyOfRange(bytes, field.offset, field.offset + field.length);
@@ -99,7 +99,7 @@ final class TarHeader {
   }
 
   /** Writes as much of the text as fits, and returns whether that was all. */
-  boolean put(Field field, String text) {
+  public boolean put(Field field, String text) {
     System.arraycopy(
         text.getBytes(ISO_8859_1), 0, bytes, field.offset, Math.min(text.length(), field.length));
     return text.length() <= field.length;
@@ -109,7 +109,7 @@ final class TarHeader {
    * Writes the number in octal if it fits, and returns whether it does. Otherwise uses GNU's binary
    * form, because BusyBox ignores numbers in pax records.
    */
-  boolean put(Field field, long number) {
+  public boolean put(Field field, long number) {
     boolean fits = number >>> (3 * (field.length - 1)) == 0;
     long rest = number;
     if (fits) {
@@ -126,7 +126,7 @@ final class TarHeader {
   }
 
   /** The sum of all bytes, with spaces in place of the checksum. */
-  long checksum() {
+  public long checksum() {
     int sum = ' ' * CHECKSUM.length;
     for (byte value : bytes) {
       sum += value & 0xff;

@@ -1,4 +1,4 @@
-package dev.swarm.worker.volume.files;
+package dev.swarm.host.tar;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -12,14 +12,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file's name and metadata. All strings in this package hold one byte per character, because
- * Linux does not require names to be text.
+ * A file's name and metadata. Its strings hold one byte per character, because Linux does not
+ * require names to be text.
  *
  * @param path relative to the volume; empty for the volume's own directory
  * @param size the length of a regular file, otherwise 0
  * @param target a symbolic link's content, or the path of the earlier entry that a hard link shares
  */
-record Entry(
+public record Entry(
     String path,
     Kind kind,
     int mode,
@@ -34,13 +34,13 @@ record Entry(
     SortedMap<String, String> xattrs) {
 
   /** Limits the open directories of a walk. */
-  static final int DEPTH_MAX = 256;
+  public static final int DEPTH_MAX = 256;
 
-  static final int XATTR_BYTES_MAX = 1 << 20;
-  static final int ENCODED_BYTES_MAX = 2 * XATTR_BYTES_MAX;
+  public static final int XATTR_BYTES_MAX = 1 << 20;
+  public static final int ENCODED_BYTES_MAX = 2 * XATTR_BYTES_MAX;
 
   /** A file type, with its flag in a tar header and its bits in a mode. */
-  enum Kind {
+  public enum Kind {
     FILE('0', 0100000),
     HARD_LINK('1', -1),
     SYMLINK('2', 0120000),
@@ -50,8 +50,8 @@ record Entry(
     FIFO('6', 0010000);
 
     private static final Kind[] ALL = values();
-    final byte flag;
-    final int bits;
+    public final byte flag;
+    public final int bits;
 
     Kind(char flag, int bits) {
       this.flag = (byte) flag;
@@ -59,7 +59,7 @@ record Entry(
     }
 
     /** Returns null for a socket. */
-    static @Nullable Kind ofMode(int mode) {
+    public static @Nullable Kind ofMode(int mode) {
       for (Kind kind : ALL) {
         if (kind.bits == (mode & 0170000)) {
           return kind;
@@ -68,7 +68,7 @@ record Entry(
       return null;
     }
 
-    static Kind ofFlag(byte flag) throws IOException {
+    public static Kind ofFlag(byte flag) throws IOException {
       for (Kind kind : ALL) {
         if (kind.flag == flag) {
           return kind;
@@ -79,8 +79,17 @@ record Entry(
     }
   }
 
+  /** Returns an entry of root that everyone may read. */
+  public static Entry of(String path, Kind kind, long size) {
+    return new Entry(path, kind, 0755, 0, 0, 0, 0, size, 0, 0, "", new TreeMap<>());
+  }
+
+  Entry as(Kind link, String to) {
+    return new Entry(path, link, mode, uid, gid, seconds, nanos, 0, 0, 0, to, xattrs);
+  }
+
   /** The first byte is the flag of the entry's kind. */
-  byte[] encode() {
+  public byte[] encode() {
     int length = 49 + path.length() + target.length();
     for (Map.Entry<String, String> xattr : xattrs.entrySet()) {
       length += 8 + xattr.getKey().length() + xattr.getValue().length();
@@ -92,7 +101,7 @@ record Entry(
     return out.array();
   }
 
-  static Entry decode(byte[] bytes) throws IOException {
+  public static Entry decode(byte[] bytes) throws IOException {
     try {
       ByteBuffer in = ByteBuffer.wrap(bytes);
       Kind kind = Kind.ofFlag(in.get());
@@ -134,12 +143,12 @@ record Entry(
   }
 
   /** Compares paths in the order of a walk, in which a directory's content directly follows it. */
-  static int compare(String a, String b) {
+  public static int compare(String a, String b) {
     return a.replace('/', '\0').compareTo(b.replace('/', '\0'));
   }
 
   /** Makes an untrusted name safe to print. */
-  static String quote(String bytes) {
+  public static String quote(String bytes) {
     String text = new String(bytes.getBytes(ISO_8859_1), 0, Math.min(bytes.length(), 300), UTF_8);
     return "'" + (text.isEmpty() ? "." : text.replaceAll("\\p{Cc}", "?")) + "'";
   }

@@ -1,31 +1,52 @@
-package dev.swarm.worker.volume.files;
+package dev.swarm.host.tar;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.swarm.worker.volume.files.Entry.Kind;
+import dev.swarm.host.tar.Entry.Kind;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
  * Writes entries in pax format, with GNU tar's extensions for attributes and sparse files (1.0).
  */
-final class TarEncoder {
+public final class TarEncoder {
   /** BusyBox skips a larger pax header, with the names in it. */
   private static final int BUSYBOX_PAX_BYTES_MAX = 4095;
 
-  private final OutputStream out;
-  private final boolean sparse;
-  private final byte[] buffer = new byte[Linux.BUFFER_BYTES];
+  private static final int BUFFER_BYTES = 64 << 10;
 
-  TarEncoder(OutputStream out, boolean sparse) {
-    this.sparse = sparse;
-    this.out = new BufferedOutputStream(out, 2 * Linux.BUFFER_BYTES);
+  /** A regular file's data. The encoder reads it from start to end. */
+  public interface Content {
+    /** Returns exactly {@code length} bytes. */
+    ByteBuffer read(long offset, int length) throws IOException;
+
+    default long nextData(long offset) throws IOException {
+      return offset;
+    }
+
+    default long nextHole(long offset) throws IOException {
+      return Long.MAX_VALUE;
+    }
   }
 
-  void add(Entry entry, TreeWalker.Source source) throws IOException {
+  private final OutputStream out;
+  private final boolean sparse;
+  private final byte[] buffer = new byte[BUFFER_BYTES];
+
+  public TarEncoder(OutputStream out, boolean sparse) {
+    this.sparse = sparse;
+    this.out = new BufferedOutputStream(out, 2 * BUFFER_BYTES);
+  }
+
+  public void add(Entry entry, byte[] content) throws IOException {
+    add(entry, (offset, length) -> ByteBuffer.wrap(content, (int) offset, length));
+  }
+
+  public void add(Entry entry, Content source) throws IOException {
     Extents extents = extents(entry, source);
     StringBuilder pax = new StringBuilder();
     StringBuilder map = new StringBuilder();
@@ -76,12 +97,12 @@ final class TarEncoder {
     out.write(new byte[TarHeader.padding(size)]);
   }
 
-  void finish() throws IOException {
+  public void finish() throws IOException {
     out.write(new byte[2 * TarHeader.BYTES]);
     out.flush();
   }
 
-  private static Extents extents(Entry entry, TreeWalker.Source source) throws IOException {
+  private static Extents extents(Entry entry, Content source) throws IOException {
     Extents extents = new Extents();
     for (long end = 0; end < entry.size(); ) {
       long start = source.nextData(end);
@@ -89,7 +110,10 @@ final class TarEncoder {
         break;
       }
       // When the list is almost full, the remaining holes are written as zeros.
-      long hole = extents.count() < Extents.COUNT_MAX - 2 ? source.nextHole(start) : entry.size();
+      long hole =
+          extents.count() < Extents.COUNT_MAX - 2
+              ? Math.min(source.nextHole(start), entry.size())
+              : entry.size();
       // GNU tar reads each extent in whole blocks.
       start -= start % TarHeader.BYTES;
       end = hole + Math.min(TarHeader.padding(hole), entry.size() - hole);

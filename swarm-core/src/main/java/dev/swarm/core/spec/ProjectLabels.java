@@ -1,0 +1,57 @@
+package dev.swarm.core.spec;
+
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.PluginDescription;
+
+/**
+ * The labels that make a service behave as under Docker Compose. They give no privileges, so they
+ * avoid the prefix {@code dev.swarm}, which older managers deny to deployers.
+ */
+public final class ProjectLabels {
+  /** On each service of a project. */
+  public static final String PROJECT = "swarm.compose.project";
+
+  /** On a service whose tasks keep running while their health check fails. */
+  public static final String KEEP_UNHEALTHY = "swarm.compose.keep-unhealthy";
+
+  /** On a service that {@code compose pull} found a newer image for. */
+  public static final String PULLED = "swarm.compose.pulled";
+
+  /** On a service that {@code compose stop} scaled to zero; has its former number of replicas. */
+  public static final String STOPPED = "swarm.compose.stopped";
+
+  /** On a service from an earlier version, whose writable files stay read-only configs. */
+  public static final String READ_ONLY_FILES = "swarm.compose.read-only-files";
+
+  /** On the mount of a replica's volume that stands for an anonymous one. */
+  public static final String ANONYMOUS = "swarm.compose.anonymous";
+
+  /** The value of {@link #ANONYMOUS} if the volume takes over the data of an earlier task. */
+  public static final String INHERITED = "inherited";
+
+  /** On the mount of a single file, which is the mount's subpath. */
+  public static final String FILE = "swarm.compose.file";
+
+  /** Advertised by nodes that mount single files, take over anonymous volumes and receive edits. */
+  public static final PluginDescription PLUGIN =
+      PluginDescription.newBuilder().setType("Mount").setName("project").build();
+
+  private ProjectLabels() {}
+
+  public static boolean isProject(Annotations service) {
+    return service.containsLabels(PROJECT);
+  }
+
+  public static boolean isAnonymous(Mount mount) {
+    return mount.getVolumeOptions().containsLabels(ANONYMOUS);
+  }
+
+  public static boolean inherits(Mount mount) {
+    return mount.getVolumeOptions().getLabelsOrDefault(ANONYMOUS, "").equals(INHERITED);
+  }
+
+  public static boolean isFile(Mount mount) {
+    return mount.getVolumeOptions().containsLabels(FILE);
+  }
+}
