@@ -358,6 +358,8 @@ class ArchitectureTest {
           "dev.swarm.host.ThreadEventLoop",
           "dev.swarm.host.image.SelectiveExport", // the IDs of uploads
           "dev.swarm.host.registry.ImageLookups", // blocks on registries
+          "dev.swarm.compose.AnonymousVolumes", // the random part of a volume's name
+          "dev.swarm.cli.client.command.service.JobFollower", // blocks on the job's log
           "dev.swarm.manager.raft.ApplyLoop", // the Raft log's apply thread
           "dev.swarm.manager.raft.RaftExecutors", // the Raft library's threads
           "dev.swarm.worker.engine.docker.DockerEngine", // blocking calls of the engine's client
@@ -706,6 +708,7 @@ class ArchitectureTest {
                         "dev.swarm.host.image",
                         "dev.swarm.host.net",
                         "dev.swarm.host.registry",
+                        "dev.swarm.host.tar",
                         "dev.swarm.host.yaml"))
                 .or(type(DurableFiles.class))
                 .or(type(TextFileReader.class))

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * One or more Compose files, merged and validated as {@code swarm stack deploy} does. Relative
@@ -135,23 +134,31 @@ public final class ComposeFile implements StackSource {
     return project.yaml();
   }
 
+  /** Returns the names of the active services, without the stack's prefix. */
+  public List<String> serviceNames() {
+    return project.serviceNames();
+  }
+
   /**
-   * Returns the names of the volumes that are not external, including those of inactive profiles
-   * and of a project's writable directories.
+   * Returns the names of the declared volumes that are not external, including those of inactive
+   * profiles. The volumes of bind mounts are not among them, because they stand for the user's
+   * files.
    */
   public List<String> volumeNames(String stack) {
     Arguments.notNull("stack", stack);
     StackNamespace namespace = StackNamespace.named(stack);
     YamlValue.Mapping declared = project.whole().child("volumes");
-    LocalBinds binds = new LocalBinds(project, namespace);
-    return Stream.concat(
-            declared.names().stream()
-                .filter(key -> !declared.child(key).on("external"))
-                .map(key -> ComposeValues.name(namespace, key, declared.child(key))),
-            binds.volumes().keySet().stream()
-                .filter(path -> project.isProject())
-                .map(binds::volumeName))
+    return declared.names().stream()
+        .filter(key -> !declared.child(key).on("external"))
+        .map(key -> ComposeValues.name(namespace, key, declared.child(key)))
         .toList();
+  }
+
+  /** Whether {@code down --volumes} deletes a volume: it is declared, or anonymous. */
+  public boolean ownsVolume(String stack, String volume) {
+    Arguments.notNull("stack", stack, "volume", volume);
+    return volumeNames(stack).contains(volume)
+        || AnonymousVolumes.isOf(StackNamespace.named(stack), volume);
   }
 
   ComposeProject contents() {

@@ -2,6 +2,7 @@ package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.compose.YamlValue.Sequence;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.TextDecoder;
 import dev.swarm.host.TextFileReader;
@@ -26,6 +27,7 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
       List.of("services", "networks", "volumes", "secrets", "configs");
 
   private static final int FILE_BYTES_MAX = 4 << 20;
+  private static final int LOADED_BYTES_MAX = 2 * FILE_BYTES_MAX;
   private static final int DEPTH_MAX = 32;
   private static final int READS_MAX = 2_000;
 
@@ -40,6 +42,10 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     private final InputStream in;
     private final boolean interpolate;
     private final Map<String, String> texts = new HashMap<>();
+    private final Map<List<Object>, Document> documents = new HashMap<>();
+    private final Map<String, Map<String, String>> variablesByFile = new HashMap<>();
+    private final Set<String> loading = new HashSet<>();
+    private long bytesLoaded;
     private int reads;
 
     Shared(ComposeDialect dialect, InputStream in, boolean interpolate) {
@@ -47,6 +53,11 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
       this.in = in;
       this.interpolate = interpolate;
     }
+  }
+
+  /** Returns the variables of the file that a value is in. An included project has its own. */
+  Map<String, String> variablesAt(SourcePosition position) {
+    return shared.variablesByFile.getOrDefault(position.file(), variables);
   }
 
   /** One file, and the paths that it replaces instead of merging. */
@@ -60,7 +71,10 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     Optional<Mapping> merged = Optional.empty();
     for (String file : files) {
       Document document = read(file);
+      shared.loading.add(file);
+      shared.bytesLoaded += shared.texts.getOrDefault(file, "").length();
       Mapping tree = isProject() ? expand(document, depth) : document.tree();
+      shared.loading.remove(file);
       merged = Optional.of(merged.map(base -> merge(base, "", document, tree)).orElse(tree));
     }
     Mapping all = merged.orElseThrow();
@@ -110,6 +124,17 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
   }
 
   private Document read(String file) throws IOException {
+    List<Object> key = List.of(file, folder, variables);
+    Document document = shared.documents.get(key);
+    if (document == null) {
+      document = readAgain(file);
+      shared.documents.put(key, document);
+      shared.variablesByFile.putIfAbsent(file, variables);
+    }
+    return document;
+  }
+
+  private Document readAgain(String file) throws IOException {
     Set<String> replaced = new HashSet<>();
     Mapping raw = parse(file, replaced);
     ComposePathResolver paths = new ComposePathResolver(folder, variables);
@@ -194,11 +219,12 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     Document whole =
         new Document(
             merge(included, "", document, document.tree().without("include")), document.replaced());
-    Mapping services = whole.tree().child("services");
-    for (String name : services.names()) {
-      services = services.with(name, extended(whole, name, depth));
-    }
-    return whole.tree().with("services", services);
+    return whole
+        .tree()
+        .with(
+            "services",
+            ComposePathResolver.named(
+                whole.tree().child("services"), (name, service) -> extended(whole, name, depth)));
   }
 
   private Mapping include(Mapping entry, int depth) {
@@ -206,6 +232,10 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     List<String> files = entry.items("path").stream().map(each -> path(each).toString()).toList();
     if (files.isEmpty()) {
       throw entry.place().error("\"path:\" is missing: name the file to include");
+    }
+    if (files.stream().anyMatch(shared.loading::contains)
+        || shared.bytesLoaded > LOADED_BYTES_MAX) {
+      throw tooOften(entry);
     }
     Path base =
         entry
@@ -254,17 +284,35 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
             "services." + name + ".",
             document,
             service.without("extends"));
+    shared.bytesLoaded += weight(merged);
+    if (shared.bytesLoaded > LOADED_BYTES_MAX) {
+      throw tooOften(reference);
+    }
     return new Mapping(service.place(), merged.entries(), merged.keys());
+  }
+
+  /** Estimates a value's size as text. */
+  private static long weight(YamlValue value) {
+    if (value instanceof Scalar scalar) {
+      return scalar.text().length() + 10L;
+    }
+    return (value instanceof Mapping mapping
+            ? mapping.entries().values()
+            : ((Sequence) value).items())
+        .stream().mapToLong(ComposeLoader::weight).sum();
   }
 
   private void checkDepth(Mapping reference, int depth) {
     if (depth > DEPTH_MAX || ++shared.reads > READS_MAX) {
-      throw reference
-          .place()
-          .error(
-              "\"include\" or \"extends\" forms a cycle, or is used too often; remove this"
-                  + " reference");
+      throw tooOften(reference);
     }
+  }
+
+  private static ComposeError tooOften(Mapping reference) {
+    return reference
+        .place()
+        .error(
+            "\"include\" or \"extends\" forms a cycle, or is used too often; remove this reference");
   }
 
   private Path path(YamlValue value) {

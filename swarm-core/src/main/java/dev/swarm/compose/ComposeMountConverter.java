@@ -57,6 +57,9 @@ record ComposeMountConverter(ComposeProject project, StackNamespace stack) {
 
   private void named(Mapping volume, Mount.Builder mount) {
     if (mount.getSource().isEmpty()) {
+      if (project.isProject() && volume.child("volume").on("nocopy")) {
+        mount.getVolumeOptionsBuilder().setNocopy(true);
+      }
       return;
     }
     Mapping declared = declared(volume, mount.getSource());
@@ -143,8 +146,12 @@ record ComposeMountConverter(ComposeProject project, StackNamespace stack) {
       mount.getTmpfsOptionsBuilder().setMode(Integer.parseInt(option.substring(5), 8));
     } else if (option.equals("ro")) {
       mount.setReadonly(true);
-    } else if (!option.equals("rw")) {
-      throw new IllegalArgumentException("only size=, mode=, ro and rw are supported");
+    } else if (option.equals("exec")) {
+      mount.getTmpfsOptionsBuilder().setOptions("[[\"exec\"]]");
+    } else if (!option.matches(
+        "rw|noexec|nosuid|nodev|relatime|defaults")) { // the engine's defaults
+      throw new IllegalArgumentException(
+          "only size=, mode=, ro, rw, exec, noexec, nosuid and nodev are supported");
     }
   }
 }

@@ -138,7 +138,7 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
   }
 
   private String variable(Scalar name) {
-    String value = project.variables().get(name.text());
+    String value = project.loader().variablesAt(name.place()).get(name.text());
     if (value == null) {
       throw name.place().error("the environment has no variable " + name.text());
     }

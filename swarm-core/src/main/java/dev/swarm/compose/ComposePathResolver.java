@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /**
@@ -135,9 +136,13 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
     if (!(file.entries().get(section) instanceof Mapping all)) {
       return file;
     }
+    return file.with(section, named(all, (name, value) -> change.apply(value)));
+  }
+
+  /** Changes each value of a section, and copies the section only once. */
+  static Mapping named(Mapping all, BiFunction<String, Mapping, Mapping> change) {
     Map<String, YamlValue> changed = new LinkedHashMap<>();
-    all.entries()
-        .forEach((name, yamlValue) -> changed.put(name, change.apply((Mapping) yamlValue)));
-    return file.with(section, new Mapping(all.place(), changed, all.keys()));
+    all.entries().forEach((name, value) -> changed.put(name, change.apply(name, (Mapping) value)));
+    return new Mapping(all.place(), changed, all.keys());
   }
 }

@@ -35,14 +35,27 @@ final class ComposePortSchema {
     }
     List<YamlValue> ports = new ArrayList<>();
     for (YamlValue item : list.items()) {
-      if (item instanceof Mapping) {
-        ports.add(longSyntax(item, composeWarnings));
+      if (item instanceof Mapping port) {
+        eachPublished(port).forEach(each -> ports.add(longSyntax(each, composeWarnings)));
       } else {
         ports.addAll(shortSyntax((Scalar) ComposeValueSchemas.TEXT.read(item, composeWarnings)));
       }
       checkCount(ports.size(), item.place());
     }
     return new Sequence(list.place(), ports);
+  }
+
+  /** As in the short syntax, a range publishes all its ports. An empty value publishes any. */
+  private static List<Mapping> eachPublished(Mapping port) {
+    if (!(port.entries().get("published") instanceof Scalar published)
+        || !published.text().matches("|\\d+-\\d+")) {
+      return List.of(port);
+    }
+    return published.text().isEmpty()
+        ? List.of(port.without("published"))
+        : shortSyntax(Scalar.text(published.place(), published.text() + ":1")).stream()
+            .map(each -> port.with("published", each.get("published").orElseThrow()))
+            .toList();
   }
 
   static void checkCount(int ports, SourcePosition position) {

@@ -1,14 +1,19 @@
 package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.deploy.StackSource;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The validated and merged contents of one or more Compose files. */
 public final class ComposeProject {
@@ -17,6 +22,7 @@ public final class ComposeProject {
   private final Mapping whole;
   private final Mapping tree;
   private final ComposeLoader loader;
+  private final ServiceSelection selection;
   private final List<String> warnings;
   private final Map<String, Map<String, String>> optionLabels = new LinkedHashMap<>();
 
@@ -26,7 +32,8 @@ public final class ComposeProject {
    * @param whole the merged files
    * @param tree the part of them that is deployed
    */
-  ComposeProject(Mapping whole, Mapping tree, ComposeLoader loader) {
+  ComposeProject(Mapping whole, Mapping tree, ComposeLoader loader, ServiceSelection selection) {
+    this.selection = selection;
     this.whole = whole;
     this.tree = tree;
     this.loader = loader;
@@ -52,6 +59,7 @@ public final class ComposeProject {
     this.tree = tree;
     whole = original.whole;
     loader = original.loader;
+    selection = original.selection;
     warnings = original.warnings;
     optionLabels.putAll(original.optionLabels);
   }
@@ -93,7 +101,55 @@ public final class ComposeProject {
                   "service %s is not deployed; to deploy it, activate its profile with --profile %s"
                       .formatted(name, ComposeProfiles.namesOf(service).getFirst())));
     }
-    return new ComposeProject(whole, whole.with("services", active), loader);
+    return of(whole, active, loader);
+  }
+
+  private static ComposeProject of(Mapping whole, Mapping active, ComposeLoader loader) {
+    return new ComposeProject(
+        whole,
+        whole.with("services", active),
+        loader,
+        ServiceSelection.of(active, List.of(), false));
+  }
+
+  /**
+   * Returns the stack with those services of inactive profiles that are deployed already. A deploy
+   * that ignored them would leave them on old images and secrets.
+   *
+   * @param deployed supplies the specs of the stack's services, if they matter
+   */
+  public ComposeProject withDeployed(String stack, Supplier<List<ServiceSpec>> deployed) {
+    Set<String> kept = new HashSet<>(inactiveServices());
+    if (!kept.isEmpty()) {
+      StackNamespace namespace = StackNamespace.named(stack);
+      kept.retainAll(
+          deployed.get().stream()
+              .map(spec -> namespace.descope(spec.getAnnotations().getName()))
+              .toList());
+    }
+    if (kept.isEmpty()) {
+      return this;
+    }
+    ComposeProject result =
+        of(
+            whole,
+            allServices().retain(name -> kept.contains(name) || services().has(name)),
+            loader);
+    kept.forEach(
+        name -> result.warnings.remove(loader.shared().warnings.difference("service " + name)));
+    return result;
+  }
+
+  /** Like the other method, for Java programs. */
+  public static StackSource withDeployed(
+      StackSource source, String stack, Supplier<List<ServiceSpec>> deployed) {
+    return source instanceof ComposeFile file && file.projectName().isEmpty()
+        ? file.contents().withDeployed(stack, deployed).file()
+        : source;
+  }
+
+  ServiceSelection selection() {
+    return selection;
   }
 
   /** Returns the file's directory, or the working directory for standard input. */
@@ -128,7 +184,7 @@ public final class ComposeProject {
   }
 
   Set<String> inactiveServices() {
-    return allServices().retain(name -> !services().has(name)).names();
+    return allServices().retain(name -> !selection.all().contains(name)).names();
   }
 
   /** Returns the warnings about what Docker Compose would read differently. */

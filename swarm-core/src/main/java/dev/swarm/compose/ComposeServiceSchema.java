@@ -148,9 +148,7 @@ final class ComposeServiceSchema {
           .field("restart", TEXT)
           .field("healthcheck", HEALTH)
           .field("logging", new YamlMappingSchema().field("driver", TEXT).field("options", OPTIONS))
-          .field(
-              "dns",
-              ComposeValueSchemas.oneOr(list(ComposeValueSchemas.checked(ContainerSyntax::ip))))
+          .field("dns", ComposeServiceSchema::nameServers)
           .field("dns_search", TEXT_OR_TEXTS)
           .field("dns_opt", TEXTS)
           .field("extra_hosts", ComposeServiceSchema::hosts)
@@ -228,6 +226,17 @@ final class ComposeServiceSchema {
       composeWarnings.unsupported("runtime");
     }
     return name;
+  }
+
+  /** An unset variable names no server. */
+  private static YamlValue nameServers(YamlValue value, ComposeWarnings warnings) {
+    List<YamlValue> given = ((Sequence) TEXT_OR_TEXTS.read(value, warnings)).items();
+    return list(ComposeValueSchemas.checked(ContainerSyntax::ip))
+        .read(
+            new Sequence(
+                value.place(),
+                given.stream().filter(each -> !((Scalar) each).text().isEmpty()).toList()),
+            warnings);
   }
 
   private static YamlValue healthTest(YamlValue yamlValue, ComposeWarnings composeWarnings) {

@@ -25,6 +25,10 @@ final class ComposeWarnings {
     differences.putIfAbsent(subject, warning + "\n");
   }
 
+  String difference(String subject) {
+    return differences.getOrDefault(subject, "");
+  }
+
   List<String> differences() {
     return List.copyOf(differences.values());
   }

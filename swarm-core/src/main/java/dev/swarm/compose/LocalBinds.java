@@ -3,47 +3,91 @@ package dev.swarm.compose;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
 import java.io.File;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Finds the bind sources of a project that are on the client, and names their copies in the swarm.
  */
 final class LocalBinds {
+  /** The name of a single file in its volume. */
+  static final String FILE_IN_VOLUME = "file";
+
   private static final int NAME_LENGTH_MAX = 64;
 
   private final ComposeLoader loader;
   private final StackNamespace stack;
+  private final Path realFolder;
+  private final Map<Path, String> inHome = new HashMap<>();
+  private final Set<Path> files = new HashSet<>();
+  private final Map<Path, String> former = new TreeMap<>();
+  private final Set<String> names = new HashSet<>();
   private final SortedMap<Path, SourcePosition> volumes = new TreeMap<>();
 
-  /** Considers all profiles, so that activating one does not change where data is. */
-  LocalBinds(ComposeProject project, StackNamespace stack) {
+  /**
+   * Considers all profiles, so that activating one does not change where data is.
+   *
+   * @param readOnly the writable files that get no volume
+   * @param existing the names of all volumes, which show whether a missing source is a file
+   */
+  LocalBinds(
+      ComposeProject project, StackNamespace stack, Set<Path> readOnly, Set<String> existing) {
     this.loader = project.loader();
     this.stack = stack;
+    realFolder = real(loader.folder());
+    loader
+        .shared()
+        .relativeBinds
+        .forEach(
+            (path, written) -> {
+              if (written.startsWith("~")) {
+                inHome.put(Path.of(path).normalize(), slashed(Path.of(written).normalize()));
+              }
+            });
     Set<Path> written = new HashSet<>();
     for (Mapping service : project.allServices().children()) {
       for (Mapping mount : service.mappings("volumes")) {
-        source(mount)
-            .filter(path -> Files.isDirectory(path) || !Files.exists(path))
-            .ifPresent(
-                path -> {
-                  volumes.putIfAbsent(path, mount.place());
-                  if (!mount.on("read_only")) {
-                    written.add(path);
-                  }
-                });
+        Path path = source(mount).filter(each -> !readOnly.contains(each)).orElse(null);
+        if (path == null) {
+          continue;
+        }
+        if (Files.isRegularFile(path)
+            || (!Files.exists(path) && existing.contains(fileName(path)))) {
+          files.add(path);
+        } else if (Files.exists(path) && !Files.isDirectory(path)) {
+          continue;
+        }
+        volumes.putIfAbsent(path, mount.place());
+        if (!mount.on("read_only")) {
+          written.add(path);
+        }
       }
     }
-    volumes.keySet().removeIf(path -> written.stream().noneMatch(path::startsWith));
+    volumes.keySet().forEach(path -> former.put(path, volumeName(path)));
+    files.retainAll(written);
+    volumes
+        .keySet()
+        .removeIf(
+            path ->
+                !files.contains(path)
+                    && (Files.isRegularFile(path)
+                        || Stream.iterate(path, Objects::nonNull, Path::getParent)
+                            .noneMatch(written::contains)));
+    volumes.keySet().forEach(path -> names.add(volumeName(path)));
+    former.values().removeIf(name -> names.contains(name) || !existing.contains(name));
   }
 
   /**
@@ -57,6 +101,7 @@ final class LocalBinds {
         .flatMap(
             source ->
                 Optional.of(ComposePathResolver.resolve(loader.folder(), source).normalize())
+                    .map(this::throughLink)
                     .filter(
                         path ->
                             loader.shared().relativeBinds.containsKey(source.text())
@@ -64,7 +109,43 @@ final class LocalBinds {
                                     && loader.folder().getNameCount() > 0)));
   }
 
-  /** Returns the mounted directories that a service can write to. Each becomes a volume. */
+  /** If the project's directory is a link, {@code $(pwd -P)/data} is in it too. */
+  private Path throughLink(Path path) {
+    return path.startsWith(realFolder) && !path.startsWith(loader.folder())
+        ? loader.folder().resolve(realFolder.relativize(path))
+        : path;
+  }
+
+  private static Path real(Path folder) {
+    try {
+      return folder.toRealPath();
+    } catch (IOException e) {
+      return folder;
+    }
+  }
+
+  /** Whether the source is a single file with a volume. */
+  boolean isFile(Path source) {
+    return files.contains(source);
+  }
+
+  /** Returns the read-only sources that still have a volume from when they were writable. */
+  Map<Path, String> formerVolumes() {
+    return former;
+  }
+
+  boolean isSourceVolume(String name) {
+    return names.contains(name);
+  }
+
+  /** Returns the innermost source whose volume has the path. */
+  Optional<Path> volumeOf(Path path) {
+    return volumes.keySet().stream().filter(path::startsWith).reduce((outer, inner) -> inner);
+  }
+
+  /**
+   * Returns the mounted files and directories that a service can write to. Each becomes a volume.
+   */
   Map<Path, SourcePosition> volumes() {
     return volumes;
   }
@@ -77,10 +158,8 @@ final class LocalBinds {
 
   /** Returns the same text wherever the project is checked out. */
   String shown(Path path) {
-    for (var bind : loader.shared().relativeBinds.entrySet()) {
-      if (bind.getValue().startsWith("~") && path.equals(Path.of(bind.getKey()).normalize())) {
-        return slashed(Path.of(bind.getValue()).normalize());
-      }
+    if (inHome.containsKey(path)) {
+      return inHome.get(path);
     }
     String relative = slashed(loader.folder().relativize(path));
     return relative.startsWith("..") ? relative : "./" + relative;
@@ -91,8 +170,8 @@ final class LocalBinds {
   }
 
   /** Deployed projects find their data by this name, so it must never change. */
-  String volumeName(Path directory) {
-    return name("dir-", directory);
+  String volumeName(Path source) {
+    return name(isFile(source) ? "file-" : "dir-", source);
   }
 
   String fileName(Path file) {

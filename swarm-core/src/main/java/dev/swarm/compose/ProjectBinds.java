@@ -2,7 +2,8 @@ package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
-import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.host.tar.LocalTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Replaces a project's local bind mounts with configs, secrets, volumes and image layers. */
@@ -23,42 +23,40 @@ final class ProjectBinds {
   private static final long DIRECTORY_BYTES_MAX = 4 << 20;
 
   /** A source that does not fit in configs, and is added to the service's image. */
-  record Embedded(String service, Path source, String target) {}
+  record Embedded(String service, Path source, String target, SourcePosition position) {}
 
   private final LocalBinds local;
   private final Set<String> notes = new LinkedHashSet<>();
-  private final Set<Path> volumes = new TreeSet<>();
   private final List<Embedded> embedded = new ArrayList<>();
   private Mapping tree;
+  private Mapping translated;
 
-  ProjectBinds(ComposeProject project, StackNamespace stack) {
-    local = new LocalBinds(project, stack);
+  ProjectBinds(ComposeProject project, LocalBinds local) {
+    this.local = local;
     tree = project.tree();
+    translated = tree;
   }
 
   /** Returns the rewritten project. Call it once, before the other methods. */
   Mapping translate() {
-    Mapping services = tree.child("services");
-    for (String name : services.names()) {
-      tree = tree.edit("services", all -> all.edit(name, service -> service.without("volumes")));
-      for (Mapping mount : services.child(name).mappings("volumes")) {
-        try {
-          new Bind(name, services.child(name), mount).translate();
-        } catch (IOException | UncheckedIOException e) {
-          throw mount.place().error(LocalCommands.unreadable(e));
-        }
+    Mapping services = ComposePathResolver.named(tree.child("services"), this::translate);
+    return tree.with("services", services);
+  }
+
+  private Mapping translate(String name, Mapping service) {
+    translated = service.without("volumes");
+    for (Mapping mount : service.mappings("volumes")) {
+      try {
+        new Bind(name, service, mount).translate();
+      } catch (IOException | UncheckedIOException e) {
+        throw mount.place().error(LocalCommands.unreadable(e));
       }
     }
-    return tree;
+    return translated;
   }
 
   LocalBinds local() {
     return local;
-  }
-
-  /** Returns the directories whose volumes the active services mount. */
-  Set<Path> volumes() {
-    return volumes;
   }
 
   List<Embedded> embedded() {
@@ -71,13 +69,12 @@ final class ProjectBinds {
   }
 
   private static int unix(Path file, String attribute, int otherwise) throws IOException {
-    return file.getFileSystem().supportedFileAttributeViews().contains("unix")
-        ? (int) Files.getAttribute(file, "unix:" + attribute)
-        : otherwise;
+    return LocalTree.isUnix(file) ? (int) Files.getAttribute(file, "unix:" + attribute) : otherwise;
   }
 
+  /** Windows has no mode that shows a file to be public. */
   private static boolean isPrivate(Path file) throws IOException {
-    return (unix(file, "mode", 0444) & 04) == 0;
+    return (unix(file, "mode", 0400) & 04) == 0;
   }
 
   private static boolean fits(Path file) throws IOException {
@@ -136,10 +133,6 @@ final class ProjectBinds {
       String source = mount.text("source").orElse("");
       if (type.equals("bind")) {
         notes.add(source + ": a path on the task's node; nothing is sent");
-      } else if (type.equals("volume") && source.isEmpty()) {
-        notes.add(
-            "%s in %s: an anonymous volume, which is new for each task; name it to keep its data"
-                .formatted(target, name));
       }
       boolean creates =
           type.equals("bind")
@@ -158,10 +151,7 @@ final class ProjectBinds {
         note(
             source,
             "sent as read-only %s %s"
-                    .formatted(isPrivate(source) ? "secret" : "config", local.fileName(source))
-                + (mount.on("read_only")
-                    ? ""
-                    : "; if " + name + " writes to the file, mount its directory instead"));
+                .formatted(isPrivate(source) ? "secret" : "config", local.fileName(source)));
         addFile(source, target);
       } else {
         embed(source);
@@ -221,15 +211,8 @@ final class ProjectBinds {
                 "the source does not fit in configs, and another mount would hide it in the image;"
                     + " mount it at another path");
       }
-      embedded.add(new Embedded(name, source, target));
-      note(
-          source,
-          "added to the image of "
-              + name
-              + ", because it does not fit in configs"
-              + (mount.on("read_only")
-                  ? ""
-                  : "; writes are lost with the task, so mount its directory if it is data"));
+      embedded.add(new Embedded(name, source, target, mount.place()));
+      note(source, "added to the image of " + name + ", because it does not fit in configs");
     }
 
     private String below(Path relative) {
@@ -252,13 +235,25 @@ final class ProjectBinds {
     }
 
     private void addVolume(Path source, String at) {
-      volumes.add(source);
-      String key = declare("volumes", local.volumeName(source), empty);
+      // Like a bind mount, the volume hides the image's files.
+      Mapping options = empty.with("nocopy", Scalar.yes(mount.place()));
+      String key =
+          declare(
+              "volumes",
+              local.volumeName(source),
+              local.isFile(source)
+                  ? empty.edit("labels", labels -> labels.with(ProjectLabels.FILE, "true"))
+                  : empty);
       add(
           "volumes",
           mount
               .retain("read_only"::equals)
               .with("type", "volume")
+              .with(
+                  "volume",
+                  local.isFile(source)
+                      ? options.with("subpath", LocalBinds.FILE_IN_VOLUME)
+                      : options)
               .with("source", key)
               .with("target", at));
     }
@@ -301,7 +296,7 @@ final class ProjectBinds {
     }
 
     private void add(String list, Mapping item) {
-      tree = tree.edit("services", all -> all.edit(name, own -> own.plus(list, item)));
+      translated = translated.plus(list, item);
     }
 
     private void note(Path source, String text) {

@@ -1,9 +1,12 @@
 package dev.swarm.compose;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Node;
+import dev.swarm.host.image.ImageSource;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackPlan;
+import dev.swarm.v1.SyncVolumeRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,13 +27,16 @@ public interface ProjectCluster {
   /**
    * Pushes an image of the client's engine under a name, and returns its reference in the swarm.
    */
-  String push(String name, String localImage) throws IOException;
+  String push(String name, ImageSource image) throws IOException;
 
-  /** Whether the user may import volumes. */
-  boolean mayImport() throws IOException;
-
-  void importVolume(String name, String node, InputStream archive) throws IOException;
+  /** Sends the data of a sync, and returns the node's result. */
+  ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException;
 
   /** Shows a line of progress. */
   void report(String line);
+
+  /** Shows a line of a build's output. */
+  default void reportBuild(String line) {
+    report(line);
+  }
 }

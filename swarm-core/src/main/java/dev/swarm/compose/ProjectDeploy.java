@@ -1,42 +1,55 @@
 package dev.swarm.compose;
 
-import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.image.ImageVolumeQuery;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.host.image.ImageSource;
 import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.v1.DeployRequest;
-import dev.swarm.v1.PendingTask;
-import dev.swarm.v1.Prediction;
+import dev.swarm.v1.DeployRequest.ImageInspection;
+import dev.swarm.v1.ImageVolumes;
+import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.RejectedObject;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
-import dev.swarm.v1.TaskChange;
+import dev.swarm.v1.VolumeCopy;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.nio.file.Files;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Prepares the deploy of a project: checks and plans it, then sends its images and directories. */
+/** Prepares the deploy of a project: checks and plans it, then sends its images and files. */
 public final class ProjectDeploy {
   private final ComposeProject project;
   private final StackNamespace stack;
   private final ProjectCluster cluster;
-  private final ProjectTranslator translator;
+  private final DeployRequest header;
+  private final Map<String, ServiceSpec> deployed = new HashMap<>();
+  private final List<Node> nodes;
+  private final WritableFiles files;
+  private final AnonymousVolumes anonymous;
   private final ProjectVolumes volumes;
-  private final DeployRequest request;
-  private final StackPlan plan;
+  private final Set<String> recreated = new HashSet<>();
+  private ProjectTranslator translator;
+
+  /** The stack without its anonymous volumes, which depend on the plan. */
+  private StackSpec base;
+
+  private DeployRequest request = DeployRequest.getDefaultInstance();
+  private StackPlan plan = StackPlan.getDefaultInstance();
 
   /**
    * Plans the deploy, and changes nothing.
@@ -49,17 +62,43 @@ public final class ProjectDeploy {
       DeployRequest header,
       ImageLookups lookups,
       ResolveImage when,
+      ProjectOptions options,
       ProjectCluster cluster)
       throws IOException {
     this.cluster = cluster;
+    this.header = header;
     project = file.contents();
     stack = StackNamespace.named(header.getStack());
-    translator = new ProjectTranslator(project, stack);
-    StackSpec spec = translator.toSpec();
-    volumes = new ProjectVolumes(project, stack, translator.binds(), cluster);
-    request = header.toBuilder().setSpec(withImages(spec, lookups, when)).build();
-    plan = cluster.plan(request);
+    cluster.services().forEach(spec -> deployed.put(spec.getAnnotations().getName(), spec));
+    nodes = cluster.nodes();
+    ListVolumesResponse listing = cluster.volumes();
+    Set<String> existing =
+        listing.getCopiesList().stream().map(VolumeCopy::getName).collect(Collectors.toSet());
+    Set<String> named =
+        project.selection().named().stream().map(stack::scope).collect(Collectors.toSet());
+    recreated.addAll(options.recreate() ? named : Set.of());
+    anonymous = new AnonymousVolumes(stack, deployed, options.renew() ? named : Set.of());
+    files = new WritableFiles(project, stack, deployed, existing, options);
+    translator = new ProjectTranslator(project, stack, files.readOnly(), existing);
+    base = withImages(translator.toSpec(), lookups, when);
+    replan(ImageInspection.PRESENT_IMAGES);
+    if (files.giveUpUnplaced(plan, volume -> nodeFor(volume).isPresent())) {
+      translator = new ProjectTranslator(project, stack, files.readOnly(), existing);
+      base = withImages(translator.toSpec(), lookups, when);
+      replan(ImageInspection.PRESENT_IMAGES);
+    }
+    volumes =
+        new ProjectVolumes(project, stack, translator.binds().local(), listing, deployed.values());
     checkPlan();
+    volumes.plan(base, options, cluster);
+    volumes.created().forEach(this::requireNode);
+    // A program reads a single file when it starts, as it does a config.
+    volumes.edited().stream()
+        .filter(volume -> translator.binds().local().isFile(volume.source()))
+        .forEach(
+            volume ->
+                users(volume).forEach(user -> recreated.add(user.getAnnotations().getName())));
+    replan(ImageInspection.PRESENT_IMAGES);
   }
 
   /** Returns the planned request, in which a built image is the one that is deployed now. */
@@ -73,7 +112,15 @@ public final class ProjectDeploy {
 
   /** Describes what becomes of each mount. */
   public List<String> mountNotes() {
-    return Stream.concat(translator.binds().notes().stream(), volumes.notes().stream()).toList();
+    return Stream.of(translator.binds().notes(), volumes.notes(), anonymous.notes())
+        .flatMap(Collection::stream)
+        .toList();
+  }
+
+  /** Describes only the volumes that are new. */
+  public List<String> newVolumeNotes() {
+    return Stream.concat(volumes.created().stream().map(volumes::note), anonymous.notes().stream())
+        .toList();
   }
 
   /** Also describes the images, whose changes a plan cannot know. */
@@ -89,12 +136,39 @@ public final class ProjectDeploy {
         .toList();
   }
 
+  /** Returns how the project will differ from what Docker Compose does. */
+  public List<String> warnings() {
+    boolean inspected = request.getInspect() == ImageInspection.ALL_IMAGES;
+    return Stream.of(
+            translator.warnings(),
+            files.warnings(),
+            volumes.warnings(),
+            inspected ? anonymous.warnings() : List.<String>of())
+        .flatMap(Collection::stream)
+        .toList();
+  }
+
+  /** Returns a line for each service that says what changes. */
+  public List<String> changes() {
+    return plan.getServicesList().stream()
+        .map(
+            service ->
+                stack.descope(service.getName())
+                    + ": "
+                    + ServiceChanges.describe(
+                        service,
+                        volumes.edited().stream()
+                            .filter(volume -> mounts(service.getAfter(), volume))
+                            .mapToLong(SourceVolume::changedFiles)
+                            .sum()))
+        .toList();
+  }
+
   private String nameOf(ServiceSpec spec) {
     return stack.descope(spec.getAnnotations().getName());
   }
 
   private StackSpec withImages(StackSpec spec, ImageLookups lookups, ResolveImage when) {
-    List<ServiceSpec> deployed = cluster.services();
     Map<String, String> pushed = new HashMap<>();
     translator
         .images()
@@ -107,23 +181,22 @@ public final class ProjectDeploy {
                 spec,
                 pushed.keySet().stream().collect(Collectors.toMap(name -> name, unused -> ""))),
             when,
-            () ->
-                deployed.stream()
-                    .filter(
-                        each ->
-                            !project
-                                .services()
-                                .child(nameOf(each))
-                                .text("pull_policy")
-                                .orElse("")
-                                .equals("always"))
-                    .toList());
-    for (ServiceSpec each : deployed) {
+            () -> deployed.values().stream().filter(this::keepsDigest).toList());
+    for (ServiceSpec each : deployed.values()) {
       String image = each.getTask().getContainer().getImage();
       pushed.computeIfPresent(
           nameOf(each), (key, name) -> image.contains("/" + name + "@") ? image : name);
     }
     return withImages(resolved, pushed);
+  }
+
+  private boolean keepsDigest(ServiceSpec service) {
+    return !service.getAnnotations().containsLabels(ProjectLabels.PULLED)
+        && !project
+            .services()
+            .child(nameOf(service))
+            .text("pull_policy")
+            .equals(Optional.of("always"));
   }
 
   private StackSpec withImages(StackSpec spec, Map<String, String> images) {
@@ -135,6 +208,42 @@ public final class ProjectDeploy {
       }
     }
     return result.build();
+  }
+
+  /**
+   * Completes the request with what the last plan says about the images, and plans it if it is new.
+   */
+  private void replan(ImageInspection inspection) throws IOException {
+    StackSpec.Builder spec = anonymous.keep(base, plan, translator.binds().embedded()).toBuilder();
+    spec.getServicesBuilderList().forEach(service -> adapt(service.getSpecBuilder()));
+    boolean changed = !spec.build().equals(request.getSpec());
+    request = header.toBuilder().setSpec(spec).setInspect(inspection).build();
+    if (changed) {
+      plan = cluster.plan(request);
+    }
+  }
+
+  private void adapt(ServiceSpec.Builder service) {
+    String name = service.getAnnotations().getName();
+    ServiceSpec old = deployed.get(name);
+    if (old == null) {
+      return;
+    }
+    if (recreated.contains(name)) {
+      service.getTaskBuilder().setForceUpdate(old.getTask().getForceUpdate() + 1);
+    }
+    if (files.marked().contains(name)) {
+      service.getAnnotationsBuilder().putLabels(ProjectLabels.READ_ONLY_FILES, "true");
+    }
+    // Earlier versions let the engine fill a directory's volume. That alone restarts no task.
+    for (int i = 0; i < service.getTask().getContainer().getMountsCount(); i++) {
+      Mount.Builder filled = service.getTask().getContainer().getMounts(i).toBuilder();
+      filled.getVolumeOptionsBuilder().clearNocopy();
+      if (translator.binds().local().isSourceVolume(filled.getSource())
+          && old.getTask().getContainer().getMountsList().contains(filled.build())) {
+        service.getTaskBuilder().getContainerBuilder().setMounts(i, filled);
+      }
+    }
   }
 
   private void checkPlan() {
@@ -169,164 +278,140 @@ public final class ProjectDeploy {
     }
   }
 
-  /** Builds and pushes the images, fills the new volumes, and returns the request to deploy. */
+  /** Builds the images on the client, and returns their local names by service. */
+  public static Map<String, String> build(ComposeFile file, ProjectCluster cluster)
+      throws IOException {
+    StackNamespace stack = StackNamespace.named(file.projectName().orElseThrow());
+    return new ProjectTranslator(file.contents(), stack)
+        .build(cluster, cluster.nodes(), cluster.services());
+  }
+
+  /** Builds and pushes the images, sends the files, and returns the request to deploy. */
   public DeployRequest prepare() throws IOException {
-    LocalBinds local = translator.binds().local();
-    ProjectImages images = translator.images();
-    volumes.seeds().forEach(directory -> checkSeed(directory, local));
-    List<Node> nodes = cluster.nodes();
-    Map<String, String> built = new LinkedHashMap<>();
-    for (String name : images.services()) {
-      String platform = platformFor(name, nodes);
-      cluster.report("Building the image of " + name);
-      built.put(name, images.build(name, platform, local, cluster::report));
-    }
-    built.keySet().retainAll(project.serviceNames());
+    volumes.created().forEach(volumes::requireUnused);
+    Map<String, String> built = translator.build(cluster, nodes, deployed.values());
+    built.keySet().retainAll(project.selection().all());
     for (var image : built.entrySet()) {
-      image.setValue(cluster.push(images.pushedName(image.getKey()), image.getValue()));
+      String name = image.getKey();
+      image.setValue(
+          cluster.push(
+              translator.images().pushedName(name),
+              ImageSource.docker(image.getValue())
+                  .preferring(translator.platformFor(name, nodes, deployed.values()))));
     }
-    DeployRequest complete =
-        request.toBuilder().setSpec(withImages(request.getSpec(), built)).build();
-    // The images' platforms can change where the tasks run.
-    StackPlan placed = built.isEmpty() || volumes.seeds().isEmpty() ? plan : cluster.plan(complete);
-    for (Path directory : volumes.seeds()) {
-      String node = nodeFor(directory, placed);
-      cluster.report(
-          "Copying %s to volume %s on %s"
-              .formatted(local.shown(directory), local.volumeName(directory), node));
-      try (InputStream archive = LocalCommands.archive(directory, local.volumesBelow(directory))) {
-        cluster.importVolume(local.volumeName(directory), node, archive);
+    base = withImages(base, built);
+    pull();
+    for (SourceVolume volume : volumes.created()) {
+      Optional<String> node = requireNode(volume);
+      if (node.isPresent()) {
+        cluster.report("Creating volume %s on %s".formatted(volume.name(), node.get()));
+        volume.create(node.get());
       }
     }
-    return complete;
+    for (SourceVolume volume : volumes.existing()) {
+      volume.sendEdits();
+    }
+    return request.toBuilder().clearInspect().build();
   }
 
-  /** A copy of a running database would be corrupt, and is never repeated. */
-  private void checkSeed(Path directory, LocalBinds local) {
-    var unused = nodeFor(directory, plan);
-    List<String> lines = new ArrayList<>();
-    try {
-      LocalCommands.docker(
-          List.of("ps", "--no-trunc", "--format={{.Names}},{{.Mounts}},"), Map.of(), lines::add);
-    } catch (IOException e) {
-      return; // without an engine, no container uses the directory
+  /** Waits until a node has each service's image, and adds the image's volumes to the request. */
+  public void pull() throws IOException {
+    StackSpec planned = request.getSpec();
+    replan(ImageInspection.ALL_IMAGES);
+    if (planned.equals(request.getSpec()) && !inState(ImageVolumes.State.UNKNOWN).isEmpty()) {
+      plan = cluster.plan(request);
     }
-    for (String line : lines) {
-      if (line.contains("," + directory + ",") || line.contains(",/host_mnt" + directory + ",")) {
-        throw volumes
-            .position(directory)
+    for (Set<String> announced = new HashSet<>();
+        !inState(ImageVolumes.State.PULLING).isEmpty(); ) {
+      inState(ImageVolumes.State.PULLING).stream()
+          .map(service -> stack.descope(service.getName()))
+          .filter(announced::add)
+          .forEach(name -> cluster.report("Pulling the image of " + name));
+      plan = cluster.plan(request);
+    }
+    for (StackPlan.Service service : inState(ImageVolumes.State.UNAVAILABLE)) {
+      // Other nodes may still have the image that the service runs now.
+      if (!imageOf(service.getAfter()).equals(imageOf(service.getBefore()))) {
+        throw project
+            .services()
+            .child(stack.descope(service.getName()))
+            .at("image")
             .error(
-                "cannot copy %s while container %s on this machine uses it; stop the container first"
-                    .formatted(local.shown(directory), line.substring(0, line.indexOf(','))));
+                service.getImageVolumes().getMessage()
+                    + ". To push the image from this machine, set \"pull_policy: never\"");
       }
     }
+    replan(ImageInspection.ALL_IMAGES);
+    checkPlan();
   }
 
-  /** Returns the node that the managers chose for a directory's volume. */
-  private String nodeFor(Path directory, StackPlan placed) {
-    String volume = translator.binds().local().volumeName(directory);
-    List<ServiceSpec> users =
-        specs()
-            .filter(
-                spec ->
-                    spec.getTask().getContainer().getMountsList().stream()
-                        .anyMatch(mount -> mount.getSource().equals(volume)))
-            .toList();
-    if (users.stream().anyMatch(spec -> ServiceMode.parse(spec).isGlobal())) {
-      throw volumes
-          .position(directory)
-          .error(
-              "a global service cannot share a writable directory between nodes; add \":ro\", or"
-                  + " use a named volume");
-    }
-    List<String> names = users.stream().map(spec -> spec.getAnnotations().getName()).toList();
-    StackPlan.Volume planned =
-        placed.getVolumesList().stream()
-            .filter(each -> each.getName().equals(volume))
-            .findFirst()
-            .orElse(StackPlan.Volume.getDefaultInstance());
-    if (!planned.getImportNode().isEmpty()) {
-      return planned.getImportNode();
-    }
-    Optional<String> obstacle =
-        Optional.of(planned.getImportObstacle()).filter(text -> !text.isEmpty());
-    return (obstacle.isEmpty() ? guessNode(users, names, placed) : Optional.<String>empty())
-        .orElseThrow(
-            () ->
-                volumes
-                    .position(directory)
-                    .error(
-                        "cannot choose a node for volume %s: %s; change the placement or resources of %s"
-                            .formatted(
-                                volume,
-                                obstacle.orElse("no node is eligible"),
-                                String.join(", ", names))));
+  private static String imageOf(ServiceSpec service) {
+    return service.getTask().getContainer().getImage();
   }
 
-  /** Older managers choose no node, and predict none for a service without tasks. */
-  private Optional<String> guessNode(
-      List<ServiceSpec> users, List<String> names, StackPlan placed) {
-    Prediction prediction = placed.getPrediction();
-    boolean pending =
-        prediction.getPendingList().stream().map(PendingTask::getService).anyMatch(names::contains);
-    return prediction.getChangesList().stream()
-        .filter(change -> names.contains(change.getService()))
-        .map(TaskChange::getToNode)
-        .filter(node -> !node.isEmpty())
-        .findFirst()
-        .or(
-            () ->
-                pending
-                    ? Optional.empty()
-                    : eligible(users, cluster.nodes()).map(Node::name).findFirst());
-  }
-
-  private Stream<ServiceSpec> specs() {
-    return request.getSpec().getServicesList().stream().map(StackService::getSpec);
-  }
-
-  /** Prefers the platform of the deployed image, then that of most nodes. */
-  private String platformFor(String name, List<Node> nodes) {
-    Map<String, Long> counts =
-        eligible(specs().filter(spec -> nameOf(spec).equals(name)).toList(), nodes)
-            .collect(
-                Collectors.groupingBy(
-                    ProjectImages::platformOf, TreeMap::new, Collectors.counting()));
+  private List<StackPlan.Service> inState(ImageVolumes.State state) {
     return plan.getServicesList().stream()
-        .filter(service -> service.getName().equals(stack.scope(name)))
-        .flatMap(
-            service -> service.getBefore().getTask().getPlacement().getPlatformsList().stream())
-        .map(platform -> "linux/" + platform.getArchitecture())
-        .filter(counts::containsKey)
-        .findFirst()
-        .or(
-            () ->
-                counts.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey))
-        .orElseThrow(
-            () ->
-                project
-                    .services()
-                    .at(name)
-                    .error(
-                        "no available node meets the service's platform and constraints; change"
-                            + " them, or add a node"));
+        .filter(
+            service -> service.hasImageVolumes() && service.getImageVolumes().getState() == state)
+        .toList();
   }
 
-  private static Stream<Node> eligible(List<ServiceSpec> services, List<Node> nodes) {
-    try {
-      List<Constraint> constraints =
-          Constraint.parseAll(
-              services.stream()
-                  .flatMap(spec -> spec.getTask().getPlacement().getConstraintsList().stream())
-                  .toList());
-      return nodes.stream()
-          .filter(
-              node ->
-                  node.isReady()
-                      && node.isActive()
-                      && constraints.stream().allMatch(each -> each.matches(node)));
-    } catch (Constraint.MalformedConstraintException e) {
-      throw new IllegalStateException("the plan accepted a malformed constraint", e);
+  private static boolean mounts(ServiceSpec service, SourceVolume volume) {
+    return service.getTask().getContainer().getMountsList().stream()
+        .anyMatch(mount -> mount.getSource().equals(volume.name()));
+  }
+
+  private List<ServiceSpec> users(SourceVolume volume) {
+    return base.getServicesList().stream()
+        .map(StackService::getSpec)
+        .filter(spec -> mounts(spec, volume))
+        .toList();
+  }
+
+  private StackPlan.Volume planned(String volume) {
+    return plan.getVolumesList().stream()
+        .filter(each -> each.getName().equals(volume))
+        .findFirst()
+        .orElse(StackPlan.Volume.getDefaultInstance());
+  }
+
+  /**
+   * Returns the node that the managers chose for a new volume, if they and the node can fill it.
+   */
+  private Optional<String> nodeFor(String volume) {
+    return nodes.stream()
+        .filter(node -> node.name().equals(planned(volume).getImportNode()))
+        .filter(ImageVolumeQuery::keepsVolumes)
+        .filter(
+            node -> plan.getServicesList().stream().anyMatch(StackPlan.Service::hasImageVolumes))
+        .map(Node::name)
+        .findFirst();
+  }
+
+  /** Returns no node if the tasks may create the volume, because its source is missing. */
+  private Optional<String> requireNode(SourceVolume volume) {
+    List<ServiceSpec> users = users(volume);
+    boolean global = users.stream().anyMatch(spec -> ServiceMode.parse(spec).isGlobal());
+    Optional<String> node = global ? Optional.empty() : nodeFor(volume.name());
+    if (node.isPresent() || Files.notExists(volume.source())) {
+      return node;
     }
+    String obstacle = planned(volume.name()).getImportObstacle();
+    if (global) {
+      throw volume.error(
+          "a global service cannot share a writable directory between nodes; add \":ro\", or"
+              + " use a named volume");
+    }
+    throw volume.error(
+        obstacle.isEmpty()
+            ? "cannot fill volume %s: the managers or its node run Docker Engine or an older version of Swarm; upgrade them"
+                .formatted(volume.name())
+            : "cannot choose a node for volume %s: %s; change the placement or resources of %s"
+                .formatted(
+                    volume.name(),
+                    obstacle,
+                    users.stream()
+                        .map(spec -> spec.getAnnotations().getName())
+                        .collect(Collectors.joining(", "))));
   }
 }

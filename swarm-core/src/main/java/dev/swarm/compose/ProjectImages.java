@@ -4,12 +4,15 @@ import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.model.Node;
+import dev.swarm.host.tar.Entry;
+import dev.swarm.host.tar.LocalTree;
+import dev.swarm.host.tar.TarEncoder;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,14 +23,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** Decides which images of a project come from the client, and builds them. */
-record ProjectImages(
-    ComposeProject project, StackNamespace stack, List<ProjectBinds.Embedded> embedded) {
+final class ProjectImages {
   private static final Map<String, String> NODE_ARCHITECTURES =
       Map.of("amd64", "x86_64", "arm64", "aarch64");
   private static final String SERVICE_CONTEXT = "service:";
+
+  /** Cleared for a build that needs a local image, which only the engine's own builder sees. */
+  private static final String BUILDER = "BUILDX_BUILDER";
+
+  private final ComposeProject project;
+  private final StackNamespace stack;
+  private final List<ProjectBinds.Embedded> embedded;
+  private final Map<String, String> builders = new HashMap<>();
+  private Optional<Boolean> hasBuildx = Optional.empty();
+
+  ProjectImages(
+      ComposeProject project, StackNamespace stack, List<ProjectBinds.Embedded> embedded) {
+    this.project = project;
+    this.stack = stack;
+    this.embedded = embedded;
+    project.serviceNames().stream()
+        .filter(name -> service(name).has("build"))
+        .forEach(name -> builders.putIfAbsent(localName(name), name));
+  }
 
   /** Returns the architecture that nodes of a platform such as {@code linux/arm64} report. */
   static Optional<String> nodeArchitecture(String platform) {
@@ -52,7 +72,7 @@ record ProjectImages(
   List<String> services() {
     Set<String> ordered = new LinkedHashSet<>();
     Set<String> seen = new HashSet<>();
-    project.serviceNames().stream()
+    project.selection().all().stream()
         .filter(this::isPushed)
         .forEach(name -> visit(name, seen, ordered));
     return List.copyOf(ordered);
@@ -93,9 +113,9 @@ record ProjectImages(
 
   /** A service without {@code build:} can name the image that another service builds. */
   private Optional<String> builderOf(String name) {
-    return Stream.concat(Stream.of(name), project.serviceNames().stream())
-        .filter(other -> service(other).has("build") && localName(other).equals(localName(name)))
-        .findFirst();
+    return service(name).has("build")
+        ? Optional.of(name)
+        : Optional.ofNullable(builders.get(localName(name)));
   }
 
   private String localName(String name) {
@@ -113,47 +133,61 @@ record ProjectImages(
   }
 
   /** Builds a service's image, and returns its name in the client's engine. */
-  String build(String name, String nodePlatform, LocalBinds binds, Consumer<String> output)
-      throws IOException {
+  String build(String name, String nodePlatform, LocalBinds binds, Consumer<String> output) {
     Mapping service = service(name);
-    String platform = "--platform=" + service.text("platform").orElse(nodePlatform);
-    Path scratch = Files.createTempDirectory("swarm-build");
+    String platform = "--platform=" + nodePlatform;
     try {
       if (service.has("build")) {
         Map<String, String> variables = new HashMap<>();
-        LocalCommands.docker(arguments(name, platform, scratch, variables), variables, output);
+        byte[] inline =
+            service
+                .child("build")
+                .text("dockerfile_inline")
+                .orElse("")
+                .getBytes(StandardCharsets.UTF_8);
+        // A docker from a snap cannot read this process's temporary files.
+        LocalCommands.docker(
+            loading(arguments(name, platform, variables)),
+            variables,
+            in -> in.write(inline),
+            output);
       }
       if (embeddedIn(name).isEmpty()) {
         return localName(name);
       }
       String image = pushedName(name) + "-files";
-      writeContext(name, binds, scratch);
       LocalCommands.docker(
-          List.of("build", platform, "--tag=" + image, scratch.toString()), Map.of(), output);
+          loading(List.of("build", platform, "--tag=" + image, "-")),
+          Map.of(BUILDER, ""),
+          in -> writeContext(name, binds, in),
+          output);
       return image;
     } catch (IOException e) {
       throw service.at("build").error("cannot build the image: " + e.getMessage());
-    } finally {
-      try (Stream<Path> files = Files.list(scratch)) {
-        for (Path file : files.toList()) {
-          Files.delete(file);
-        }
-      }
-      Files.delete(scratch);
     }
   }
 
+  /** Other builders than the engine's keep the image to themselves. The classic one has no flag. */
+  private List<String> loading(List<String> arguments) throws IOException {
+    if (hasBuildx.isEmpty()) {
+      List<String> help = new ArrayList<>();
+      LocalCommands.docker(List.of("build", "--help"), help::add);
+      hasBuildx = Optional.of(help.stream().anyMatch(line -> line.strip().startsWith("--load")));
+    }
+    List<String> words = new ArrayList<>(arguments);
+    if (hasBuildx.get()) {
+      words.add(1, "--load");
+    }
+    return words;
+  }
+
   /** Returns the arguments of {@code docker}, and adds the build's secrets to {@code variables}. */
-  List<String> arguments(String name, String platform, Path scratch, Map<String, String> variables)
-      throws IOException {
+  List<String> arguments(String name, String platform, Map<String, String> variables) {
     Mapping build = service(name).child("build");
     String context = build.text("context").orElseThrow();
     List<String> words = new ArrayList<>(List.of("build", platform, "--tag=" + localName(name)));
     if (build.has("dockerfile_inline")) {
-      words.add(
-          "--file="
-              + Files.writeString(
-                  scratch.resolve("inline"), build.text("dockerfile_inline").orElseThrow()));
+      words.add("--file=-");
     } else {
       build
           .text("dockerfile")
@@ -189,6 +223,10 @@ record ProjectImages(
         default -> {}
       }
     }
+    if (build.map("additional_contexts").values().stream()
+        .anyMatch(each -> each.startsWith(SERVICE_CONTEXT))) {
+      variables.put(BUILDER, "");
+    }
     words.add(context);
     return words;
   }
@@ -214,8 +252,8 @@ record ProjectImages(
     variables.put(
         variable,
         secret
-            .text("environment")
-            .map(project.variables()::get)
+            .scalar("environment")
+            .map(name -> project.loader().variablesAt(name.place()).get(name.text()))
             .orElseThrow(
                 () ->
                     reference
@@ -226,24 +264,46 @@ record ProjectImages(
     return id + ",env=" + variable;
   }
 
-  private void writeContext(String name, LocalBinds binds, Path scratch) throws IOException {
-    List<String> lines = new ArrayList<>(List.of("FROM " + localName(name)));
-    for (ProjectBinds.Embedded each : embeddedIn(name)) {
-      Path copy = scratch.resolve("part" + lines.size());
-      boolean directory = Files.isDirectory(each.source());
-      if (directory) {
-        try (InputStream archive =
-            LocalCommands.archive(each.source(), binds.volumesBelow(each.source()))) {
-          Files.copy(archive, copy);
-        }
-      } else {
-        Files.copy(each.source(), copy, StandardCopyOption.COPY_ATTRIBUTES);
-      }
+  private void writeContext(String name, LocalBinds binds, OutputStream out) throws IOException {
+    TarEncoder tar = new TarEncoder(out, false);
+    StringBuilder lines = new StringBuilder("FROM " + localName(name));
+    List<ProjectBinds.Embedded> parts = embeddedIn(name);
+    for (int i = 0; i < parts.size(); i++) {
+      Path source = parts.get(i).source();
       // ADD extracts an archive, and keeps its owners and links.
-      lines.add(
-          (directory ? "ADD [\"%s\", \"%s/\"]" : "COPY [\"%s\", \"%s\"]")
-              .formatted(copy.getFileName(), each.target()));
+      lines.append(
+          (Files.isDirectory(source)
+                  ? "\nADD [\"part%d\", \"%s/\"]"
+                  : "\nCOPY [\"part%d\", \"%s\"]")
+              .formatted(i, parts.get(i).target().replaceAll("[\"\\\\]", "\\\\$0")));
     }
-    Files.write(scratch.resolve("Dockerfile"), lines);
+    byte[] dockerfile = lines.toString().getBytes(StandardCharsets.UTF_8);
+    // Docker recognizes an archive only if its first member has no pax header.
+    tar.add(Entry.of("Dockerfile", Entry.Kind.FILE, dockerfile.length), dockerfile);
+    for (int i = 0; i < parts.size(); i++) {
+      Path source = parts.get(i).source();
+      if (Files.isDirectory(source)) {
+        addArchive("part" + i, source, binds.volumesBelow(source), tar);
+      } else {
+        LocalTree.archive(source, "part" + i, List.of(), tar);
+      }
+    }
+    tar.finish();
+  }
+
+  /** An archive's size precedes it in the context, so it goes through a file. */
+  private static void addArchive(
+      String name, Path directory, List<Path> emptied, TarEncoder context) throws IOException {
+    Path file = Files.createTempFile("swarm-layer", ".tar");
+    try {
+      try (OutputStream out = Files.newOutputStream(file)) {
+        TarEncoder tar = new TarEncoder(out, false);
+        LocalTree.archive(directory, "", emptied, tar);
+        tar.finish();
+      }
+      LocalTree.archive(file, name, List.of(), context);
+    } finally {
+      Files.delete(file);
+    }
   }
 }

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,6 +39,9 @@ public final class ProjectReader {
   private final List<Path> envFiles = new ArrayList<>();
   private final List<String> profiles = new ArrayList<>();
   private Optional<Path> directory = Optional.empty();
+  private final List<String> services = new ArrayList<>();
+  private final Map<String, Integer> scales = new HashMap<>();
+  private boolean withDependencies = true;
   private String name = "";
   private Map<String, String> variables = System.getenv();
   private InputStream in = InputStream.nullInputStream();
@@ -72,6 +76,32 @@ public final class ProjectReader {
   public ProjectReader profile(String profile) {
     Arguments.notNull("profile", profile);
     profiles.add(profile);
+    return this;
+  }
+
+  /**
+   * Selects a service with its dependencies, and activates its profile. A deploy leaves the others
+   * alone.
+   */
+  public ProjectReader service(String service) {
+    Arguments.notNull("service", service);
+    services.add(service);
+    return this;
+  }
+
+  /** Selects only the named services. */
+  public ProjectReader withoutDependencies() {
+    withDependencies = false;
+    return this;
+  }
+
+  /** Overrides a service's number of replicas. */
+  public ProjectReader scale(String service, int replicas) {
+    Arguments.notNull("service", service);
+    if (replicas < 0) {
+      throw new IllegalArgumentException("the number of replicas must not be negative");
+    }
+    scales.put(service, replicas);
     return this;
   }
 
@@ -118,11 +148,36 @@ public final class ProjectReader {
     ComposeLoader loader = new ComposeLoader(shared, folder, Map.copyOf(all));
     Mapping whole = loader.load(found).without("version").with("name", project);
     shared.warnings.handled(ProjectLimits.keys());
+    List<String> active = new ArrayList<>(ComposeProfiles.of(profiles, all).active());
+    for (String service : services) {
+      active.addAll(ComposeProfiles.namesOf(declared(whole, service)));
+    }
+    for (var scale : scales.entrySet()) {
+      Mapping service = declared(whole, scale.getKey());
+      Mapping scaled =
+          service.edit(
+              "deploy",
+              deploy ->
+                  deploy.with(
+                      "replicas", YamlValue.Scalar.integer(service.place(), scale.getValue())));
+      whole = whole.edit("services", each -> each.with(scale.getKey(), scaled));
+    }
+    Mapping tree = ProjectNormalizer.normalize(whole, new ComposeProfiles(active), loader);
     return new ComposeProject(
             whole,
-            ProjectNormalizer.normalize(whole, ComposeProfiles.of(profiles, all), loader),
-            loader)
+            tree,
+            loader,
+            ServiceSelection.of(tree.child("services"), services, withDependencies))
         .file();
+  }
+
+  private static Mapping declared(Mapping whole, String service) {
+    if (!whole.child("services").has(service)) {
+      throw new ComposeError(
+          "no such service: %s; the project has %s"
+              .formatted(service, String.join(", ", whole.child("services").names())));
+    }
+    return whole.child("services").child(service);
   }
 
   private Path folder(List<String> given) {

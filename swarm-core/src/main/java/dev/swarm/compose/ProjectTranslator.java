@@ -4,6 +4,9 @@ import com.google.protobuf.Int64Value;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.Storage;
@@ -16,8 +19,16 @@ import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ResourceRequirements;
 import docker.swarmkit.v1.ServiceSpec;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,19 +46,32 @@ final class ProjectTranslator {
   private final ProjectBinds binds;
   private final ProjectImages images;
   private final Mapping tree;
+  private final Set<String> awaited = new HashSet<>();
+  private final Map<String, Set<String>> linkAliases = new HashMap<>();
 
   ProjectTranslator(ComposeProject project, StackNamespace stack) {
+    this(
+        project,
+        stack,
+        new WritableFiles(project, stack, Map.of(), Set.of(), ProjectOptions.DEFAULTS).readOnly(),
+        Set.of());
+  }
+
+  /** The last arguments are those of {@link LocalBinds}. */
+  ProjectTranslator(
+      ComposeProject project, StackNamespace stack, Set<Path> readOnly, Set<String> existing) {
     this.project = project;
     this.stack = stack;
     ProjectLimits.check(project.tree());
-    binds = new ProjectBinds(project, stack);
+    binds = new ProjectBinds(project, new LocalBinds(project, stack, readOnly, existing));
     Mapping bound = binds.translate();
     images = new ProjectImages(project, stack, binds.embedded());
-    Mapping services = bound.child("services");
-    for (String name : services.names()) {
-      Mapping service = images.named(name, services.child(name));
-      services = services.with(name, networks(name, restart(name, resources(container(service)))));
-    }
+    project.allServices().children().forEach(this::findReferences);
+    Mapping services =
+        ComposePathResolver.named(
+            bound.child("services"),
+            (name, given) ->
+                networks(name, restart(name, resources(container(images.named(name, given))))));
     // A secret that only a build uses stays on the client.
     Set<String> mounted =
         services.children().stream()
@@ -63,6 +87,75 @@ final class ProjectTranslator {
         ComposePathResolver.each(
                 bound.with("services", services), "networks", ProjectTranslator::overlay)
             .edit("networks", all -> all.with(HOST_NETWORK, host));
+  }
+
+  private void findReferences(Mapping service) {
+    Mapping dependencies = service.child("depends_on");
+    dependencies.names().stream()
+        .filter(
+            name ->
+                dependencies
+                    .child(name)
+                    .text("condition")
+                    .equals(Optional.of("service_completed_successfully")))
+        .forEach(awaited::add);
+    service.texts("links").stream()
+        .map(link -> link.split(":", 2))
+        .filter(link -> link.length == 2)
+        .forEach(link -> linkAliases.computeIfAbsent(link[0], key -> new HashSet<>()).add(link[1]));
+  }
+
+  /** Returns how the services differ from what Docker Compose does. */
+  List<String> warnings() {
+    return project.selection().all().stream()
+        .filter(name -> readsOneEngine(project.services().child(name)))
+        .map(
+            name ->
+                "%s: the Docker socket shows only the containers of the task's own node. For Traefik, use --providers.swarm instead of --providers.docker, move the services' routing labels to deploy.labels, and give %s the deploy label %s=%s."
+                    .formatted(name, name, ReadOnlySocket.LABEL, ReadOnlySocket.VALUE))
+        .toList();
+  }
+
+  private static boolean readsOneEngine(Mapping service) {
+    return service.mappings("volumes").stream()
+            .anyMatch(mount -> mount.text("source").orElse("").endsWith("/docker.sock"))
+        && !service.child("deploy").child("labels").has(ReadOnlySocket.LABEL)
+        && service.texts("command").stream()
+            .noneMatch(word -> word.matches("(?i).*(providers\\.swarm|swarmmode).*"));
+  }
+
+  /** Builds the images that come from the client, and returns their local names by service. */
+  Map<String, String> build(
+      ProjectCluster cluster, List<Node> nodes, Collection<ServiceSpec> deployed)
+      throws IOException {
+    Map<String, String> built = new LinkedHashMap<>();
+    for (String name : images.services()) {
+      String platform = platformFor(name, nodes, deployed);
+      cluster.report("Building the image of " + name);
+      built.put(name, images.build(name, platform, binds.local(), cluster::reportBuild));
+    }
+    return built;
+  }
+
+  String platformFor(String name, List<Node> nodes, Collection<ServiceSpec> deployed) {
+    ServiceSpec.Builder wanted = ServiceSpec.newBuilder();
+    ComposeDeployConverter.convert(tree.child("services").child(name), wanted);
+    return ProjectPlatforms.of(
+            wanted.build(),
+            deployed.stream()
+                .filter(spec -> spec.getAnnotations().getName().equals(stack.scope(name)))
+                .findFirst()
+                .orElse(ServiceSpec.getDefaultInstance()),
+            nodes)
+        .map(platform -> project.allServices().child(name).text("platform").orElse(platform))
+        .orElseThrow(
+            () ->
+                project
+                    .services()
+                    .at(name)
+                    .error(
+                        "no available node meets the service's platform and constraints; change"
+                            + " them, or add a node"));
   }
 
   ProjectBinds binds() {
@@ -85,6 +178,7 @@ final class ProjectTranslator {
     for (StackService.Builder service : spec.getServicesBuilderList()) {
       service.getAfterBuilderList().forEach(this::awaitDnsName);
       ServiceSpec.Builder own = service.setStartExited(true).getSpecBuilder();
+      label(own);
       if (own.getTask().hasContainer()) {
         keepWithData(own, perNode);
         swap(
@@ -92,7 +186,7 @@ final class ProjectTranslator {
             own.getTaskBuilder().getResourcesBuilder());
       }
     }
-    return spec.build();
+    return project.selection().applyTo(spec, stack).build();
   }
 
   /**
@@ -103,6 +197,21 @@ final class ProjectTranslator {
         tree.child("services").child(stack.descope(dependency.getService())).child("deploy");
     if (dependency.getGoal() == Goal.STARTED && !deploy.text("mode").orElse("").endsWith("job")) {
       dependency.setGoal(Goal.CONVERGED);
+    }
+  }
+
+  /**
+   * Docker Compose never stops an unhealthy container. A swarm's setting for failures asks for the
+   * swarm's behavior, and an unlimited restart policy makes that safe.
+   */
+  private void label(ServiceSpec.Builder service) {
+    Mapping given = project.services().child(stack.descope(service.getAnnotations().getName()));
+    Mapping deploy = given.child("deploy");
+    service.getAnnotationsBuilder().putLabels(ProjectLabels.PROJECT, stack.name());
+    if (given.text("restart").orElse("").matches("|no|on-failure:[1-9].*")
+        && !deploy.has("restart_policy")
+        && !deploy.child("update_config").has("failure_action")) {
+      service.getAnnotationsBuilder().putLabels(ProjectLabels.KEEP_UNHEALTHY, "true");
     }
   }
 
@@ -224,18 +333,11 @@ final class ProjectTranslator {
       deploy = deploy.edit("restart_policy", policy -> policy.with("condition", "none"));
     }
     // A rollback leaves a job alone, so it does not run an old migration.
-    boolean awaited =
-        project.allServices().children().stream()
-            .anyMatch(
-                other ->
-                    other
-                        .child("depends_on")
-                        .child(name)
-                        .text("condition")
-                        .orElse("")
-                        .equals("service_completed_successfully"));
     return service.with(
-        "deploy", awaited && !deploy.has("mode") ? deploy.with("mode", "replicated-job") : deploy);
+        "deploy",
+        awaited.contains(name) && !deploy.has("mode")
+            ? deploy.with("mode", "replicated-job")
+            : deploy);
   }
 
   private Mapping networks(String name, Mapping service) {
@@ -249,10 +351,7 @@ final class ProjectTranslator {
     Set<String> aliases = new TreeSet<>();
     service.text("container_name").ifPresent(aliases::add);
     service.text("hostname").ifPresent(aliases::add);
-    project.allServices().children().stream()
-        .flatMap(other -> other.texts("links").stream())
-        .filter(link -> link.startsWith(name + ":"))
-        .forEach(link -> aliases.add(link.substring(name.length() + 1)));
+    aliases.addAll(linkAliases.getOrDefault(name, Set.of()));
     aliases.removeIf(alias -> alias.equals(name) || !alias.matches("[\\w.-]+"));
     Mapping result =
         service.has("network_mode")

@@ -5,62 +5,122 @@ import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.ComposeContainer;
 import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.StackSpec;
 import dev.swarm.v1.VolumeCopy;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.AccessMode;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.LongSummaryStatistics;
-import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Decides which volumes of a project get a local directory's files, and rejects a deploy that would
- * miss data.
- */
+/** Plans the volumes of a project's writable sources, and rejects a deploy that would miss data. */
 final class ProjectVolumes {
   private final ComposeProject project;
   private final StackNamespace stack;
   private final LocalBinds local;
   private final ListVolumesResponse listing;
   private final List<String> notes = new ArrayList<>();
-  private final List<Path> seeds = new ArrayList<>();
+  private final List<SourceVolume> created = new ArrayList<>();
+  private final List<SourceVolume> existing = new ArrayList<>();
 
   ProjectVolumes(
-      ComposeProject project, StackNamespace stack, ProjectBinds binds, ProjectCluster cluster)
-      throws IOException {
+      ComposeProject project,
+      StackNamespace stack,
+      LocalBinds local,
+      ListVolumesResponse listing,
+      Collection<ServiceSpec> deployed) {
     this.project = project;
     this.stack = stack;
-    local = binds.local();
-    listing = cluster.volumes();
-    notes.addAll(listing.getWarningsList());
+    this.local = local;
+    this.listing = listing;
     listing.getComposeContainersList().stream()
         .sorted(Comparator.comparing(ComposeContainer::getRunning).reversed())
         .forEach(this::checkContainer);
-    cluster.services().forEach(this::checkDeployed);
+    deployed.forEach(this::checkDeployed);
     project.tree().child("volumes").names().forEach(this::checkNamed);
-    for (Path directory : binds.volumes()) {
-      notes.add(
-          "%s: volume %s, %s"
-              .formatted(
-                  local.shown(directory), local.volumeName(directory), decide(directory, cluster)));
+  }
+
+  /** Compares the sources that the stack mounts with their volumes. */
+  void plan(StackSpec spec, ProjectOptions options, ProjectCluster cluster) throws IOException {
+    Set<String> mounted =
+        spec.getServicesList().stream()
+            .flatMap(service -> service.getSpec().getTask().getContainer().getMountsList().stream())
+            .map(Mount::getSource)
+            .collect(Collectors.toSet());
+    for (Path path : Stream.concat(options.send().stream(), options.skip().stream()).toList()) {
+      if (local.volumeOf(path).map(local::volumeName).filter(mounted::contains).isEmpty()) {
+        throw new ComposeError(
+            "cannot send or skip %s: it is not in a writable bind mount of the services"
+                .formatted(local.shown(path)));
+      }
     }
+    for (Path source : local.volumes().keySet()) {
+      if (!mounted.contains(local.volumeName(source))) {
+        continue;
+      }
+      SourceVolume volume = new SourceVolume(source, local, options, cluster);
+      if (isNew(source)) {
+        checkNested(volume, options);
+        volume.planCreation();
+        created.add(volume);
+      } else {
+        volume.planEdits();
+        existing.add(volume);
+      }
+      notes.add(note(volume));
+    }
+  }
+
+  String note(SourceVolume volume) {
+    List<String> nodes = nodesWith(volume.name());
+    return "%s: volume %s, %s"
+        .formatted(
+            local.shown(volume.source()),
+            volume.name(),
+            nodes.isEmpty()
+                ? volume.note()
+                : "exists on "
+                    + String.join(", ", nodes)
+                    + (volume.note().isEmpty() ? "" : "; " + volume.note()));
   }
 
   List<String> notes() {
     return notes;
   }
 
-  /** Returns the directories to import. */
-  List<Path> seeds() {
-    return seeds;
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>(listing.getWarningsList());
+    Stream.concat(created.stream(), existing.stream())
+        .forEach(volume -> warnings.addAll(volume.warnings()));
+    local
+        .formerVolumes()
+        .forEach(
+            (source, volume) ->
+                warnings.add(
+                    "%s: it is read-only, so tasks get the local files and not what they wrote to volume %s; remove that volume if it is obsolete"
+                        .formatted(local.shown(source), volume)));
+    return warnings;
+  }
+
+  /** Returns the sources whose volumes do not exist yet. */
+  List<SourceVolume> created() {
+    return created;
+  }
+
+  /** Returns the other sources, of which each has local edits or not. */
+  List<SourceVolume> existing() {
+    return existing;
+  }
+
+  List<SourceVolume> edited() {
+    return existing.stream().filter(volume -> volume.changedFiles() > 0).toList();
   }
 
   private List<String> nodesWith(String volume) {
@@ -163,57 +223,36 @@ final class ProjectVolumes {
                 nodes.isEmpty() ? "new and empty" : "exists on " + String.join(", ", nodes)));
   }
 
-  private String decide(Path directory, ProjectCluster cluster) throws IOException {
-    if (!isNew(directory)) {
-      return "exists on "
-          + String.join(", ", nodesWith(local.volumeName(directory)))
-          + (Files.notExists(directory)
-              ? ""
-              : "; local edits are not sent (a directory with \":ro\" is sent each time)");
-    }
-    SourcePosition position = position(directory);
+  private void checkNested(SourceVolume inner, ProjectOptions options) {
     for (Path outer : local.volumes().keySet()) {
-      if (directory.startsWith(outer) && !isNew(outer)) {
-        notes.add(
-            "%s: its new volume hides any files that volume %s has at that path"
-                .formatted(local.shown(directory), local.volumeName(outer)));
+      if (inner.source().startsWith(outer)
+          && !isNew(outer)
+          && !options.send().contains(inner.source())) {
+        throw inner.error(
+            "its new volume would hide what tasks wrote at that path in volume %1$s; save it with 'swarm compose cp', then pass --send %2$s"
+                .formatted(local.volumeName(outer), local.shown(inner.source())));
       }
     }
-    if (Files.notExists(directory)) {
-      return "new and empty";
+  }
+
+  /** A copy of a running database would be corrupt. */
+  void requireUnused(SourceVolume volume) {
+    if (Files.notExists(volume.source())) {
+      return;
     }
-    LongSummaryStatistics files = new LongSummaryStatistics();
+    List<String> lines = new ArrayList<>();
     try {
-      measure(directory, files);
-    } catch (IOException | UncheckedIOException e) {
-      throw position.error(LocalCommands.unreadable(e));
+      LocalCommands.docker(
+          List.of("ps", "--no-trunc", "--format={{.Names}},{{.Mounts}},"), lines::add);
+    } catch (IOException e) {
+      return; // without an engine, no container uses the source
     }
-    if (cluster.mayImport()) {
-      seeds.add(directory); // an empty directory still gives the volume its owner and mode
-    } else if (files.getSum() > 0) {
-      throw position.error(
-          "only an admin can copy files to the new volume %s; have an admin deploy the project once, or add \":ro\""
-              .formatted(local.volumeName(directory)));
-    } else {
-      return "new and empty";
-    }
-    return "new; filled once from this directory (%d KiB)"
-        .formatted(Math.ceilDiv(files.getSum(), 1024));
-  }
-
-  SourcePosition position(Path directory) {
-    return Objects.requireNonNull(local.volumes().get(directory));
-  }
-
-  private void measure(Path directory, LongSummaryStatistics files) throws IOException {
-    try (Stream<Path> children = Files.list(directory)) {
-      for (Path child : children.filter(each -> !local.volumes().containsKey(each)).toList()) {
-        if (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
-          measure(child, files);
-        } else if (Files.isRegularFile(child, LinkOption.NOFOLLOW_LINKS)) {
-          child.getFileSystem().provider().checkAccess(child, AccessMode.READ);
-          files.accept(Files.size(child));
-        }
+    for (String line : lines) {
+      if (line.contains("," + volume.source() + ",")
+          || line.contains(",/host_mnt" + volume.source() + ",")) {
+        throw volume.error(
+            "cannot copy %s while container %s on this machine uses it; stop the container first"
+                .formatted(local.shown(volume.source()), line.substring(0, line.indexOf(','))));
       }
     }
   }

@@ -20,6 +20,7 @@ final class VariableInterpolator {
   private static final Pattern NAME = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");
   private static final Pattern OPERATOR = Pattern.compile(":?[-?+]");
   private static final int DEPTH_MAX = 16;
+  private static final int EXPANDED_MAX = 16 << 20;
 
   /** Is notified of each use of a variable that is not set. */
   interface UnsetListener {
@@ -34,6 +35,7 @@ final class VariableInterpolator {
   private final Map<String, String> variables;
   private final ComposeDialect dialect;
   private final UnsetListener listener;
+  private long expanded;
 
   VariableInterpolator(
       Map<String, String> variables, ComposeDialect dialect, UnsetListener listener) {
@@ -63,7 +65,15 @@ final class VariableInterpolator {
     if (!variables.containsKey(name)) {
       listener.unset(name, position, false);
     }
-    return variables.getOrDefault(name, "");
+    return counted(variables.getOrDefault(name, ""), position);
+  }
+
+  private String counted(String value, SourcePosition position) {
+    expanded += value.length();
+    if (expanded > EXPANDED_MAX) {
+      throw position.error("the variables expand to too much text; shorten them");
+    }
+    return value;
   }
 
   YamlValue apply(YamlValue yamlValue) {
@@ -187,7 +197,12 @@ final class VariableInterpolator {
             dialect == ComposeDialect.PROJECT || isTemplate(rest)
                 ? substitute(rest, sourcePosition, depth + 1)
                 : rest;
-    return choose(name.group(), value, operator.group(), word, sourcePosition);
+    return choose(
+        name.group(),
+        value == null ? null : counted(value, sourcePosition),
+        operator.group(),
+        word,
+        sourcePosition);
   }
 
   private String choose(

@@ -31,6 +31,8 @@ final class YamlReader {
   /** Limits the exponential expansion of nested aliases (the "billion laughs" attack). */
   private static final int VALUES_MAX = 200_000;
 
+  private static final int CHARACTERS_MAX = 16 << 20;
+
   /** Matches the YAML paths of a service's environment variables and labels. */
   private static final Pattern USER_TEXT =
       Pattern.compile("^services\\..*\\.(?:environment|labels)\\.");
@@ -42,6 +44,7 @@ final class YamlReader {
   private final ComposeWarnings composeWarnings;
   private final Optional<Set<String>> replaced;
   private int values;
+  private long characters;
 
   private YamlReader(String file, ComposeWarnings composeWarnings, Optional<Set<String>> replaced) {
     this.replaced = replaced;
@@ -99,6 +102,10 @@ final class YamlReader {
     }
     // Not a switch on types: the JVM takes 20 ms to generate the first one, on every deploy.
     if (node instanceof ScalarNode scalar) {
+      characters += scalar.getValue().length();
+      if (characters > CHARACTERS_MAX) {
+        throw sourcePosition.error("the YAML aliases expand to too much text; use fewer of them");
+      }
       return scalar(scalar, sourcePosition);
     }
     if (node instanceof MappingNode mapping) {

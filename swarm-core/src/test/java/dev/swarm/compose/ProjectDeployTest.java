@@ -1,25 +1,23 @@
 package dev.swarm.compose;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.deploy.ResolveImage;
-import dev.swarm.core.model.Node;
-import dev.swarm.host.registry.ImageLookups;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.testing.ComposeFixture;
-import dev.swarm.v1.DeployRequest;
-import dev.swarm.v1.ImageLookup;
-import dev.swarm.v1.ListVolumesResponse;
-import dev.swarm.v1.StackPlan;
+import dev.swarm.testing.FakeProjectCluster;
+import dev.swarm.v1.ImageVolumes;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,55 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ProjectDeployTest {
   @TempDir Path folder;
 
-  private final ListVolumesResponse.Builder listing = ListVolumesResponse.newBuilder();
-  private final Map<String, String> imported = new HashMap<>();
-  private final List<ServiceSpec> deployed = new ArrayList<>();
-  private final StackPlan.Volume.Builder planned =
-      StackPlan.Volume.newBuilder().setName("app_dir-data");
-  private boolean admin = true;
-
-  private final class Cluster implements ProjectCluster {
-    @Override
-    public List<Node> nodes() {
-      return List.of();
-    }
-
-    @Override
-    public List<ServiceSpec> services() {
-      return deployed;
-    }
-
-    @Override
-    public ListVolumesResponse volumes() {
-      return listing.build();
-    }
-
-    @Override
-    public StackPlan plan(DeployRequest request) {
-      StackPlan.Builder plan = StackPlan.newBuilder().addVolumes(planned);
-      plan.getPredictionBuilder().addChangesBuilder().setService("app_db").setToNode("two");
-      return plan.build();
-    }
-
-    @Override
-    public String push(String name, String localImage) {
-      throw new AssertionError("nothing is built");
-    }
-
-    @Override
-    public boolean mayImport() {
-      return admin;
-    }
-
-    @Override
-    public void importVolume(String name, String node, InputStream archive) throws IOException {
-      imported.put(
-          name + " on " + node, new String(archive.readAllBytes(), StandardCharsets.UTF_8));
-    }
-
-    @Override
-    public void report(String line) {}
-  }
+  private final FakeProjectCluster cluster = new FakeProjectCluster();
+  private final List<ProjectDeploy> deploys = new ArrayList<>();
 
   private ProjectDeploy deploy() throws IOException {
     ComposeFixture.write(
@@ -86,12 +37,7 @@ class ProjectDeployTest {
             + "services: {db: {image: db, volumes: ['./data:/data', './missing:/m']}}\n"
             + "== data/rows\n"
             + "first row");
-    return new ProjectDeploy(
-        ComposeFile.project(folder).variables(Map.of()).read(),
-        DeployRequest.newBuilder().setStack("app").build(),
-        new ImageLookups(unused -> ImageLookup.getDefaultInstance(), unused -> ""),
-        ResolveImage.NEVER,
-        new Cluster());
+    return cluster.plan(folder, ProjectOptions.DEFAULTS);
   }
 
   private void expectRejection(String part) {
@@ -101,44 +47,137 @@ class ProjectDeployTest {
 
   @Test
   void managersChooseTheNodeOfANewVolume() throws IOException {
-    planned.setImportObstacle("no node suits");
-    assertThrows(ComposeError.class, () -> deploy().prepare());
-    assertEquals(Map.of(), imported);
-    planned.clearImportObstacle().setImportNode("three");
+    cluster.planned.clearImportNode().setImportObstacle("no node suits");
+    expectRejection("no node suits");
+    cluster.planned.clearImportObstacle();
+    expectRejection("upgrade them");
+    cluster.planned.setImportNode("one");
+    assertTrue(deploy().planNotes().getFirst().contains("filled with the local files"));
+    assertEquals(Map.of(), cluster.created);
     var unused = deploy().prepare();
-    assertEquals(Set.of("app_dir-data on three"), imported.keySet());
+    assertEquals(Set.of("app_dir-data", "app_dir-missing"), cluster.created.keySet());
   }
 
   @Test
-  void predictionOfOlderManagersNamesTheNode() throws IOException {
-    var unused = deploy().prepare();
-    assertEquals(Set.of("app_dir-data on two"), imported.keySet());
-  }
-
-  @Test
-  void existingVolumeIsNeverFilledAgain() throws IOException {
-    listing.addCopiesBuilder().setName("app_dir-data").setNodeName("one");
-    admin = false;
-    var unused = deploy().prepare();
-    assertEquals(Map.of(), imported);
+  void volumeWithoutARecordGetsNothingAndCausesAWarning() throws IOException {
+    cluster.listing.addCopiesBuilder().setName("app_dir-data").setNodeName("one");
+    ProjectDeploy deploy = deploy();
+    var unused = deploy.prepare();
+    assertEquals(Set.of("app_dir-missing"), cluster.created.keySet());
     assertLinesMatch(
-        List.of(
-            "./data: .* exists on one; local edits are not sent.*", "./missing: .* new and empty"),
-        deploy().planNotes());
+        List.of("./data: local edits are not sent.*--send ./data.*--skip ./data.*"),
+        deploy.warnings());
+  }
+
+  private ServiceSpec up(String service, ProjectOptions options) throws IOException {
+    ComposeFixture.write(
+        folder, "== compose.yaml\nservices: {web: {image: web, " + service + "}}\n== app.db\nrows");
+    deploys.add(cluster.up(folder, options));
+    return cluster.deployed.getFirst();
+  }
+
+  private List<Mount> mountsAfterUp(String service) throws IOException {
+    return up(service, ProjectOptions.DEFAULTS).getTask().getContainer().getMountsList();
   }
 
   @Test
-  void planImportsNothingAndADeployerCannotFillAVolume() throws IOException {
-    assertTrue(deploy().planNotes().getFirst().contains("filled once"));
-    assertEquals(Map.of(), imported);
-    admin = false;
-    expectRejection("only an admin");
+  void anonymousVolumesKeepTheirNamesUntilTheyAreRenewedOrTheServiceIsRemoved() throws IOException {
+    cluster.image.addPaths("/uploads").addPaths("/tmp");
+    String service = "volumes: [/cache], tmpfs: /tmp";
+    List<Mount> first = mountsAfterUp(service);
+    assertLinesMatch(
+        List.of("app_anon-web-cache-[a-z]{6}-\\{\\{.Task.Slot}}", "", "app_anon-web-uploads-.*"),
+        first.stream().map(Mount::getSource).toList());
+    assertTrue(deploys.getLast().newVolumeNotes().getFirst().contains("waits 5 minutes"));
+    assertFalse(cluster.deployed.getFirst().getAnnotations().containsLabels(RescheduleDelay.LABEL));
+    assertEquals(first, mountsAfterUp(service + ", environment: {A: b}"));
+    assertEquals(List.of("web: updated (environment)"), deploys.getLast().changes());
+    cluster.image.clear().setMessage("its node is down");
+    assertEquals(first, mountsAfterUp(service));
+    Mount renewed =
+        up(service, new ProjectOptions(false, true, List.of(), List.of()))
+            .getTask()
+            .getContainer()
+            .getMounts(2);
+    assertNotEquals(first.get(2).getSource(), renewed.getSource());
+    assertFalse(ProjectLabels.inherits(renewed));
+    cluster.deployed.clear();
+    assertNotEquals(first.getFirst(), mountsAfterUp(service).getFirst());
+  }
+
+  @Test
+  void serviceOfAnEarlierVersionInheritsItsAnonymousVolumesOnceItsNodesCan() throws IOException {
+    cluster.deployed.add(ComposeFixture.web("volumes: [/cache]"));
+    cluster.image.clear().setMessage("node one is old");
+    assertEquals("", mountsAfterUp("volumes: [/cache]").getFirst().getSource());
+    assertLinesMatch(
+        List.of("web: .* may be lost .* node one is old"), deploys.getLast().warnings());
+    cluster.image.setState(ImageVolumes.State.KNOWN);
+    assertTrue(ProjectLabels.inherits(mountsAfterUp("volumes: [/cache]").getFirst()));
+  }
+
+  @Test
+  void imageThatCannotBePulledIsRefusedBeforeAnyVolumeIsCreated() {
+    cluster.image.setState(ImageVolumes.State.UNAVAILABLE).setMessage("pull failed");
+    assertTrue(
+        String.valueOf(assertThrows(ComposeError.class, () -> deploy().prepare()).getMessage())
+            .contains("pull failed"));
+    assertEquals(Map.of(), cluster.created);
+  }
+
+  @Test
+  void writableFileGetsAVolumeEvenInACheckoutThatLacksIt() throws IOException {
+    Mount mount = mountsAfterUp("volumes: ['./app.db:/app.db']").getFirst();
+    assertEquals(
+        "app_file-app.db file", mount.getSource() + " " + mount.getVolumeOptions().getSubpath());
+    Files.delete(folder.resolve("app.db"));
+    assertEquals(List.of("web: unchanged"), cluster.up(folder).changes());
+  }
+
+  @Test
+  void writableFileStaysAConfigIfAVolumeWouldMoveTasks() throws IOException {
+    String service = "volumes: ['./app.db:/app.db']";
+    assertEquals(List.of(), mountsAfterUp(service + ", scale: 2"));
+    assertLinesMatch(
+        List.of("./app.db: .* web runs on several nodes.*"), deploys.getLast().warnings());
+    cluster.planned.clearImportNode();
+    assertEquals(List.of(), mountsAfterUp(service));
+    cluster.planned.setImportNode("one");
+    cluster.deployed.set(0, ComposeFixture.web("init: true"));
+    assertEquals(List.of(), mountsAfterUp(service));
+    assertEquals(List.of(), mountsAfterUp(service));
+    var send = new ProjectOptions(false, false, List.of(folder.resolve("app.db")), List.of());
+    assertEquals(1, up(service, send).getTask().getContainer().getMountsCount());
+  }
+
+  @Test
+  void directoryOfAnEarlierVersionRestartsNoTask() throws IOException {
+    ServiceSpec.Builder old = up("volumes: ['./data:/data']", ProjectOptions.DEFAULTS).toBuilder();
+    assertTrue(old.getTask().getContainer().getMounts(0).getVolumeOptions().getNocopy());
+    old.getTaskBuilder()
+        .getContainerBuilder()
+        .getMountsBuilder(0)
+        .getVolumeOptionsBuilder()
+        .clearNocopy();
+    cluster.deployed.set(0, old.build());
+    assertEquals(old.getTask(), up("volumes: ['./data:/data']", ProjectOptions.DEFAULTS).getTask());
+  }
+
+  @Test
+  void socketWithoutASwarmProviderCausesAWarning() throws IOException {
+    String socket = "volumes: ['/var/run/docker.sock:/var/run/docker.sock:ro']";
+    var unused = up(socket, ProjectOptions.DEFAULTS);
+    assertLinesMatch(
+        List.of("web: the Docker socket .* --providers.swarm .*"), deploys.getLast().warnings());
+    unused = up(socket + ", command: --providers.swarm", ProjectOptions.DEFAULTS);
+    assertEquals(List.of(), deploys.getLast().warnings());
   }
 
   @Test
   void containerOfDockerComposeBlocksWhileItRunsOrHasTheOnlyData() throws IOException {
     var container =
-        listing
+        cluster
+            .listing
             .addComposeContainersBuilder()
             .setName("app-db-1")
             .setNodeName("one")
@@ -155,22 +194,10 @@ class ProjectDeployTest {
 
   @Test
   void bindOfAnEarlierStackDeployIsNotReplacedByANewVolume() throws IOException {
-    deployed.add(
+    cluster.deployed.add(
         ComposeFixture.spec("services: {db: {image: db, volumes: ['/srv/data:/data/']}}")
             .getServices(0)
             .getSpec());
     expectRejection("has its data in /srv/data");
-  }
-
-  @Test
-  void archiveOmitsNestedVolumesAndFailsIfIncomplete() throws IOException {
-    ComposeFixture.write(folder, "== a\nouter text\n== db/.b\ninner text");
-    try (InputStream whole = LocalCommands.archive(folder, List.of(folder.resolve("db")));
-        InputStream broken = LocalCommands.archive(folder.resolve("missing"), List.of())) {
-      String tar = new String(whole.readAllBytes(), StandardCharsets.UTF_8);
-      assertTrue(
-          tar.contains("outer text") && tar.contains("./db/") && !tar.contains("inner text"));
-      assertThrows(IOException.class, broken::readAllBytes);
-    }
   }
 }

@@ -128,7 +128,7 @@ class ProjectTranslatorTest {
         PosixFilePermissions.fromString("rw-------"));
     ProjectTranslator project =
         translate(
-            "services: {web: {image: web, volumes: ['./key:/key', './site:/site:ro']}}\n"
+            "services: {web: {image: web, volumes: ['./key:/key:ro', './site:/site:ro']}}\n"
                 + "== site/big\n"
                 + "x".repeat(1 << 20));
     assertEquals("app_file-key", project.toSpec().getSecrets(0).getAnnotations().getName());
@@ -151,7 +151,7 @@ class ProjectTranslatorTest {
     assertEquals(
         "build P --tag=shop:latest --file=/src/D --target=t --build-arg=KEY=k"
             + " --secret=id=key,env=SWARM_BUILD_SECRET_0 /src",
-        String.join(" ", project.images().arguments("web", "P", folder, variables)));
+        String.join(" ", project.images().arguments("web", "P", variables)));
     assertEquals(Map.of("SWARM_BUILD_SECRET_0", "k"), variables);
     assertEquals(0, project.toSpec().getSecretsCount());
   }

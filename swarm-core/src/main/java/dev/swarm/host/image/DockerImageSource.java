@@ -26,10 +26,14 @@ final class DockerImageSource extends ImageSource {
   }
 
   @Override
-  Found find(String name, JsonParser json) throws IOException {
+  Found find(String name, String platform, JsonParser json) throws IOException {
     Map<?, ?> details = json.object(run("image", "inspect", "--format", "{{json .}}", "--", image));
     String id = "sha256:" + String.valueOf(details.get("Id")).replace("sha256:", ""); // for Podman
-    ExportedImage.Export whole = () -> SavedImage.read(save(id), name, json);
+    ExportedImage.Export whole = () -> SavedImage.read(save(id), name, platform, json);
+    if (!platform.isEmpty()
+        && !SavedImage.isPlatform(platform, details.get("Architecture"), details.get("Variant"))) {
+      return new Found("", whole); // the ID is that of all the image's platforms
+    }
     return new Found(
         id,
         () ->
@@ -82,7 +86,9 @@ final class DockerImageSource extends ImageSource {
       // The tag may name another image by now.
       Process docker = start(ProcessBuilder.Redirect.appendTo(file.toFile()), "image", "save", id);
       try {
-        return TarFile.temporary(file, channel -> await(docker));
+        // On Windows, the file cannot be opened for deletion while docker writes it.
+        await(docker);
+        return TarFile.temporary(file, channel -> {});
       } finally {
         docker.destroy();
       }

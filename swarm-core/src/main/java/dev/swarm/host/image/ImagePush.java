@@ -34,7 +34,7 @@ public record ImagePush(Connection managers, JsonParser json, Consumer<PushProgr
 
   /** Pushes an image, and returns when a majority of the managers has it on disk. */
   public PushedImageInfo run(String stack, String name, ImageSource source) throws IOException {
-    ImageSource.Found found = source.find(name, json);
+    ImageSource.Found found = source.find(name, "", json);
     BeginPushRequest request =
         BeginPushRequest.newBuilder().setStack(stack).setName(name).setSourceId(found.id()).build();
     for (int attempt = 1; ; attempt++) {

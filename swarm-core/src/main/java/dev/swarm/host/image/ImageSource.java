@@ -29,8 +29,8 @@ public abstract class ImageSource {
     Arguments.notNull("file", file);
     return new ImageSource() {
       @Override
-      Found find(String name, JsonParser json) {
-        return new Found("", () -> SavedImage.read(TarFile.open(file), name, json));
+      Found find(String name, String platform, JsonParser json) {
+        return new Found("", () -> SavedImage.read(TarFile.open(file), name, platform, json));
       }
     };
   }
@@ -38,6 +38,21 @@ public abstract class ImageSource {
   /** An image, with an ID that changes with its content; the ID is empty if there is none. */
   record Found(String id, ExportedImage.Export export) {}
 
-  /** Finds the image that is pushed as {@code name}. */
-  abstract Found find(String name, JsonParser json) throws IOException;
+  /**
+   * Returns a source that takes this platform, such as {@code linux/arm64}, from an image that has
+   * several. The first call decides.
+   */
+  public ImageSource preferring(String platform) {
+    Arguments.notNull("platform", platform);
+    ImageSource source = this;
+    return new ImageSource() {
+      @Override
+      Found find(String name, String later, JsonParser json) throws IOException {
+        return source.find(name, platform, json);
+      }
+    };
+  }
+
+  /** Finds the image that is pushed as {@code name}. An empty platform selects the engine's own. */
+  abstract Found find(String name, String platform, JsonParser json) throws IOException;
 }

@@ -6,6 +6,8 @@ import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An image in the output of {@code docker save}. Only {@code manifest.json} describes it in the
@@ -17,9 +19,11 @@ record SavedImage(TarFile archive, ByteString config, List<?> layers) implements
   /**
    * Reads the archive's only image, or else the image that has this name. Takes over the archive.
    */
-  static SavedImage read(TarFile archive, String name, JsonParser json) throws IOException {
+  static SavedImage read(TarFile archive, String name, String platform, JsonParser json)
+      throws IOException {
     try {
-      return find(archive, name, json);
+      SavedImage image = find(archive, name, json);
+      return platform.isEmpty() ? image : image.forPlatform(platform, json);
     } catch (IOException | RuntimeException e) {
       archive.close();
       throw e;
@@ -47,6 +51,54 @@ record SavedImage(TarFile archive, ByteString config, List<?> layers) implements
       }
     }
     throw TarFile.invalid("has no image named " + name);
+  }
+
+  /** {@code manifest.json} has only the engine's platform, and {@code index.json} has them all. */
+  private SavedImage forPlatform(String platform, JsonParser json) throws IOException {
+    if (archive.find("index.json").isEmpty()) {
+      return this;
+    }
+    for (Object top : list(json.object(small(archive, "index.json").toStringUtf8()), "manifests")) {
+      boolean own = false;
+      SavedImage wanted = this;
+      for (Object entry : list(blob(top, json), "manifests")) {
+        Map<?, ?> manifest = blob(entry, json);
+        String path = blobPath(manifest.get("config"));
+        if (archive.find(path).isPresent()
+            && entry instanceof Map<?, ?> described
+            && described.get("platform") instanceof Map<?, ?> its) {
+          own |= small(archive, path).equals(config);
+          if (isPlatform(platform, its.get("architecture"), its.get("variant"))) {
+            wanted =
+                new SavedImage(
+                    archive,
+                    small(archive, path),
+                    list(manifest, "layers").stream().map(SavedImage::blobPath).toList());
+          }
+        }
+      }
+      if (own) {
+        return wanted;
+      }
+    }
+    return this;
+  }
+
+  static boolean isPlatform(
+      String platform, @Nullable Object architecture, @Nullable Object variant) {
+    return ("linux/" + architecture + "/" + variant + "/").startsWith(platform + "/");
+  }
+
+  private static String blobPath(@Nullable Object descriptor) {
+    return descriptor instanceof Map<?, ?> map
+        ? "blobs/" + String.valueOf(map.get("digest")).replace(':', '/')
+        : "blobs/none";
+  }
+
+  /** Returns an empty object for a platform that was never pulled. */
+  private Map<?, ?> blob(Object descriptor, JsonParser json) throws IOException {
+    Optional<FilePart> file = archive.find(blobPath(descriptor));
+    return file.isEmpty() ? Map.of() : json.object(file.get().readSmall().toStringUtf8());
   }
 
   static List<?> list(Map<?, ?> object, String field) {

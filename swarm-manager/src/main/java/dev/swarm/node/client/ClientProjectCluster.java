@@ -1,28 +1,30 @@
 package dev.swarm.node.client;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.compose.ProjectCluster;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.host.image.ImageSource;
+import dev.swarm.manager.volume.ArchiveCall;
 import dev.swarm.v1.DeployRequest;
-import dev.swarm.v1.GetCallerRequest;
-import dev.swarm.v1.GetCallerResponse;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackPlan;
-import dev.swarm.v1.UserRole;
-import dev.swarm.v1.UsersGrpc;
+import dev.swarm.v1.SyncVolumeRequest;
 import dev.swarm.v1.VolumesGrpc;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
+import io.grpc.Channel;
 import io.grpc.Deadline;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,27 +59,21 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
   }
 
   @Override
-  public String push(String name, String localImage) throws IOException {
-    return client
-        .images()
-        .pushed()
-        .inStack(stack)
-        .push(name, ImageSource.docker(localImage))
-        .getReference();
+  public String push(String name, ImageSource image) throws IOException {
+    return client.images().pushed().inStack(stack).push(name, image).getReference();
   }
 
   @Override
-  public boolean mayImport() {
-    GetCallerResponse caller =
-        connection.callService(
-            UsersGrpc::newBlockingStub,
-            stub -> stub.getCaller(GetCallerRequest.getDefaultInstance()));
-    return !caller.hasUser() || caller.getUser().getRole() == UserRole.USER_ROLE_ADMIN;
-  }
-
-  @Override
-  public void importVolume(String name, String node, InputStream archive) throws IOException {
-    client.volumes().onNode(node).importFrom(name, archive);
+  public ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException {
+    // The data cannot be read twice, so only the search for a manager is repeated.
+    Channel managers =
+        connection.callService(VolumesGrpc::newBlockingStub, stub -> stub.getChannel());
+    try {
+      return ArchiveCall.sync(managers, request, data);
+    } catch (StatusRuntimeException e) {
+      throw new IOException(
+          Objects.requireNonNullElse(e.getStatus().getDescription(), "the transfer failed"), e);
+    }
   }
 
   @Override

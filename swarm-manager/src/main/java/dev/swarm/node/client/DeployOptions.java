@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectDeploy;
+import dev.swarm.compose.ProjectOptions;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.ResolveImage;
@@ -18,11 +19,13 @@ import dev.swarm.v1.ResolveImageRequest;
 import dev.swarm.v1.StackSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The options of a deploy or its plan, like the flags of {@code swarm stack deploy}. Immutable:
@@ -34,12 +37,15 @@ public final class DeployOptions {
   private final boolean ordered;
   private final Optional<ResolveImage> resolveImage;
   private final Map<String, String> credentials;
+  private final ProjectOptions project;
 
   private DeployOptions(
       DeployRequest request,
       boolean ordered,
       Optional<ResolveImage> resolveImage,
-      Map<String, String> credentials) {
+      Map<String, String> credentials,
+      ProjectOptions project) {
+    this.project = project;
     this.request = request;
     this.ordered = ordered;
     this.resolveImage = resolveImage;
@@ -48,7 +54,12 @@ public final class DeployOptions {
 
   /** Returns options that pin every image to its digest, and set no timeout. */
   public static DeployOptions defaults() {
-    return new DeployOptions(DeployRequest.getDefaultInstance(), false, Optional.empty(), Map.of());
+    return new DeployOptions(
+        DeployRequest.getDefaultInstance(),
+        false,
+        Optional.empty(),
+        Map.of(),
+        ProjectOptions.DEFAULTS);
   }
 
   /** Removes the services of the stack that its source no longer has. */
@@ -74,7 +85,7 @@ public final class DeployOptions {
 
   /** Deploys each service of a Compose file after those in its {@code depends_on}. */
   public DeployOptions ordered() {
-    return new DeployOptions(request, true, resolveImage, credentials);
+    return new DeployOptions(request, true, resolveImage, credentials, project);
   }
 
   /**
@@ -83,7 +94,7 @@ public final class DeployOptions {
    */
   public DeployOptions resolveImage(ResolveImage when) {
     Arguments.notNull("when", when);
-    return new DeployOptions(request, ordered, Optional.of(when), credentials);
+    return new DeployOptions(request, ordered, Optional.of(when), credentials, project);
   }
 
   /**
@@ -97,11 +108,49 @@ public final class DeployOptions {
     all.put(
         registryOf(registry + "/image"),
         new Credentials(registry, username, password, "", "").encoded());
-    return new DeployOptions(request, ordered, resolveImage, all);
+    return new DeployOptions(request, ordered, resolveImage, all, project);
   }
 
   private DeployOptions with(DeployRequest.Builder changed) {
-    return new DeployOptions(changed.build(), ordered, resolveImage, credentials);
+    return new DeployOptions(changed.build(), ordered, resolveImage, credentials, project);
+  }
+
+  /** Replaces the tasks of a project's unchanged services too, like {@code up --force-recreate}. */
+  public DeployOptions forceRecreate() {
+    return with(true, project.renew(), List.of(), List.of());
+  }
+
+  /** Gives a project's services new anonymous volumes, like {@code up -V}. */
+  public DeployOptions renewAnonymousVolumes() {
+    return with(project.recreate(), true, List.of(), List.of());
+  }
+
+  /**
+   * Overwrites a path of a project's writable bind mount with the local one, like {@code up
+   * --send}.
+   */
+  public DeployOptions send(Path path) {
+    Arguments.notNull("path", path);
+    return with(project.recreate(), project.renew(), List.of(path), List.of());
+  }
+
+  /** Keeps the volume's version of a path that was edited locally, like {@code up --skip}. */
+  public DeployOptions skip(Path path) {
+    Arguments.notNull("path", path);
+    return with(project.recreate(), project.renew(), List.of(), List.of(path));
+  }
+
+  private DeployOptions with(boolean recreate, boolean renew, List<Path> send, List<Path> skip) {
+    return new DeployOptions(
+        request,
+        ordered,
+        resolveImage,
+        credentials,
+        new ProjectOptions(
+            recreate,
+            renew,
+            Stream.concat(project.send().stream(), send.stream()).toList(),
+            Stream.concat(project.skip().stream(), skip.stream()).toList()));
   }
 
   private static String registryOf(String image) {
@@ -135,6 +184,7 @@ public final class DeployOptions {
               header(source, cluster).build(),
               lookups(cluster),
               resolveImage.orElse(ResolveImage.CHANGED),
+              project,
               cluster));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

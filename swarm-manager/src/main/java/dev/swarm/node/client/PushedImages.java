@@ -1,10 +1,12 @@
 package dev.swarm.node.client;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.swarm.compose.ProjectPlatforms;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.wire.FromWire;
 import dev.swarm.host.image.ImagePush;
 import dev.swarm.host.image.ImageSource;
 import dev.swarm.host.image.PushProgress;
@@ -17,9 +19,12 @@ import dev.swarm.v1.PushedImageInfo;
 import dev.swarm.v1.PushedImagesGrpc;
 import dev.swarm.v1.RemovePushedImageRequest;
 import dev.swarm.v1.WriteLayerRequest;
+import docker.swarmkit.v1.ControlGrpc;
+import docker.swarmkit.v1.ListNodesRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -75,10 +80,22 @@ public final class PushedImages {
     try {
       return new ImagePush(
               new Calls(), text -> new ObjectMapper().readValue(text, Map.class), progress)
-          .run(stack, name, source);
+          .run(
+              stack, name, ProjectPlatforms.ofMost(nodes()).map(source::preferring).orElse(source));
     } catch (IOException e) {
       throw new UncheckedIOException(Reason.of(e), e);
     }
+  }
+
+  private List<dev.swarm.core.model.Node> nodes() {
+    return connection
+        .callService(
+            ControlGrpc::newBlockingStub,
+            stub -> stub.listNodes(ListNodesRequest.getDefaultInstance()))
+        .getNodesList()
+        .stream()
+        .map(node -> FromWire.node(node, Instant.EPOCH))
+        .toList();
   }
 
   /** Returns all versions of the stack's images, or of all images if no stack is selected. */

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.compose.ComposeProject;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
@@ -87,18 +88,20 @@ public final class Stacks {
   public StackDeploy deploy(String stack, StackSource source, DeployOptions options) {
     Arguments.notNull("stack", stack, "source", source, "options", options);
     ClientProjectCluster cluster = new ClientProjectCluster(client, connection, stack);
-    Optional<ProjectDeploy> project = options.projectDeploy(source, cluster);
+    StackSource active = ComposeProject.withDeployed(source, stack, cluster::services);
+    Optional<ProjectDeploy> project = options.projectDeploy(active, cluster);
     DeployRequest request;
     try {
-      request = project.isPresent() ? project.get().prepare() : options.requestFor(source, cluster);
+      request = project.isPresent() ? project.get().prepare() : options.requestFor(active, cluster);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return new StackDeploy(
         connection,
         DeployResponse.newBuilder()
-            .addAllWarnings(source.warnings())
+            .addAllWarnings(active.warnings())
             .addAllWarnings(project.map(ProjectDeploy::mountNotes).orElse(List.of()))
+            .addAllWarnings(project.map(ProjectDeploy::warnings).orElse(List.of()))
             .mergeFrom(deploy(request).response())
             .build());
   }
@@ -126,14 +129,16 @@ public final class Stacks {
   public StackPlan plan(String stack, StackSource source, DeployOptions options) {
     Arguments.notNull("stack", stack, "source", source, "options", options);
     ClientProjectCluster cluster = new ClientProjectCluster(client, connection, stack);
-    Optional<ProjectDeploy> project = options.projectDeploy(source, cluster);
+    StackSource active = ComposeProject.withDeployed(source, stack, cluster::services);
+    Optional<ProjectDeploy> project = options.projectDeploy(active, cluster);
     return StackPlan.newBuilder()
-        .addAllWarnings(source.warnings())
+        .addAllWarnings(active.warnings())
         .addAllWarnings(project.map(ProjectDeploy::planNotes).orElse(List.of()))
+        .addAllWarnings(project.map(ProjectDeploy::warnings).orElse(List.of()))
         .mergeFrom(
             project
                 .map(ProjectDeploy::plan)
-                .orElseGet(() -> plan(options.requestFor(source, cluster))))
+                .orElseGet(() -> plan(options.requestFor(active, cluster))))
         .build();
   }
 

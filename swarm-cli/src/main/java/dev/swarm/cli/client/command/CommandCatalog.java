@@ -54,7 +54,11 @@ import dev.swarm.cli.client.command.service.ServiceRollbackCommand;
 import dev.swarm.cli.client.command.service.ServiceScaleCommand;
 import dev.swarm.cli.client.command.service.ServiceUpdateActionCommands;
 import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
-import dev.swarm.cli.client.command.stack.ComposeCommands;
+import dev.swarm.cli.client.command.stack.ComposeCopyCommand;
+import dev.swarm.cli.client.command.stack.ComposeProjectCommands;
+import dev.swarm.cli.client.command.stack.ComposeRunCommand;
+import dev.swarm.cli.client.command.stack.ComposeServiceCommands;
+import dev.swarm.cli.client.command.stack.ComposeUpCommand;
 import dev.swarm.cli.client.command.stack.StackCancelCommand;
 import dev.swarm.cli.client.command.stack.StackConfigCommand;
 import dev.swarm.cli.client.command.stack.StackDeployCommand;
@@ -201,8 +205,19 @@ final class CommandCatalog {
           "stack rm",
           "stack config",
           "compose up",
-          "compose config",
           "compose down",
+          "compose config",
+          "compose ps",
+          "compose logs",
+          "compose exec",
+          "compose run",
+          "compose restart",
+          "compose stop",
+          "compose start",
+          "compose build",
+          "compose pull",
+          "compose ls",
+          "compose cp",
           "context create",
           "context import",
           "context use",
@@ -365,9 +380,20 @@ final class CommandCatalog {
           case "stack rollback" -> StackRollbackCommand.command();
           case "stack rm", "stack remove", "stack down" -> StackRmCommand.command();
           case "stack config" -> StackConfigCommand.command();
-          case "compose up" -> ComposeCommands.up();
-          case "compose config" -> ComposeCommands.config();
-          case "compose down" -> ComposeCommands.down();
+          case "compose up" -> ComposeUpCommand.command();
+          case "compose run" -> ComposeRunCommand.command();
+          case "compose cp" -> ComposeCopyCommand.command();
+          case "compose config" -> ComposeProjectCommands.config();
+          case "compose down" -> ComposeProjectCommands.down();
+          case "compose build" -> ComposeProjectCommands.build();
+          case "compose pull" -> ComposeProjectCommands.pull();
+          case "compose ps" -> ComposeServiceCommands.ps();
+          case "compose logs" -> ComposeServiceCommands.logs();
+          case "compose exec" -> ComposeServiceCommands.exec();
+          case "compose restart" -> ComposeServiceCommands.restart();
+          case "compose stop" -> ComposeServiceCommands.stop();
+          case "compose start" -> ComposeServiceCommands.start();
+          case "compose ls" -> ComposeServiceCommands.ls();
           case "context create" -> ContextCommands.create();
           case "context import" -> ContextCommands.importCredential();
           case "context use" -> ContextCommands.use();

@@ -6,7 +6,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.stack.ComposeCommands;
+import dev.swarm.cli.client.command.stack.ComposeInvocation;
 import dev.swarm.cli.config.Build;
 import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.ApiClient;
@@ -60,7 +60,7 @@ public final class CommandDispatcher {
     try {
       List<String> words = globals(arguments);
       return dispatch(
-          words.indexOf("compose") == 0 ? ComposeCommands.subcommandFirst(words) : words);
+          words.indexOf("compose") == 0 ? ComposeInvocation.subcommandFirst(words) : words);
     } catch (UsageError e) {
       printUsageError(String.valueOf(e.getMessage()), "swarm");
       return e.exitCode();

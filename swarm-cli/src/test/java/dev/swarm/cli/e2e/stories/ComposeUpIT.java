@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsDockerCompose;
@@ -96,7 +97,7 @@ final class ComposeUpIT {
     laptop.run("install", "-d", "-o999", "-m700", project + "/data").ok();
 
     lab.journal().step("plan and deploy");
-    expect(2, "./data: volume shop_dir-data, new; filled once", up("admin", "--dry-run"));
+    expect(2, "./data: volume shop_dir-data, new; filled with", up("admin", "--dry-run"));
     up("admin").ok();
     awaitPage("v1");
     sql("insert into orders values (7)");
@@ -104,7 +105,7 @@ final class ComposeUpIT {
     lab.journal().step("a second up restarts nothing");
     List<String> before = runningTasks();
     assertEquals(3, before.size());
-    expect(0, "local edits are not sent", up("admin", "--dry-run"));
+    expect(0, "./data: volume shop_dir-data, exists on manager0", up("admin", "--dry-run"));
     up("deployer").ok();
     assertEquals(before, runningTasks());
 
@@ -150,21 +151,50 @@ final class ComposeUpIT {
         == large/blob
         """
             + "x".repeat(2 << 20));
+    // A builder other than the engine's keeps an image to itself, unless it gets --load.
+    Path docker =
+        ComposeFixture.write(
+                laptop.disk(),
+                """
+                == bin/docker
+                #!/bin/sh
+                case "$*" in
+                  "build --help") echo "  --load  Shorthand"; exit ;;
+                  "build --load "*) shift 2; set -- build "$@" ;;
+                  "build "*) exit ;;
+                esac
+                PATH=${PATH#*:} exec docker "$@"
+                """)
+            .resolve("bin/docker");
+    assertTrue(docker.toFile().setExecutable(true));
     dockerCompose(old, "up", "--detach");
     expect(1, "still runs container shop-web-1 on node worker0", up("admin"));
     dockerCompose(old, "down");
-    expect(1, "only an admin", up("deployer"));
-    up("admin").ok();
+    up("deployer").ok();
     assertEquals(
         "run run run run empty sub one blob",
         inWeb(
             "cat /named/runs /data/runs /www/empty; ls /www; cat /www/sub/page; ls /large; ! touch"
                 + " /www/new"));
 
-    lab.journal().step("only read-only directories are sent again");
-    ComposeFixture.write(project, "== www/sub/page\ntwo\n== data/runs\nlocal\n");
-    up("deployer").ok();
-    assertEquals("two run run run", inWeb("cat /www/sub/page /data/runs"));
+    lab.journal().step("edits are sent, unless a task wrote the file too");
+    ComposeFixture.write(project, "== www/sub/page\ntwo\n== data/runs\nlocal\n== data/new\nnew\n");
+    expect(1, "./data/runs changed both here and in volume", up("deployer"));
+    expect(0, "web: updated (", up("deployer", "--skip=data/runs"));
+    assertEquals("two run run run new", inWeb("cat /www/sub/page /data/runs /data/new"));
+    assertEquals("web: unchanged\n", up("deployer").ok());
+
+    lab.journal().step("Docker Compose's other commands");
+    CommandResult job =
+        compose("deployer", "run", "--rm", "web", "sh", "-c", "cat /data/new; exit 7");
+    assertEquals("7 new\n", job.code() + " " + job.out());
+    compose("deployer", "cp", "www", "web:/named/copy").ok();
+    compose("deployer", "cp", "web:/named/copy/sub", "fetched").ok();
+    assertEquals("two\n", Files.readString(project.resolve("fetched/page")));
+    assertEquals("new\n", compose("deployer", "exec", "-i=false", "web", "cat", "/data/new").ok());
+    assertEquals(1, compose("deployer", "ps", "-q", "web").ok().lines().count());
+    compose("deployer", "logs", "web").ok();
+    compose("deployer", "build").ok();
 
     lab.journal().step("an override moves the service with its volumes");
     ComposeFixture.write(
@@ -175,12 +205,38 @@ final class ComposeUpIT {
     up("admin", "--move-volumes").ok();
     assertEquals(1, manager.engine().tasks().size());
     assertEquals("run run run run", inWeb("cat /named/runs"));
+    ComposeFixture.write(project, "== data/new\nnewer\n");
+    expect(0, "1 file sent", up("deployer"));
 
     lab.journal().step("down");
     expect(0, "Keeping volume shop_named on worker0", compose("deployer", "down"));
-    expect(0, "Removing volume shop_dir-data on worker0", compose("admin", "down", "-v"));
-    assertEquals("", old.docker("volume", "ls", "-q").ok());
+    expect(0, "Removing volume shop_named on worker0", compose("admin", "down", "-v"));
+    assertEquals("shop_dir-data", old.docker("volume", "ls", "-q").line());
     assertEquals("", manager.swarm("config", "ls", "-q").ok());
+  }
+
+  @Test
+  @FullSuiteOnly
+  void anonymousVolumeOfARunningTaskAndASingleFileAreKeptOnAnOldEngine() throws IOException {
+    Host old = lab.host("worker0");
+    old.engine().of(EngineKind.STOCK);
+    start(List.of(old));
+    String service =
+        "services: {web: {image: busybox, init: true, command: sleep 600, deploy: {update_config: {monitor: 1s}}, volumes: [/cache";
+    ComposeFixture.write(project, "== compose.yaml\n" + service + "]}}\n== app.db\nlocal\n");
+    manager.swarm("node", "update", "--availability=pause", manager.name()).ok();
+    manager
+        .swarm("stack", "deploy", "--resolve-image=never", "-c", project + "/compose.yaml", "shop")
+        .ok();
+    manager.swarm("node", "update", "--availability=active", manager.name()).ok();
+    inWeb("echo first >/cache/a");
+    ComposeFixture.write(project, "== compose.yaml\n" + service + ", './app.db:/app.db']}}");
+    expect(0, "each replica keeps /cache", up("admin", "--send=app.db"));
+    inWeb("echo task >>/app.db");
+    up("admin", "--force-recreate").ok();
+    assertEquals("first local task", inWeb("cat /cache/a /app.db"));
+    manager.swarm("node", "drain", "--wait", old.name()).ok();
+    assertEquals("first local task", inWeb("cat /cache/a /app.db"));
   }
 
   private SwarmDriver start(List<Host> workers) {
@@ -228,7 +284,12 @@ final class ComposeUpIT {
   private CommandResult inProject(Host host, List<String> program, String... words) {
     List<String> command =
         new ArrayList<>(
-            List.of("env", "-C", project.toString(), "DOCKER_HOST=" + host.engine().url()));
+            List.of(
+                "env",
+                "-C",
+                project.toString(),
+                "PATH=" + laptop.disk() + "/bin:" + System.getenv("PATH"),
+                "DOCKER_HOST=" + host.engine().url()));
     command.addAll(program);
     command.addAll(List.of(words));
     CommandResult result = host.run(command.toArray(String[]::new));

@@ -72,6 +72,7 @@ class ApiAuthorizationTest {
           POST /swarm/volumes/{name}/cancel-move
           POST /swarm/volumes/{name}/export
           POST /swarm/volumes/{name}/import
+          POST /swarm/volumes/{name}/sync
           GET /swarm/images
           POST /swarm/images/prune
           GET /swarm/images/pushed
@@ -101,6 +102,7 @@ class ApiAuthorizationTest {
           POST /services/{id}/pause
           POST /services/{id}/promote
           POST /services/{id}/restart
+          POST /services/{id}/stop-timeout
           POST /services/{id}/resume
           POST /services/{id}/runs
           GET /services/{id}/runs

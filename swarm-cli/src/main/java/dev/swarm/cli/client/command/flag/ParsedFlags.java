@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.flag;
 
 import dev.swarm.cli.terminal.Flag;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,13 @@ public final class ParsedFlags {
       }
     }
     return false;
+  }
+
+  /** Returns the flags as if the user had omitted one. */
+  public ParsedFlags without(String name) {
+    Map<String, List<String>> rest = new LinkedHashMap<>(given);
+    rest.remove(name);
+    return new ParsedFlags(declared, rest);
   }
 
   public Iterable<String> names() {

@@ -15,7 +15,7 @@ public final class DataPrompt {
   private static final int PRECONDITION_REQUIRED = 428;
 
   private final CommandContext context;
-  private final boolean confirmed;
+  private boolean confirmed;
   private final boolean strict;
 
   /** Sends a request to a target. */
@@ -54,6 +54,7 @@ public final class DataPrompt {
         String loss = loss(e);
         if (mayAsk()) {
           confirm(loss);
+          confirmed = true;
           return sender.send(target);
         }
       }

@@ -7,14 +7,20 @@ import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.framework.ProgressDisplay.Line;
 import dev.swarm.cli.client.render.HumanReadableUnitFormatter;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.NodeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ProjectPlatforms;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.wire.FromWire;
 import dev.swarm.host.image.ImagePush;
 import dev.swarm.host.image.ImageSource;
 import dev.swarm.host.image.PushProgress;
 import dev.swarm.v1.PushedImageInfo;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 
 /** Implements {@code swarm image push}. */
@@ -49,16 +55,25 @@ public final class ImagePushCommand {
         flags.has("input")
             ? ImageSource.archive(Path.of(flags.text("input")))
             : ImageSource.docker(name, context.clientEnvironment().environment());
+    context.requireFeatureLevel(FeatureLevel.PUSHED_IMAGES, "push an image");
+    source = ProjectPlatforms.ofMost(nodes(context)).map(source::preferring).orElse(source);
     context.line(
         push(context, flags.text("stack"), name, source, flags.on("quiet")).getReference());
     return 0;
+  }
+
+  private static List<Node> nodes(CommandContext context) throws IOException {
+    return NodeJsonMappings.NODE
+        .readResponses(docker.swarmkit.v1.Node.class, context.api().get(RequestTarget.of("nodes")))
+        .stream()
+        .map(node -> FromWire.node(node, Instant.EPOCH))
+        .toList();
   }
 
   /** Pushes an image and shows the progress. An empty {@code stack} shares it with all services. */
   public static PushedImageInfo push(
       CommandContext context, String stack, String name, ImageSource source, boolean quiet)
       throws IOException {
-    context.requireFeatureLevel(FeatureLevel.PUSHED_IMAGES, "push an image");
     ProgressDisplay display = ProgressDisplay.of(context, quiet);
     return new ImagePush(
             new PushRequests(context.api()), Json::fields, progress -> display.show(line(progress)))

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Fetches and prints the logs of a task, a service or a stack. */
 public final class ServiceLogPrinter {
@@ -22,6 +23,7 @@ public final class ServiceLogPrinter {
 
   private final CommandContext commandContext;
   private final ParsedFlags parsedFlags;
+  private Set<String> selected = Set.of();
 
   /** Creates a printer for a command that declares {@link #flags}. */
   public ServiceLogPrinter(CommandContext commandContext, ParsedFlags parsedFlags) {
@@ -66,6 +68,12 @@ public final class ServiceLogPrinter {
 
   /** Prints the lines of a stack's services: sorted by time or, with --follow, as they arrive. */
   public void printStack(String stack, JsonNode services) throws IOException {
+    printStack(stack, services, Set.of());
+  }
+
+  /** Prints only the services with these IDs, unless there are none. */
+  public void printStack(String stack, JsonNode services, Set<String> ids) throws IOException {
+    selected = ids.size() == services.size() ? Set.of() : ids;
     int nameWidth = 0;
     long slots = 1;
     for (JsonNode json : services) {
@@ -135,6 +143,9 @@ public final class ServiceLogPrinter {
             .with("tail", parsedFlags.text("tail").isEmpty() ? "all" : parsedFlags.text("tail"));
     if (parsedFlags.on("follow")) {
       requestTarget = requestTarget.with("follow", "1");
+    }
+    if (!selected.isEmpty()) {
+      requestTarget = requestTarget.with("services", String.join(",", selected));
     }
     if (timestamps) {
       requestTarget = requestTarget.with("timestamps", "1");

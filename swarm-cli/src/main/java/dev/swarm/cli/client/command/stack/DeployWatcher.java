@@ -4,18 +4,22 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.InterruptHook;
+import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.service.DeployStepPrinter;
 import dev.swarm.cli.client.command.service.ServiceProgressPrinter;
+import dev.swarm.cli.client.render.TextWidthCalculator;
 import dev.swarm.compose.ServiceDependencies;
 import dev.swarm.core.deploy.DeployReport;
 import dev.swarm.core.deploy.DeployRun;
 import dev.swarm.core.deploy.StackCluster;
+import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.Progress;
+import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.StackSpec;
 import java.io.IOException;
 import java.util.HashSet;
@@ -32,12 +36,16 @@ final class DeployWatcher {
   }
 
   private static final int INTERRUPTED = 130;
+  private static final int REASON_WIDTH_MAX = 60;
 
   private final CommandContext context;
   private final DaemonPoller poller;
   private final ServiceProgressPrinter printer;
+  private final ProgressDisplay waits;
   private final boolean detach;
+  private final boolean brief;
   private final Set<String> announced = new HashSet<>();
+  private final Set<String> shownWaits = new HashSet<>();
   private int steps;
   private int warnings;
   private boolean awaitsUser;
@@ -46,10 +54,17 @@ final class DeployWatcher {
 
   /** With {@code --detach}, a wait ends once all services have been submitted. */
   DeployWatcher(CommandContext context, ParsedFlags flags) {
+    this(context, flags.on("quiet"), flags.on("detach"), false);
+  }
+
+  /** A {@code brief} watcher prints only why services wait or fail, and a rollback. */
+  DeployWatcher(CommandContext context, boolean quiet, boolean detach, boolean brief) {
+    this.brief = brief;
+    this.waits = ProgressDisplay.of(context, quiet || !brief);
     this.context = context;
     this.poller = new DaemonPoller(context, "the deploy");
-    this.printer = new ServiceProgressPrinter(context, flags.on("quiet"), true);
-    this.detach = flags.on("detach");
+    this.printer = new ServiceProgressPrinter(context, quiet || brief, true);
+    this.detach = detach;
   }
 
   /** Follows a deploy that the managers run, and returns the command's exit code. */
@@ -155,6 +170,7 @@ final class DeployWatcher {
                 .count()
             == 1;
     status.getServicesList().forEach(service -> printer.show(service, alone));
+    status.getServicesList().forEach(service -> showWait(deploy.getStack(), service));
     showSteps(deploy);
     deploy.getFailuresList().forEach(printer::showFailure);
     deploy.getWarningsList().stream().skip(warnings).map(Printable::lines).forEach(context::warn);
@@ -169,12 +185,39 @@ final class DeployWatcher {
       if (step.getKind() == DeployStep.Kind.WAIT) {
         announce(step);
       }
-      DeployStepPrinter.print(context, deploy.getStack(), step);
+      if (!brief || step.getKind() == DeployStep.Kind.RESTORE) {
+        DeployStepPrinter.print(context, deploy.getStack(), step);
+      }
       steps++;
     }
   }
 
+  /** A terminal has a line for each service that is not done. A log gets only the obstacles. */
+  private void showWait(String stack, ServiceProgress service) {
+    String name = new StackNamespace(stack).descope(service.getName());
+    boolean waiting = service.getProgress().getState() == Progress.State.WAITING;
+    boolean terminal = context.clientEnvironment().terminal();
+    if (waiting && (terminal || service.getBlocked() || service.getHeld())) {
+      shownWaits.add(name);
+      String reason =
+          service.hasStableIn()
+              ? "checking that it keeps running"
+              : service.getProgress().getMessage();
+      waits.show(
+          ProgressDisplay.Line.plain(
+              name,
+              "waiting: "
+                  + (terminal ? TextWidthCalculator.truncate(reason, REASON_WIDTH_MAX) : reason)));
+    } else if (service.getProgress().getState() == Progress.State.DONE
+        && shownWaits.contains(name)) {
+      waits.show(ProgressDisplay.Line.plain(name, "ready"));
+    }
+  }
+
   private void announce(DeployStep wait) {
+    if (brief) {
+      return;
+    }
     announce(
         "Waiting for "
             + wait.getName()

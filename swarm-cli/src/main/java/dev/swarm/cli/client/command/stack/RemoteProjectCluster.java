@@ -1,10 +1,13 @@
 package dev.swarm.cli.client.command.stack;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.image.ImagePushCommand;
+import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestBody;
 import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.json.UserJsonMappings;
 import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.compose.ProjectCluster;
 import dev.swarm.core.model.Node;
@@ -14,16 +17,35 @@ import dev.swarm.host.image.ImageSource;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackPlan;
-import dev.swarm.v1.UserRole;
-import dev.swarm.v1.UserSpec;
+import dev.swarm.v1.SyncVolumeRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 
 /** Sends a project's requests to the daemon. */
-record RemoteProjectCluster(CommandContext context, String stack, boolean quiet)
-    implements ProjectCluster {
+final class RemoteProjectCluster implements ProjectCluster {
+  /** A build that ends sooner, as one from the cache does, prints nothing. */
+  private static final Duration QUIET_BUILD = Duration.ofSeconds(5);
+
+  private final CommandContext context;
+  private final String stack;
+  private final boolean quiet;
+  private final boolean verbose;
+  private final List<String> withheld = new ArrayList<>();
+  private Instant stepStart = Instant.EPOCH;
+
+  RemoteProjectCluster(CommandContext context, String stack, ParsedFlags flags, boolean verbose) {
+    this.context = context;
+    this.stack = stack;
+    quiet = flags.isDeclared("quiet") && flags.on("quiet");
+    this.verbose = verbose;
+  }
+
   @Override
   public List<Node> nodes() {
     return RemoteStackCluster.of(context, stack).nodes();
@@ -46,30 +68,64 @@ record RemoteProjectCluster(CommandContext context, String stack, boolean quiet)
   }
 
   @Override
-  public String push(String name, String localImage) throws IOException {
-    return ImagePushCommand.push(context, stack, name, ImageSource.docker(localImage), quiet)
+  public String push(String name, ImageSource image) throws IOException {
+    return ImagePushCommand.push(
+            context,
+            stack,
+            name,
+            image,
+            quiet || !(verbose || context.clientEnvironment().terminal()))
         .getReference();
   }
 
   @Override
-  public boolean mayImport() throws IOException {
-    return UserJsonMappings.SPEC
-            .readResponse(UserSpec.class, context.api().get(RequestTarget.of("swarm", "whoami")))
-            .getRole()
-        == UserRole.USER_ROLE_ADMIN;
-  }
-
-  @Override
-  public void importVolume(String name, String node, InputStream archive) throws IOException {
-    context
-        .api()
-        .postWithoutTimeout(
-            RequestTarget.of("swarm", "volumes", name, "import").with("node", node),
-            RequestBody.chunked("application/x-tar", archive));
+  public ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException {
+    RequestTarget target =
+        RequestTarget.of("swarm", "volumes", request.getVolume().getName(), "sync");
+    try {
+      JsonNode reply =
+          context
+              .api()
+              .postWithoutTimeout(
+                  request.getCreate()
+                      ? target.with("create", "1").with("node", request.getVolume().getNode())
+                      : target,
+                  RequestBody.chunked("application/octet-stream", data));
+      return ByteString.copyFrom(Base64.getDecoder().decode(reply.path("Result").asText()));
+    } catch (DaemonErrorException e) {
+      throw e.isUnsupported() && !String.valueOf(e.getMessage()).contains("volume")
+          ? new IOException("the managers run an older version; upgrade them", e)
+          : e;
+    }
   }
 
   @Override
   public void report(String line) {
+    withheld.clear();
+    stepStart = context.clientEnvironment().clock().instant();
+    if (verbose || context.clientEnvironment().terminal()) {
+      print(line);
+    } else {
+      withheld.add(line);
+    }
+  }
+
+  @Override
+  public void reportBuild(String line) {
+    withheld.add(line);
+    if (verbose
+        || context.clientEnvironment().clock().instant().isAfter(stepStart.plus(QUIET_BUILD))) {
+      printWithheld();
+    }
+  }
+
+  /** Prints the output of the last step, which may have failed. */
+  void printWithheld() {
+    withheld.forEach(this::print);
+    withheld.clear();
+  }
+
+  private void print(String line) {
     if (!quiet) {
       context.line(Printable.of(line.replaceAll("\\e\\[[\\d;]*m", "")));
     }

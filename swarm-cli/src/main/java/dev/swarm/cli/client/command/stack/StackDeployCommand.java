@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Implements {@code swarm stack deploy}. */
 public final class StackDeployCommand {
@@ -36,23 +37,27 @@ public final class StackDeployCommand {
       throws IOException {
     return deploy(
         context,
-        flags,
         StackDeployRequest.read(context, flags, operands.getFirst()),
-        DataPrompt.of(context, flags));
+        DataPrompt.of(context, flags),
+        new DeployWatcher(context, flags),
+        context::warn);
   }
 
   static int deploy(
-      CommandContext context, ParsedFlags flags, DeployRequest request, DataPrompt prompt)
+      CommandContext context,
+      DeployRequest request,
+      DataPrompt prompt,
+      DeployWatcher watcher,
+      Consumer<String> warnings)
       throws IOException {
     String stack = request.getStack();
     StackRequests requests = new StackRequests(context, stack);
     Optional<JsonNode> reply =
         prompt.send(requests.target("deploy"), target -> requests.postIfSupported(target, request));
-    DeployWatcher watcher = new DeployWatcher(context, flags);
     if (reply.isPresent()) {
       DeployResponse response =
           DeployJsonMappings.RESPONSE.readResponse(DeployResponse.class, reply.get());
-      response.getWarningsList().forEach(context::warn);
+      response.getWarningsList().forEach(warnings);
       return watcher.follow(response.getStatus());
     }
     try {

@@ -16,6 +16,7 @@ import dev.swarm.host.registry.Credentials;
 import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Reads the command line of {@code stack deploy} or {@code stack plan} into a request. */
 final class StackDeployRequest {
@@ -78,7 +80,13 @@ final class StackDeployRequest {
     DeployPreloader.start();
     DeployRequest.Builder request = header(context, flags, name);
     String stack = request.getStack();
-    ComposeProject project = StackConfigCommand.load(context, flags, true);
+    Supplier<List<ServiceSpec>> deployed =
+        () ->
+            RemoteStackCluster.of(context, stack).services().stream()
+                .map(service -> service.spec())
+                .toList();
+    ComposeProject project =
+        StackConfigCommand.load(context, flags, true).withDeployed(stack, deployed);
     project.warnings().forEach(context.err()::print);
     ResolveImage when =
         flags.has("resolve-image")
@@ -86,13 +94,7 @@ final class StackDeployRequest {
             : ResolveImage.ALWAYS;
     StackSpec spec =
         lookups(context, flags.on("with-registry-auth"))
-            .addTo(
-                project.file().toSpec(stack, flags.on("ordered")),
-                when,
-                () ->
-                    RemoteStackCluster.of(context, stack).services().stream()
-                        .map(service -> service.spec())
-                        .toList());
+            .addTo(project.file().toSpec(stack, flags.on("ordered")), when, deployed);
     return pruning(request, flags.on("prune"), project.file()).setSpec(spec).build();
   }
 

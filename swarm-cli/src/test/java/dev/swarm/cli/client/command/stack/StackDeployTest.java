@@ -113,7 +113,7 @@ class StackDeployTest {
   }
 
   @Test
-  void pruneKeepsTheRunningServiceOfAnInactiveProfile() throws IOException {
+  void deployedServiceOfAnInactiveProfileIsUpdatedAndNotPruned() throws IOException {
     String file =
         FAST
             + "services: {web: {image: web, deploy: *fast}, mail: {image: mail, profiles: [mail],"
@@ -124,6 +124,8 @@ class StackDeployTest {
     cluster.deploy("profiles", file, "--prune");
     assertEquals(2, cluster.runningTasks("profiles").size());
     assertTrue(cluster.run(file, "stack", "config", "-c", "-").err().contains("--profile mail"));
+    cluster.deploy("profiles", file.replace("image: mail", "image: 'mail:2'"));
+    assertTrue(cluster.run("", "stack", "services", "profiles").out().contains("mail:2"));
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes.node;
 
+import com.google.protobuf.ByteString;
+import dev.swarm.cli.http.Json;
 import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
@@ -14,6 +16,7 @@ import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.MoveVolumeRequest;
 import dev.swarm.v1.RemoveVolumeRequest;
 import dev.swarm.v1.ResolveVolumeRequest;
+import dev.swarm.v1.SyncVolumeRequest;
 import dev.swarm.v1.VolumeMove;
 import dev.swarm.v1.VolumeReference;
 import dev.swarm.v1.VolumesGrpc;
@@ -23,6 +26,7 @@ import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,6 +128,22 @@ public final class VolumeRoutes extends LeaderRoutes<VolumesBlockingStub> {
       throw new ApiErrorException(500, Printable.of(Reason.of(e)));
     }
     exchange.reply(204);
+  }
+
+  public void sync(ApiExchange exchange) throws IOException {
+    SyncVolumeRequest request =
+        SyncVolumeRequest.newBuilder()
+            .setVolume(reference(exchange))
+            .setCreate(exchange.strictFlag("create"))
+            .build();
+    ByteString result;
+    try (InputStream data = exchange.bodyStream(Long.MAX_VALUE)) {
+      result = ArchiveCall.sync(swarm.channel(), request, data);
+    } catch (IOException e) {
+      throw new ApiErrorException(500, Printable.of(Reason.of(e)));
+    }
+    exchange.reply(
+        200, Json.object().put("Result", Base64.getEncoder().encodeToString(result.toByteArray())));
   }
 
   private static void reply(ApiExchange exchange, VolumeMove move) throws IOException {

@@ -1,14 +1,18 @@
 package dev.swarm.cli.node.engineapi.routes.service;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.http.Json;
 import dev.swarm.cli.json.TaskMoveJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
 import dev.swarm.cli.node.engineapi.routes.backend.LeaderRoutes;
+import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ListMovesRequest;
 import dev.swarm.v1.ListMovesResponse;
 import dev.swarm.v1.RebalanceRequest;
 import dev.swarm.v1.RestartServiceRequest;
+import dev.swarm.v1.StopTimeout;
 import dev.swarm.v1.TaskMovesGrpc;
 import dev.swarm.v1.TaskMovesGrpc.TaskMovesBlockingStub;
 import java.io.IOException;
@@ -34,6 +38,25 @@ public final class TaskMoveRoutes extends LeaderRoutes<TaskMovesBlockingStub> {
     apiExchange.parameter("node").ifPresent(node -> request.setNodeId(swarm.node(node).getId()));
     apiExchange.reply(
         200, TaskMoveJsonMappings.PLAN.write(leader().restartService(request.build())));
+  }
+
+  public void setStopTimeout(ApiExchange apiExchange) throws IOException {
+    String seconds = apiExchange.parameter("t").orElse("");
+    if (!seconds.matches("\\d{1,9}")) {
+      throw ApiErrorException.badRequest("t must be a number of seconds");
+    }
+    StopTimeout request =
+        StopTimeout.newBuilder()
+            .setServiceId(serviceId(apiExchange))
+            .setSeconds(Integer.parseInt(seconds))
+            .build();
+    ObjectNode reply = Json.object();
+    ExecGrpc.newBlockingStub(leader().getChannel())
+        .withDeadline(leader().getCallOptions().getDeadline())
+        .setStopTimeout(request)
+        .getWarningsList()
+        .forEach(reply.putArray("Warnings")::add);
+    apiExchange.reply(200, reply);
   }
 
   public void progress(ApiExchange apiExchange) throws IOException {

@@ -38,7 +38,9 @@ public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
   }
 
   public void plan(ApiExchange exchange) throws IOException {
-    exchange.reply(200, DeployJsonMappings.PLAN.write(stacks().plan(request(exchange))));
+    Stacks stacks = stacks();
+    DeployRequest request = request(exchange).toBuilder().setKeepData(exchange.keepData()).build();
+    exchange.reply(200, DeployJsonMappings.PLAN.write(stacks.plan(request)));
   }
 
   public void cancel(ApiExchange exchange) throws IOException {

@@ -22,6 +22,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /** Serves the logs of services, tasks and stacks. */
 public final class LogRoutes {
@@ -59,11 +61,14 @@ public final class LogRoutes {
     if (stack.isBlank()) {
       throw ApiErrorException.missingName("stack");
     }
+    Optional<String> ids = apiExchange.parameter("services");
     var request = ListServicesRequest.newBuilder();
     request.getFiltersBuilder().putLabels(StackNamespace.LABEL, stack);
     LogSelector.Builder selector = LogSelector.newBuilder();
     for (Service service : swarm.control().listServices(request.build()).getServicesList()) {
-      selector.addServiceIds(service.getId());
+      if (ids.isEmpty() || List.of(ids.get().split(",", -1)).contains(service.getId())) {
+        selector.addServiceIds(service.getId());
+      }
     }
     if (selector.getServiceIdsCount() == 0) {
       throw ApiErrorException.notFound("nothing found in stack: " + stack);

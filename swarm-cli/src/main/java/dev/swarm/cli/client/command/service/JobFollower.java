@@ -1,0 +1,140 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
+import dev.swarm.cli.client.command.framework.InterruptHook;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.TaskJsonMappings;
+import dev.swarm.core.docker.LogFrame;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.Printable;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
+import docker.swarmkit.v1.TaskStatus;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** Prints the output of a job's only task, and returns its exit code. */
+public final class JobFollower {
+  private static final int NOT_RUN = 125;
+  private static final int INTERRUPTED = 130;
+
+  private final CommandContext context;
+  private final String service;
+  private final DaemonPoller poller;
+  private long printed; // guarded by this
+  private String lastReason = "";
+
+  public JobFollower(CommandContext context, String service) {
+    this.context = context;
+    this.service = service;
+    poller = new DaemonPoller(context, "the job");
+  }
+
+  /** Ctrl-C always removes the job, which stops it. */
+  public int follow(boolean remove) throws IOException {
+    try (InterruptHook _ =
+        InterruptHook.install(context.err(), this::removeOnInterrupt, () -> INTERRUPTED)) {
+      Task task = await(TaskState.RUNNING);
+      if (task.getStatus().getState() == TaskState.RUNNING) {
+        try (InputStream live = context.api().stream(logs(task).with("follow", "1"))) {
+          Thread.ofPlatform().daemon().name("job-logs").start(() -> printQuietly(live));
+          task = await(TaskState.COMPLETE);
+        }
+      }
+      // A followed log does not show its end, so the rest comes from a second request.
+      try (InputStream whole = context.api().stream(logs(task))) {
+        print(whole);
+      } catch (IOException e) {
+        context.warn("the job's output may be incomplete: " + Reason.of(e));
+      }
+      if (remove) {
+        context.api().delete(RequestTarget.of("services", service));
+      }
+      return exitCode(task.getStatus());
+    }
+  }
+
+  private String removeOnInterrupt() {
+    try (ApiClient api = new ApiClient(context.api().endpoint())) {
+      api.delete(RequestTarget.of("services", service));
+      return "\nThe job was stopped and removed.\n";
+    } catch (IOException e) {
+      return "\nThe job may still run; remove it with 'swarm service rm " + service + "'.\n";
+    }
+  }
+
+  private int exitCode(TaskStatus status) {
+    int code = status.getContainer().getExitCode();
+    if (status.getState() == TaskState.COMPLETE
+        || (code != 0 && status.getErr().contains("non-zero exit"))) {
+      return code;
+    }
+    context.warn(
+        Printable.of(
+            "the job did not finish: "
+                + (status.getErr().isEmpty() ? "it was stopped" : status.getErr())));
+    return code == 0 ? NOT_RUN : code;
+  }
+
+  private static RequestTarget logs(Task task) {
+    return RequestTarget.of("tasks", task.getId(), "logs").with("stdout", "1").with("stderr", "1");
+  }
+
+  /** Returns the job's first task, once it has reached the state or a later one. */
+  private Task await(TaskState state) throws IOException {
+    ObjectNode filters = Json.object();
+    CommandContext.filter(filters, "service", service);
+    while (true) {
+      Optional<Task> task =
+          TaskJsonMappings.TASK
+              .readResponses(
+                  Task.class,
+                  poller.get(CommandContext.filtered(RequestTarget.of("tasks"), filters)))
+              .stream()
+              .min(Comparator.comparingLong(each -> each.getMeta().getCreatedAt().getSeconds()));
+      TaskStatus status = task.map(Task::getStatus).orElse(TaskStatus.getDefaultInstance());
+      if (status.getStateValue() >= state.getNumber()) {
+        return task.orElseThrow();
+      }
+      if (!status.getErr().isEmpty() && !status.getErr().equals(lastReason)) {
+        lastReason = status.getErr();
+        context.warn(Printable.of("waiting: " + lastReason));
+      }
+      poller.pause();
+    }
+  }
+
+  private void printQuietly(InputStream log) {
+    try {
+      print(log);
+    } catch (IOException e) {
+      // The second request prints what is missing.
+    }
+  }
+
+  /** Prints the frames that no other reader has printed. */
+  private void print(InputStream log) throws IOException {
+    long number = 0;
+    for (Optional<LogFrame> frame = LogFrame.read(log, LogFrame.BYTES_MAX);
+        frame.isPresent();
+        frame = LogFrame.read(log, LogFrame.BYTES_MAX)) {
+      print(frame.get(), ++number);
+    }
+  }
+
+  private synchronized void print(LogFrame frame, long number) {
+    if (number > printed) {
+      printed = number;
+      PrintStream out = frame.stream() == LogFrame.Stream.ERR ? context.err() : context.out();
+      out.writeBytes(frame.bytes());
+      out.flush();
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package dev.swarm.cli.client.command.stack;
+
+import dev.swarm.cli.client.command.exec.ExecCommand;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.json.TaskJsonMappings;
+import dev.swarm.host.tar.LocalTree;
+import dev.swarm.host.tar.PipedContent;
+import dev.swarm.host.tar.TarEncoder;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Implements {@code swarm compose cp}, with {@code exec} and the image's {@code tar}. */
+public final class ComposeCopyCommand {
+  /** A single letter is a drive of Windows. */
+  private static final Pattern IN_TASK =
+      Pattern.compile(File.separatorChar == '/' ? "(\\w[\\w.-]*):(.+)" : "(\\w[\\w.-]+):(.+)");
+
+  private ComposeCopyCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "compose cp",
+        "SERVICE:PATH PATH | PATH SERVICE:PATH",
+        2,
+        2,
+        "Copy files from or to a project's running tasks",
+        ComposeInvocation.flags(List.of(ComposeServiceCommands.indexFlag())),
+        ComposeCopyCommand::run);
+  }
+
+  private static int run(CommandContext context, ParsedFlags flags, List<String> paths)
+      throws IOException {
+    Matcher from = IN_TASK.matcher(paths.get(0));
+    Matcher to = IN_TASK.matcher(paths.get(1));
+    if (from.matches() == to.matches()) {
+      throw UsageError.conflict("exactly one of the two paths must be SERVICE:PATH");
+    }
+    ComposeInvocation compose = new ComposeInvocation(context, flags);
+    if (from.matches()) {
+      return download(
+          context,
+          ComposeServiceCommands.target(compose, from.group(1)),
+          absolute(from.group(2)),
+          Path.of(paths.get(1)));
+    }
+    if (!Files.exists(Path.of(paths.get(0)))) {
+      throw new IOException("cannot copy " + paths.get(0) + ": no such file or directory");
+    }
+    String stack = compose.stack();
+    List<String> targets =
+        TaskJsonMappings.TASK
+            .readResponses(
+                Task.class,
+                compose.tasks(stack, compose.services(stack, List.of(to.group(1))), false))
+            .stream()
+            .filter(task -> task.getStatus().getState() == TaskState.RUNNING && !flags.has("index"))
+            .map(Task::getId)
+            .toList();
+    int code = 0;
+    for (String target :
+        targets.isEmpty()
+            ? List.of(ComposeServiceCommands.target(compose, to.group(1)))
+            : targets) {
+      code = Math.max(code, upload(context, paths.get(0), target, absolute(to.group(2))));
+    }
+    return code;
+  }
+
+  /** As in {@code docker cp}, a path is relative to the container's root. */
+  private static String absolute(String path) {
+    return path.startsWith("/") ? path : "/" + path;
+  }
+
+  private static String lastName(String path) {
+    return path.replaceFirst("/+$", "").replaceFirst(".*/", "");
+  }
+
+  private static boolean isDirectory(CommandContext context, String target, String path)
+      throws IOException {
+    int code =
+        exec(context, InputStream.nullInputStream(), context.out(), target, "test", "-d", path);
+    if (code > 1) {
+      throw new IOException("cannot copy: the service needs a running task with sh, cat and tar");
+    }
+    return code == 0;
+  }
+
+  private static int upload(CommandContext context, String source, String target, String path)
+      throws IOException {
+    boolean into = path.endsWith("/") || isDirectory(context, target, path);
+    String name = lastName(into ? source.replace(File.separatorChar, '/') : path);
+    try (InputStream archive =
+        PipedContent.of(
+            out -> {
+              TarEncoder tar = new TarEncoder(out, false);
+              LocalTree.archive(
+                  Path.of(source),
+                  name.matches("\\.{0,2}") ? "" : LocalTree.bytes(Path.of(name)),
+                  List.of(),
+                  tar);
+              tar.finish();
+            })) {
+      return exec(
+          context,
+          archive,
+          context.out(),
+          target,
+          "tar",
+          "-xof",
+          "-",
+          "-C",
+          into ? path : path.substring(0, path.lastIndexOf('/') + 1));
+    }
+  }
+
+  private static int download(CommandContext context, String target, String path, Path given)
+      throws IOException {
+    Path destination =
+        Files.isDirectory(given) && !lastName(path).equals("..")
+            ? given.resolve(lastName(path))
+            : given;
+    if (!isDirectory(context, target, path)) {
+      // A failure must not empty an existing file.
+      Path part = Path.of(destination + ".part-" + ProcessHandle.current().pid());
+      try {
+        int code;
+        try (PrintStream out = new PrintStream(Files.newOutputStream(part))) {
+          code = exec(context, InputStream.nullInputStream(), out, target, "cat", path);
+        }
+        if (code == 0) {
+          Files.move(part, destination, StandardCopyOption.REPLACE_EXISTING);
+        }
+        return code;
+      } finally {
+        Files.deleteIfExists(part);
+      }
+    }
+    Process tar =
+        new ProcessBuilder(
+                "tar", "-xof", "-", "-C", Files.createDirectories(destination).toString())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    int code;
+    try (PrintStream out = new PrintStream(tar.getOutputStream())) {
+      code =
+          exec(
+              context,
+              InputStream.nullInputStream(),
+              out,
+              target,
+              "tar",
+              "-cf",
+              "-",
+              "-C",
+              path,
+              ".");
+    }
+    return Math.max(code, tar.onExit().join().exitValue());
+  }
+
+  private static int exec(
+      CommandContext context, InputStream in, PrintStream out, String target, String... words)
+      throws IOException {
+    CommandContext.ClientEnvironment own = context.clientEnvironment();
+    return ComposeInvocation.run(
+        new CommandContext(
+            context.api(),
+            new CommandContext.ClientEnvironment(
+                out, own.err(), in, own.environment(), own.clock(), own.sleeper(), false)),
+        ExecCommand.command(),
+        Stream.concat(
+                Stream.of("--interactive", target, "sh", "-c", "\"$@\"", "sh"), Stream.of(words))
+            .toList());
+  }
+}

@@ -1,0 +1,262 @@
+package dev.swarm.cli.client.command.stack;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.CommandLineParser;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
+import dev.swarm.cli.client.command.service.ServiceWaiter;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.JsonSpecEditor;
+import dev.swarm.cli.json.ServiceJsonMappings;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ComposeError;
+import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.ProjectReader;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.text.NumberParser;
+import dev.swarm.v1.DeployRequest;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** A run of a {@code swarm compose} command: its project, and that project's deployed services. */
+public record ComposeInvocation(CommandContext context, ParsedFlags flags) {
+  private static final List<Flag> PROJECT_FLAGS =
+      List.of(
+          Flag.list("env-file", "file", "File of variables to use instead of .env"),
+          Flag.list(
+                  "file",
+                  "file",
+                  "Compose file, or \"-\" for stdin (default: compose.yaml and its override file)")
+              .withLetter('f'),
+          StackConfigCommand.profileFlag(),
+          Flag.value(
+                  "project-directory",
+                  "directory",
+                  "Base of relative paths (default: the first file's directory)")
+              .notEmpty(),
+          Flag.value(
+                  "project-name",
+                  "name",
+                  "Name of the project and its stack (default: the directory's name)")
+              .withLetter('p')
+              .notEmpty());
+
+  /**
+   * Moves the subcommand of {@code compose -f FILE logs -f} before the flags, and spells out the
+   * first {@code -f}.
+   */
+  public static List<String> subcommandFirst(List<String> words) {
+    List<String> result = new ArrayList<>(words);
+    int at = 1;
+    while (at < words.size() && words.get(at).startsWith("-")) {
+      result.set(at, words.get(at).replaceFirst("^-f$", "--file").replaceFirst("^-f=?", "--file="));
+      at +=
+          words.get(at).matches("-[fp]|--(file|env-file|profile|project-directory|project-name)")
+              ? 2
+              : 1;
+    }
+    if (at < words.size()) {
+      result.add(1, result.remove(at));
+    }
+    return result;
+  }
+
+  /** Returns the project's flags, then a command's own, whose letters take precedence. */
+  static List<Flag> flags(List<Flag> own) {
+    return Stream.concat(
+            PROJECT_FLAGS.stream()
+                .map(
+                    flag ->
+                        own.stream().anyMatch(other -> other.letter() == flag.letter())
+                            ? flag.withLetter('\0')
+                            : flag),
+            own.stream())
+        .toList();
+  }
+
+  static Flag timeoutFlag() {
+    return Flag.value(
+            "timeout", "seconds", "Time for a task to stop, instead of its stop_grace_period")
+        .withLetter('t');
+  }
+
+  /** Returns the working directory as the shell names it, which may be through a link. */
+  Path directory() {
+    Path here = Path.of("");
+    try {
+      Path named = Path.of(context.clientEnvironment().environment().getOrDefault("PWD", ""));
+      return named.isAbsolute()
+              && !named.equals(here.toAbsolutePath())
+              && named.equals(named.normalize())
+              && Files.isSameFile(named, here)
+          ? named
+          : here;
+    } catch (IOException | InvalidPathException e) {
+      return here;
+    }
+  }
+
+  /** Reads the project without asking the swarm. */
+  ComposeFile readLocally(Path directory, Consumer<ProjectReader> options) throws IOException {
+    ProjectReader reader =
+        ComposeFile.project(directory).variables(context.clientEnvironment().environment());
+    for (String file : flags.all("file")) {
+      var _ =
+          file.equals("-")
+              ? reader.file(context.clientEnvironment().in())
+              : reader.file(Path.of(file));
+    }
+    flags.values("env-file", Path::of).forEach(reader::envFile);
+    flags.all("profile").forEach(reader::profile);
+    flags.value("project-directory", Path::of).ifPresent(reader::directory);
+    options.accept(reader.name(flags.text("project-name")));
+    return reader.read();
+  }
+
+  /** Earlier versions named a project after its link's target. Such a project keeps that name. */
+  ComposeFile read(Consumer<ProjectReader> options) throws IOException {
+    ComposeFile file = readLocally(directory(), options);
+    if (directory().equals(Path.of("")) || flags.all("file").contains("-")) {
+      return file;
+    }
+    String former;
+    try {
+      former = nameOf(readLocally(Path.of(""), options));
+    } catch (IOException | ComposeError e) {
+      return file;
+    }
+    if (former.equals(nameOf(file)) || exists(nameOf(file)) || !exists(former)) {
+      return file;
+    }
+    context.warn(
+        "Using project %1$s, which an earlier version named after the link's target. To keep it when the link changes, add \"name: '%1$s'\" to the Compose file."
+            .formatted(former));
+    return readLocally(directory(), options.andThen(reader -> reader.name(former)));
+  }
+
+  private boolean exists(String stack) throws IOException {
+    return !fetcher(stack).all("services").isEmpty()
+        || new RemoteProjectCluster(context, stack, flags, false)
+            .volumes().getCopiesList().stream()
+                .anyMatch(copy -> copy.getName().startsWith(stack + "_"));
+  }
+
+  static String nameOf(ComposeFile file) {
+    return file.projectName().orElseThrow();
+  }
+
+  /** Returns the project's name. With {@code -p}, that needs no file. */
+  String stack() throws IOException {
+    return flags.has("project-name")
+        ? StackResourceFetcher.named(flags.text("project-name")).name()
+        : nameOf(read(_ -> {}));
+  }
+
+  StackResourceFetcher fetcher(String stack) {
+    return new StackResourceFetcher(context, new StackNamespace(stack));
+  }
+
+  /** Returns the deployed services with these short names, or else all, sorted by name. */
+  List<Service> services(String stack, List<String> names) throws IOException {
+    Map<String, Service> all = new TreeMap<>();
+    ServiceJsonMappings.SERVICE
+        .readResponses(Service.class, fetcher(stack).all("services"))
+        .forEach(service -> all.put(new StackNamespace(stack).descope(nameOf(service)), service));
+    for (String name : names) {
+      if (!all.containsKey(name)) {
+        throw new IOException(
+            "project %s has no deployed service %s; run 'swarm compose up'".formatted(stack, name));
+      }
+    }
+    return names.isEmpty()
+        ? List.copyOf(all.values())
+        : names.stream().distinct().map(all::get).toList();
+  }
+
+  static String nameOf(Service service) {
+    return service.getSpec().getAnnotations().getName();
+  }
+
+  /** Returns the tasks of the services, with or without those that are marked for shutdown. */
+  JsonNode tasks(String stack, List<Service> services, boolean all) throws IOException {
+    ObjectNode filters = Json.object();
+    services.forEach(service -> CommandContext.filter(filters, "service", service.getId()));
+    if (!all) {
+      CommandContext.filter(filters, "desired-state", "running");
+      CommandContext.filter(filters, "desired-state", "ready");
+    }
+    return services.isEmpty()
+        ? Json.object().arrayNode()
+        : context.api().get(fetcher(stack).target("tasks", filters));
+  }
+
+  /** Applies {@link #timeoutFlag} to the next stop of the services' tasks. */
+  void setStopTimeout(List<Service> services) throws IOException {
+    Optional<Long> seconds = flags.value("timeout", NumberParser::uint);
+    for (Service service : seconds.isPresent() ? services : List.<Service>of()) {
+      try {
+        context.warn(
+            context
+                .api()
+                .post(
+                    RequestTarget.of("services", service.getId(), "stop-timeout")
+                        .with("t", seconds.get().toString()),
+                    null));
+      } catch (DaemonErrorException e) {
+        throw e.isUnsupported()
+            ? new IOException(
+                "cannot use --timeout: the managers run an older version; upgrade them", e)
+            : e;
+      }
+    }
+  }
+
+  /** Edits a service's spec, and returns what to wait for. */
+  ServiceWaiter.Watched edit(Service service, JsonSpecEditor.Edit<ServiceSpec.Builder> edit)
+      throws IOException {
+    var _ =
+        new OptimisticSpecUpdater<>(
+                "service " + nameOf(service),
+                ServiceJsonMappings.SERVICE_SPEC,
+                ServiceSpec::newBuilder,
+                () -> context.service(service.getId()),
+                edit,
+                edited -> context.api().post(edited.updateTarget("services"), edited.spec()))
+            .run(
+                context,
+                context.service(service.getId()),
+                OptimisticSpecUpdater.ConflictPolicy.OVERRIDE);
+    return ServiceWaiter.Watched.changed(
+        service.getId(), nameOf(service), service.getMeta().getVersion().getIndex());
+  }
+
+  /** Runs another command of this client. */
+  static int run(CommandContext context, Command command, List<String> words) throws IOException {
+    CommandLineParser.ParsedArguments parsed =
+        CommandLineParser.parse(command.flags(), command.flagsFirst(), words);
+    return command.action().run(context, parsed.flags(), parsed.operands());
+  }
+
+  /** Returns a deploy's header for a command that lacks the flags of a deploy. */
+  DeployRequest plainHeader(String stack) {
+    ParsedFlags none =
+        CommandLineParser.parse(StackDeployRequest.flags(), false, List.of()).flags();
+    return StackDeployRequest.header(context, none, stack).build();
+  }
+}

@@ -1,0 +1,217 @@
+package dev.swarm.cli.client.command.stack;
+
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
+import dev.swarm.cli.client.command.service.ImageDigestResolver;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.UserJsonMappings;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.ProjectDeploy;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.text.Printable;
+import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.UserRole;
+import dev.swarm.v1.UserSpec;
+import dev.swarm.v1.VolumeCopy;
+import docker.swarmkit.v1.Service;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * Implements the {@code swarm compose} commands that read the project's files but deploy nothing.
+ */
+public final class ComposeProjectCommands {
+  private ComposeProjectCommands() {}
+
+  public static Command config() {
+    return Command.of(
+        "compose config",
+        "",
+        0,
+        0,
+        "Validate a Compose project, and print its merged files",
+        ComposeInvocation.flags(
+            List.of(
+                Flag.toggle("quiet", "Only validate").withLetter('q'),
+                Flag.toggle("services", "Only print the names of the active services"))),
+        (context, flags, _) -> {
+          ComposeInvocation compose = new ComposeInvocation(context, flags);
+          ComposeFile file = compose.readLocally(compose.directory(), _ -> {});
+          file.warnings().forEach(context::warn);
+          var _ = file.toSpec(ComposeInvocation.nameOf(file), true);
+          if (flags.on("services")) {
+            file.serviceNames().forEach(context::line);
+          } else if (!flags.on("quiet")) {
+            context.print(file.yaml());
+          }
+          return 0;
+        });
+  }
+
+  public static Command build() {
+    return Command.of(
+        "compose build",
+        "[SERVICE...]",
+        0,
+        Command.ANY,
+        "Build a project's images for the swarm's nodes, without deploying them",
+        ComposeInvocation.flags(List.of(Flag.toggle("quiet", "Print only errors").withLetter('q'))),
+        (context, flags, services) -> {
+          ComposeFile file = only(new ComposeInvocation(context, flags), services);
+          var _ =
+              ProjectDeploy.build(
+                  file,
+                  new RemoteProjectCluster(context, ComposeInvocation.nameOf(file), flags, true));
+          return 0;
+        });
+  }
+
+  private static ComposeFile only(ComposeInvocation compose, List<String> services)
+      throws IOException {
+    return compose.read(reader -> services.forEach(reader.withoutDependencies()::service));
+  }
+
+  public static Command pull() {
+    return Command.of(
+        "compose pull",
+        "[SERVICE...]",
+        0,
+        Command.ANY,
+        "Look up newer images for the deployed services, which the next 'up' rolls out",
+        ComposeInvocation.flags(
+            List.of(
+                Flag.toggle("quiet", "Print only errors").withLetter('q'),
+                Flag.toggle("with-registry-auth", "Use this user's registry credentials"))),
+        ComposeProjectCommands::runPull);
+  }
+
+  private static int runPull(CommandContext context, ParsedFlags flags, List<String> services)
+      throws IOException {
+    ComposeInvocation compose = new ComposeInvocation(context, flags);
+    String stack = ComposeInvocation.nameOf(only(compose, services));
+    int code = 0;
+    for (Service service : compose.services(stack, List.of())) {
+      String name = new StackNamespace(stack).descope(ComposeInvocation.nameOf(service));
+      String deployed = service.getSpec().getTask().getContainer().getImage();
+      String tag =
+          service.getSpec().getAnnotations().getLabelsOrDefault(StackNamespace.IMAGE_LABEL, "");
+      if ((!services.isEmpty() && !services.contains(name))
+          || !ImageReference.isTagOnly(tag)
+          || PushedReference.isPushed(deployed)) {
+        continue;
+      }
+      ImageLookup found =
+          ImageDigestResolver.lookUp(
+              context, ImageReference.normalized(tag), flags.on("with-registry-auth"));
+      if (found.getDigest().isEmpty()) {
+        context.warn(
+            Printable.of("%s: cannot look up image %s: %s".formatted(name, tag, found.getError())));
+        code = 1;
+        continue;
+      }
+      boolean newer = !deployed.endsWith("@" + found.getDigest());
+      if (newer) {
+        var _ =
+            compose.edit(
+                service,
+                spec -> spec.getAnnotationsBuilder().putLabels(ProjectLabels.PULLED, "true"));
+      }
+      if (!flags.on("quiet")) {
+        context.line(name + (newer ? ": the next 'up' rolls out a newer image" : ": up to date"));
+      }
+    }
+    return code;
+  }
+
+  public static Command down() {
+    return Command.of(
+        "compose down",
+        "",
+        0,
+        0,
+        "Remove a Compose project's stack, and keep its volumes",
+        ComposeInvocation.flags(
+            List.of(
+                Flag.toggle(
+                    "remove-orphans",
+                    "Accepted for compatibility: the whole stack is always removed"),
+                ComposeInvocation.timeoutFlag(),
+                Flag.toggle(
+                        "volumes",
+                        "Also delete the declared and anonymous volumes, except external ones")
+                    .withLetter('v'),
+                DataPrompt.flag())),
+        (context, flags, _) -> runDown(context, flags));
+  }
+
+  private static int runDown(CommandContext context, ParsedFlags flags) throws IOException {
+    ComposeInvocation compose = new ComposeInvocation(context, flags);
+    ComposeFile file = compose.read(_ -> {});
+    String stack = ComposeInvocation.nameOf(file);
+    RemoteProjectCluster cluster = new RemoteProjectCluster(context, stack, flags, false);
+    if (flags.on("volumes") && !isAdmin(context)) {
+      throw new IOException(
+          "cannot remove the volumes of " + stack + ": only an admin may; omit --volumes");
+    }
+    Predicate<VolumeCopy> deleted =
+        copy -> flags.on("volumes") && file.ownsVolume(stack, copy.getName());
+    DataPrompt prompt = DataPrompt.of(context, flags);
+    if (flags.on("volumes") && prompt.mayAsk()) {
+      List<String> copies =
+          cluster.volumes().getCopiesList().stream()
+              .filter(deleted)
+              .map(ComposeProjectCommands::describe)
+              .toList();
+      if (!copies.isEmpty()) {
+        prompt.confirm("This deletes the data in volume " + String.join(", ", copies) + ".");
+      }
+    }
+    List<Service> services = compose.services(stack, List.of());
+    compose.setStopTimeout(services);
+    int code = StackRmCommand.remove(context, List.of(new StackNamespace(stack)), true);
+    if (code != 0) {
+      return code;
+    }
+    ListVolumesResponse listing = cluster.volumes();
+    listing.getWarningsList().forEach(context::warn);
+    for (VolumeCopy copy : listing.getCopiesList()) {
+      if (deleted.test(copy)) {
+        context.line("Removing volume " + describe(copy));
+        code |=
+            context.forEach(
+                List.of(copy.getName()),
+                name ->
+                    context
+                        .api()
+                        .delete(
+                            RequestTarget.of("swarm", "volumes", name)
+                                .with("node", copy.getNodeId())));
+      } else if (file.ownsVolume(stack, copy.getName())) {
+        context.line("Keeping volume " + describe(copy));
+      } else if (copy.getName().matches(Pattern.quote(stack) + "_(dir|file)-.*")) {
+        context.line("Keeping volume " + describe(copy) + ", which has a bind mount's files");
+      }
+    }
+    return code;
+  }
+
+  private static String describe(VolumeCopy copy) {
+    return Printable.of(copy.getName() + " on " + copy.getNodeName());
+  }
+
+  private static boolean isAdmin(CommandContext context) throws IOException {
+    return UserJsonMappings.SPEC
+            .readResponse(UserSpec.class, context.api().get(RequestTarget.of("swarm", "whoami")))
+            .getRole()
+        == UserRole.USER_ROLE_ADMIN;
+  }
+}

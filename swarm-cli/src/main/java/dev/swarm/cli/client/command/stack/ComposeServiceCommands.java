@@ -1,0 +1,197 @@
+package dev.swarm.cli.client.command.stack;
+
+import dev.swarm.cli.client.command.exec.ExecCommand;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
+import dev.swarm.cli.client.command.framework.LocalTerminal;
+import dev.swarm.cli.client.command.framework.ProgressDisplay;
+import dev.swarm.cli.client.command.service.ServiceLogPrinter;
+import dev.swarm.cli.client.command.service.ServiceWaiter;
+import dev.swarm.cli.client.command.task.TaskListPrinter;
+import dev.swarm.cli.json.TaskJsonMappings;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ProjectStops;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.progress.NodeProgress;
+import dev.swarm.core.text.NumberParser;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Implements the {@code swarm compose} commands that are other commands with short service names.
+ */
+public final class ComposeServiceCommands {
+  private interface Action {
+    int run(ComposeInvocation compose, String stack, List<Service> services) throws IOException;
+  }
+
+  private ComposeServiceCommands() {}
+
+  private static Command command(String verb, String summary, List<Flag> own, Action action) {
+    return Command.of(
+        "compose " + verb,
+        "[SERVICE...]",
+        0,
+        Command.ANY,
+        summary,
+        ComposeInvocation.flags(own),
+        (context, flags, names) -> {
+          ComposeInvocation compose = new ComposeInvocation(context, flags);
+          String stack = compose.stack();
+          return action.run(compose, stack, compose.services(stack, names));
+        });
+  }
+
+  public static Command ls() {
+    Command stacks = StackLsCommand.command();
+    return Command.of(
+        "compose ls", "", 0, 0, "List projects and other stacks", stacks.flags(), stacks.action());
+  }
+
+  public static Command ps() {
+    List<Flag> flags = new ArrayList<>(TaskListPrinter.flags());
+    flags.removeIf(flag -> flag.name().equals("filter"));
+    flags.add(Flag.toggle("all", "Also list the tasks that have ended").withLetter('a'));
+    return command(
+        "ps",
+        "List a project's tasks",
+        flags,
+        (compose, stack, services) -> {
+          TaskListPrinter.print(
+              compose.context(),
+              compose.flags(),
+              compose.tasks(stack, services, compose.flags().on("all")));
+          return 0;
+        });
+  }
+
+  public static Command logs() {
+    return command(
+        "logs",
+        "Fetch the logs of a project's services",
+        ServiceLogPrinter.flags(),
+        (compose, stack, services) -> {
+          Set<String> ids = services.stream().map(Service::getId).collect(Collectors.toSet());
+          if (!ids.isEmpty()) {
+            new ServiceLogPrinter(compose.context(), compose.flags())
+                .printStack(stack, compose.fetcher(stack).all("services"), ids);
+          }
+          return 0;
+        });
+  }
+
+  public static Command exec() {
+    return Command.of(
+            "compose exec",
+            "SERVICE COMMAND [ARG...]",
+            2,
+            Command.ANY,
+            "Run a command in a running task of a project",
+            ComposeInvocation.flags(
+                List.of(
+                    indexFlag(),
+                    Flag.toggle("interactive", "Send standard input to the command (default true)")
+                        .withLetter('i'),
+                    Flag.toggle("no-tty", "Give the command no pseudo-terminal").withLetter('T'),
+                    Flag.toggle("tty", "Give the command a pseudo-terminal (default on a terminal)")
+                        .withLetter('t'))),
+            (context, flags, operands) -> {
+              boolean input = !flags.has("interactive") || flags.on("interactive");
+              boolean terminal =
+                  context.clientEnvironment().terminal() && LocalTerminal.settings().isPresent();
+              List<String> words = new ArrayList<>();
+              words.add("--interactive=" + input);
+              words.add(
+                  "--tty="
+                      + (!flags.on("no-tty") && (flags.has("tty") ? flags.on("tty") : terminal)));
+              words.add(target(new ComposeInvocation(context, flags), operands.getFirst()));
+              words.addAll(operands.subList(1, operands.size()));
+              return ComposeInvocation.run(context, ExecCommand.command(), words);
+            })
+        .withFlagsFirst();
+  }
+
+  static Flag indexFlag() {
+    return Flag.value("index", "number", "The replica, if the service has several");
+  }
+
+  /** Returns the target of an exec. */
+  static String target(ComposeInvocation compose, String service) throws IOException {
+    return new StackNamespace(compose.stack()).scope(service)
+        + compose.flags().value("index", NumberParser::uint).map(index -> "." + index).orElse("");
+  }
+
+  public static Command stop() {
+    return command(
+        "stop",
+        "Stop a project's services, and keep them with their volumes",
+        List.of(ComposeInvocation.timeoutFlag()),
+        (compose, stack, all) -> {
+          List<Service> services = stoppable(all);
+          compose.setStopTimeout(services);
+          for (Service service : services) {
+            var _ = compose.edit(service, ProjectStops::stop);
+          }
+          DaemonPoller poller = new DaemonPoller(compose.context(), "tasks to stop");
+          ProgressDisplay display = ProgressDisplay.of(compose.context(), false);
+          var _ =
+              poller.await(
+                  () ->
+                      TaskJsonMappings.TASK.readResponses(
+                          Task.class, compose.tasks(stack, services, true)),
+                  tasks -> poller.explain(display, NodeProgress.stopped(tasks)));
+          services.forEach(service -> report(compose, stack, service, "stopped"));
+          return 0;
+        });
+  }
+
+  private static List<Service> stoppable(List<Service> services) {
+    return services.stream().filter(service -> ProjectStops.canStop(service.getSpec())).toList();
+  }
+
+  public static Command start() {
+    return command(
+        "start",
+        "Start a project's stopped or exited services",
+        List.of(),
+        (compose, stack, services) -> start(compose, stack, services, false));
+  }
+
+  public static Command restart() {
+    return command(
+        "restart",
+        "Restart a project's services, without deploying changes",
+        List.of(ComposeInvocation.timeoutFlag()),
+        (compose, stack, services) -> {
+          compose.setStopTimeout(stoppable(services));
+          return start(compose, stack, services, true);
+        });
+  }
+
+  private static int start(
+      ComposeInvocation compose, String stack, List<Service> services, boolean running)
+      throws IOException {
+    List<ServiceWaiter.Watched> changed = new ArrayList<>();
+    for (Service service : stoppable(services)) {
+      if (running
+          || compose.tasks(stack, List.of(service), false).size()
+              < Math.max(1, service.getSpec().getReplicated().getReplicas())) {
+        changed.add(compose.edit(service, ProjectStops::start));
+        report(compose, stack, service, running ? "restarting" : "starting");
+      }
+    }
+    return ServiceWaiter.await(compose.context(), changed, true);
+  }
+
+  private static void report(
+      ComposeInvocation compose, String stack, Service service, String what) {
+    compose
+        .context()
+        .line(new StackNamespace(stack).descope(ComposeInvocation.nameOf(service)) + ": " + what);
+  }
+}

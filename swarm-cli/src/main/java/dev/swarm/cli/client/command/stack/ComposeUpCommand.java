@@ -1,0 +1,186 @@
+package dev.swarm.cli.client.command.stack;
+
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ComposeError;
+import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.ProjectDeploy;
+import dev.swarm.compose.ProjectOptions;
+import dev.swarm.compose.ProjectReader;
+import dev.swarm.core.deploy.ResolveImage;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.NumberParser;
+import dev.swarm.core.text.Printable;
+import dev.swarm.core.text.TextSplitter;
+import dev.swarm.v1.DeployRequest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Implements {@code swarm compose up}. */
+public final class ComposeUpCommand {
+  private static final Set<String> DEPLOY_FLAGS =
+      Set.of(
+          "detach",
+          "move-volumes",
+          "quiet",
+          "timeout",
+          "rollback-on-failure",
+          "with-registry-auth",
+          "yes");
+
+  private ComposeUpCommand() {}
+
+  public static Command command() {
+    List<Flag> flags = new ArrayList<>(StackDeployRequest.flags());
+    flags.removeIf(flag -> !DEPLOY_FLAGS.contains(flag.name()));
+    flags.addAll(fileFlags());
+    flags.addAll(
+        List.of(
+            Flag.toggle("build", "Accepted for compatibility: images are always built"),
+            Flag.toggle("dry-run", "Only print the plan, and exit with 2 if there are changes"),
+            Flag.toggle("force-recreate", "Replace the tasks of unchanged services too"),
+            Flag.toggle("no-deps", "Do not deploy the dependencies of the named services"),
+            Flag.value(
+                    "pull",
+                    "string",
+                    "When to look up newer images (\"always\", \"missing\", \"never\") (default \"missing\")")
+                .withChoices("always", "missing", "never"),
+            Flag.toggle(
+                "remove-orphans", "Remove services that are no longer in the Compose files"),
+            Flag.toggle("renew-anon-volumes", "Give the services new anonymous volumes")
+                .withLetter('V'),
+            Flag.list("scale", "SERVICE=REPLICAS", "Override a service's number of replicas"),
+            Flag.toggle("verbose", "Print each mount, build and step"),
+            Flag.toggle("wait", "Wait for the services, also with --detach"),
+            Flag.value("wait-timeout", "seconds", "Like --timeout")));
+    return Command.of(
+        "compose up",
+        "[SERVICE...]",
+        0,
+        Command.ANY,
+        "Build, push and deploy a Compose project as a stack",
+        ComposeInvocation.flags(flags),
+        ComposeUpCommand::run);
+  }
+
+  static List<Flag> fileFlags() {
+    return List.of(
+        Flag.list("send", "path", "Overwrite the volume's version of this file or directory"),
+        Flag.list("skip", "path", "Keep the volume's version of this file or directory"));
+  }
+
+  static ProjectOptions options(ComposeInvocation compose, boolean recreate, boolean renew) {
+    return new ProjectOptions(
+        recreate,
+        renew,
+        compose.flags().values("send", compose.directory()::resolve),
+        compose.flags().values("skip", compose.directory()::resolve));
+  }
+
+  private static void select(ProjectReader reader, ParsedFlags flags, List<String> services) {
+    services.forEach(reader::service);
+    if (flags.on("no-deps")) {
+      reader.withoutDependencies();
+    }
+    var _ =
+        flags.values(
+            "scale",
+            text -> {
+              TextSplitter.Pair pair = TextSplitter.pair(text);
+              if (!pair.value().matches("\\d{1,9}")) {
+                throw new InvalidValueException("SERVICE=REPLICAS, as in web=3", text);
+              }
+              return reader.scale(pair.key(), Integer.parseInt(pair.value()));
+            });
+  }
+
+  private static int run(CommandContext context, ParsedFlags given, List<String> services)
+      throws IOException {
+    DeployPreloader.start();
+    ParsedFlags flags = given.on("wait") ? given.without("detach") : given;
+    ComposeInvocation compose = new ComposeInvocation(context, flags);
+    ComposeFile file = compose.read(reader -> select(reader, flags, services));
+    Set<String> warnings = new LinkedHashSet<>(file.warnings());
+    try {
+      return deploy(compose, file, warnings);
+    } finally {
+      warnings.forEach(warning -> context.warn(Printable.lines(warning)));
+    }
+  }
+
+  private static int deploy(ComposeInvocation compose, ComposeFile file, Set<String> warnings)
+      throws IOException {
+    CommandContext context = compose.context();
+    ParsedFlags flags = compose.flags();
+    String stack = ComposeInvocation.nameOf(file);
+    DeployRequest.Builder header =
+        StackDeployRequest.pruning(
+            StackDeployRequest.header(context, flags, stack), flags.on("remove-orphans"), file);
+    flags
+        .value("wait-timeout", NumberParser::uint)
+        .ifPresent(seconds -> header.getTimeoutBuilder().setSeconds(seconds));
+    ResolveImage when =
+        switch (flags.text("pull")) {
+          case "always" -> ResolveImage.ALWAYS;
+          case "never" -> ResolveImage.NEVER;
+          default -> ResolveImage.CHANGED;
+        };
+    context.requireFeatureLevel(FeatureLevel.COMPOSE_PROJECTS, "deploy a Compose project");
+    RemoteProjectCluster cluster =
+        new RemoteProjectCluster(context, stack, flags, flags.on("verbose"));
+    ProjectDeploy deploy =
+        new ProjectDeploy(
+            file,
+            header.build(),
+            StackDeployRequest.lookups(context, flags.on("with-registry-auth")),
+            when,
+            options(compose, flags.on("force-recreate"), flags.on("renew-anon-volumes")),
+            cluster);
+    if (flags.on("dry-run")) {
+      warnings.addAll(deploy.warnings());
+      deploy.planNotes().forEach(note -> context.line(Printable.of(note)));
+      return StackPlanCommand.print(context, deploy.request(), deploy.plan(), "");
+    }
+    DataPrompt prompt = DataPrompt.strict(context, flags);
+    DeployRequest request = prepare(context, deploy, cluster, prompt);
+    warnings.addAll(deploy.warnings());
+    if (!flags.on("quiet")) {
+      Stream.concat(
+              deploy.changes().stream(),
+              (flags.on("verbose") ? deploy.mountNotes() : deploy.newVolumeNotes()).stream())
+          .forEach(line -> context.line(Printable.of(line)));
+    }
+    return StackDeployCommand.deploy(
+        context,
+        request,
+        prompt,
+        new DeployWatcher(context, flags.on("quiet"), flags.on("detach"), !flags.on("verbose")),
+        warnings::add);
+  }
+
+  /** Asks about a loss of data before anything is pushed or sent. A plan warns of every loss. */
+  static DeployRequest prepare(
+      CommandContext context, ProjectDeploy deploy, RemoteProjectCluster cluster, DataPrompt prompt)
+      throws IOException {
+    if (deploy.plan().getWarningsCount() > 0) {
+      DeployRequest planned = deploy.request().toBuilder().clearInspect().build();
+      StackRequests requests = new StackRequests(context, planned.getStack());
+      var _ =
+          prompt.send(requests.target("plan"), target -> requests.postIfSupported(target, planned));
+    }
+    try {
+      return deploy.prepare();
+    } catch (ComposeError e) {
+      cluster.printWithheld();
+      throw e;
+    }
+  }
+}

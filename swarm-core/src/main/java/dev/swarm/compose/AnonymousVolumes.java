@@ -1,0 +1,182 @@
+package dev.swarm.compose;
+
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.v1.ImageVolumes;
+import dev.swarm.v1.StackPlan;
+import dev.swarm.v1.StackService;
+import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Replaces anonymous volumes, including an image's, with named volumes that stay with their
+ * replica. As in Docker Compose, they last as long as the service, so each name has a random part.
+ */
+final class AnonymousVolumes {
+  private static final String PREFIX = "anon-";
+  private static final int TOKEN_LENGTH = 6;
+  private static final int NAME_PART_MAX = 80;
+
+  private final StackNamespace stack;
+  private final Map<String, ServiceSpec> deployed;
+  private final Set<String> renewed;
+  private final Set<String> notes = new LinkedHashSet<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
+
+  /** Letters only, because the digits in a name identify the replica. */
+  private final String token =
+      new SecureRandom()
+          .ints(TOKEN_LENGTH, 'a', 'z' + 1)
+          .mapToObj(Character::toString)
+          .collect(Collectors.joining());
+
+  /** {@code renewed} are the full names of the services that get new volumes. */
+  AnonymousVolumes(StackNamespace stack, Map<String, ServiceSpec> deployed, Set<String> renewed) {
+    this.stack = stack;
+    this.deployed = deployed;
+    this.renewed = renewed;
+  }
+
+  static boolean isOf(StackNamespace stack, String volume) {
+    return volume.matches(
+        Pattern.quote(stack.scope(PREFIX)) + ".*-[a-z]{" + TOKEN_LENGTH + "}(-\\d+)?");
+  }
+
+  /** Describes the volumes that the last call of {@link #keep} added. */
+  Set<String> notes() {
+    return notes;
+  }
+
+  Set<String> warnings() {
+    return warnings;
+  }
+
+  /**
+   * Adds the volumes to a stack.
+   *
+   * @param plan has the images' volumes; if one is unknown, its service keeps those that it has
+   */
+  StackSpec keep(StackSpec spec, StackPlan plan, List<ProjectBinds.Embedded> embedded) {
+    notes.clear();
+    warnings.clear();
+    Map<String, ImageVolumes> images = new HashMap<>();
+    plan.getServicesList().stream()
+        .filter(StackPlan.Service::hasImageVolumes)
+        .forEach(service -> images.put(service.getName(), service.getImageVolumes()));
+    StackSpec.Builder result = spec.toBuilder();
+    for (StackService.Builder service : result.getServicesBuilderList()) {
+      String name = service.getSpec().getAnnotations().getName();
+      if (service.getSpec().getTask().hasContainer()) {
+        keep(
+            service.getSpecBuilder(),
+            images.getOrDefault(
+                name,
+                ImageVolumes.newBuilder().setMessage("the managers run an older version").build()),
+            embedded.stream().filter(each -> stack.scope(each.service()).equals(name)).toList());
+      }
+    }
+    return result.build();
+  }
+
+  private void keep(
+      ServiceSpec.Builder service, ImageVolumes image, List<ProjectBinds.Embedded> embedded) {
+    String name = service.getAnnotations().getName();
+    ContainerSpec.Builder container = service.getTaskBuilder().getContainerBuilder();
+    Map<String, Mount> kept = new TreeMap<>();
+    deployed
+        .getOrDefault(name, ServiceSpec.getDefaultInstance())
+        .getTask()
+        .getContainer()
+        .getMountsList()
+        .stream()
+        .filter(ProjectLabels::isAnonymous)
+        .forEach(mount -> kept.put(mount.getTarget(), mount));
+    boolean known = image.getState() == ImageVolumes.State.KNOWN;
+    if (!known && kept.isEmpty()) {
+      warnings.add(
+          "%s: the data in its anonymous volumes may be lost with its tasks: %s"
+              .formatted(stack.descope(name), image.getMessage()));
+    }
+    Set<String> targets = new TreeSet<>(known ? List.of() : kept.keySet());
+    targets.addAll(image.getPathsList());
+    container.getMountsList().forEach(mount -> targets.remove(mount.getTarget()));
+    embedded.forEach(each -> targets.remove(each.target()));
+    targets.forEach(
+        target -> container.addMountsBuilder().setType(Mount.Type.VOLUME).setTarget(target));
+    for (Mount.Builder mount : container.getMountsBuilderList()) {
+      Mount old = kept.get(mount.getTarget());
+      if (mount.getType() != Mount.Type.VOLUME
+          || !mount.getSource().isEmpty()
+          || mount.getReadonly()) {
+        continue;
+      }
+      if (old != null && !renewed.contains(name)) {
+        mount.mergeFrom(old);
+      } else if (known || old != null || !deployed.containsKey(name)) {
+        create(service, mount);
+      }
+    }
+    embedded.forEach(each -> uncover(each, container));
+  }
+
+  private void create(ServiceSpec.Builder service, Mount.Builder mount) {
+    String name = service.getAnnotations().getName();
+    boolean global = service.hasGlobal() || service.hasGlobalJob();
+    String part = (stack.descope(name) + mount.getTarget()).replaceAll("[^\\w.]+", "-");
+    // Two paths can have the same short form.
+    String unique = part.substring(0, Math.min(part.length(), NAME_PART_MAX));
+    while (isTaken(service, stack.scope(PREFIX + unique + "-" + token))) {
+      unique += "-x";
+    }
+    mount.setSource(stack.scope(PREFIX + unique + "-" + token + (global ? "" : "-{{.Task.Slot}}")));
+    mount
+        .getVolumeOptionsBuilder()
+        .putAllLabels(stack.labelled(Map.of()))
+        .putLabels(
+            ProjectLabels.ANONYMOUS,
+            deployed.containsKey(name) && !renewed.contains(name)
+                ? ProjectLabels.INHERITED
+                : "new");
+    notes.add(
+        "%s: each replica keeps %s in a volume%s"
+            .formatted(
+                stack.descope(name),
+                mount.getTarget(),
+                global || service.getAnnotations().containsLabels(RescheduleDelay.LABEL)
+                    ? ""
+                    : ". If its node fails, the replica waits 5 minutes by default, and then starts without that data; to wait indefinitely, name the volume"));
+  }
+
+  private static boolean isTaken(ServiceSpec.Builder service, String prefix) {
+    return service.getTask().getContainer().getMountsList().stream()
+        .anyMatch(mount -> mount.getSource().startsWith(prefix));
+  }
+
+  /** A kept volume would show the files of its first image for ever. */
+  private static void uncover(ProjectBinds.Embedded part, ContainerSpec.Builder container) {
+    if (container.getMountsList().stream()
+        .filter(ProjectLabels::isAnonymous)
+        .anyMatch(mount -> part.target().startsWith(mount.getTarget() + "/"))) {
+      if (!Files.isDirectory(part.source())) {
+        throw part.position()
+            .error(
+                "the file does not fit in a config, and a volume of the image would hide it; mount its directory");
+      }
+      container.addMountsBuilder().setType(Mount.Type.VOLUME).setTarget(part.target());
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package dev.swarm.compose;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The options of a project's deploy that a stack's lacks.
+ *
+ * @param recreate whether to replace the tasks of unchanged services
+ * @param renew whether the services get new anonymous volumes
+ * @param send the local paths whose version replaces the volume's
+ * @param skip the local paths whose edits are not sent
+ */
+public record ProjectOptions(boolean recreate, boolean renew, List<Path> send, List<Path> skip) {
+  public static final ProjectOptions DEFAULTS =
+      new ProjectOptions(false, false, List.of(), List.of());
+
+  public ProjectOptions {
+    send = send.stream().map(path -> path.toAbsolutePath().normalize()).toList();
+    skip = skip.stream().map(path -> path.toAbsolutePath().normalize()).toList();
+  }
+}

@@ -1,0 +1,85 @@
+package dev.swarm.compose;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.Schedule;
+import dev.swarm.v1.DeployStep;
+import dev.swarm.v1.StackPlan;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Says in a few words what a deploy does to a service. */
+final class ServiceChanges {
+  /** The Compose file's words for the fields that have another name there. */
+  private static final Map<String, String> WORDS =
+      Map.ofEntries(
+          Map.entry("env", "environment"),
+          Map.entry("args", "command"),
+          Map.entry("command", "entrypoint"),
+          Map.entry("dir", "working_dir"),
+          Map.entry("mounts", "volumes"),
+          Map.entry("configs", "files"),
+          Map.entry("secrets", "files"),
+          Map.entry("hosts", "extra_hosts"),
+          Map.entry("log_driver", "logging"),
+          Map.entry("force_update", "new tasks"),
+          Map.entry("annotations", "labels"),
+          Map.entry("endpoint", "ports"),
+          Map.entry("replicated", "replicas"));
+
+  private ServiceChanges() {}
+
+  /** {@code files} is the number of edited files that its volumes get. */
+  static String describe(StackPlan.Service service, long files) {
+    if (!service.hasBefore() || !service.hasAfter()) {
+      return service.hasAfter() ? "created" : "removed";
+    }
+    Set<String> changes = new LinkedHashSet<>();
+    if (service.getAction() != DeployStep.Action.UNCHANGED) {
+      compare(
+          withoutImageLabel(service.getBefore()), withoutImageLabel(service.getAfter()), changes);
+    }
+    if (files > 0) {
+      boolean restarts = !service.getBefore().getTask().equals(service.getAfter().getTask());
+      changes.add(
+          files
+              + (files == 1 ? " file sent" : " files sent")
+              + (restarts ? "" : ", not restarted"));
+    }
+    if (!changes.isEmpty()) {
+      return "updated (" + String.join(", ", changes) + ")";
+    }
+    return service.getAfter().hasReplicatedJob() && Schedule.runsOnChange(service.getAfter())
+        ? "runs again"
+        : "unchanged";
+  }
+
+  private static ServiceSpec withoutImageLabel(ServiceSpec spec) {
+    ServiceSpec.Builder result = spec.toBuilder();
+    result
+        .getAnnotationsBuilder()
+        .removeLabels(StackNamespace.IMAGE_LABEL)
+        .removeLabels(ProjectLabels.STOPPED)
+        .removeLabels(ProjectLabels.PULLED);
+    return result.build();
+  }
+
+  private static void compare(Message before, Message after, Set<String> changes) {
+    for (FieldDescriptor field : before.getDescriptorForType().getFields()) {
+      Object old = before.getField(field);
+      Object next = after.getField(field);
+      if (old.equals(next)) {
+        continue;
+      }
+      if (field.getName().matches("task|container")) {
+        compare((Message) old, (Message) next, changes);
+      } else {
+        changes.add(WORDS.getOrDefault(field.getName(), field.getName()));
+      }
+    }
+  }
+}
