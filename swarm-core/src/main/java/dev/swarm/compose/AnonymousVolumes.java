@@ -158,7 +158,8 @@ final class AnonymousVolumes {
                 mount.getTarget(),
                 global || service.getAnnotations().containsLabels(RescheduleDelay.LABEL)
                     ? ""
-                    : ". If its node fails, the replica waits 5 minutes by default, and then starts without that data; to wait indefinitely, name the volume"));
+                    : ". If its node fails, the replica waits 5 minutes by default, and then starts"
+                        + " without that data; to wait indefinitely, name the volume"));
   }
 
   private static boolean isTaken(ServiceSpec.Builder service, String prefix) {
@@ -174,7 +175,8 @@ final class AnonymousVolumes {
       if (!Files.isDirectory(part.source())) {
         throw part.position()
             .error(
-                "the file does not fit in a config, and a volume of the image would hide it; mount its directory");
+                "the file does not fit in a config, and a volume of the image would hide it; mount"
+                    + " its directory");
       }
       container.addMountsBuilder().setType(Mount.Type.VOLUME).setTarget(part.target());
     }

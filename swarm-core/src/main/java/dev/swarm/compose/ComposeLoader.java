@@ -312,7 +312,8 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     return reference
         .place()
         .error(
-            "\"include\" or \"extends\" forms a cycle, or is used too often; remove this reference");
+            "\"include\" or \"extends\" forms a cycle, or is used too often; remove this"
+                + " reference");
   }
 
   private Path path(YamlValue value) {

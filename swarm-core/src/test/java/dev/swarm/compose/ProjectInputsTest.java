@@ -45,7 +45,8 @@ class ProjectInputsTest {
   @Test
   void acceptsDefaultTmpfsOptionsAPortRangeAndAnUnsetNameServer() throws IOException {
     ServiceSpec web =
-        spec("services: {web: {image: a, tmpfs: '/tmp:rw,noexec,nosuid,size=64m', dns: '${UNSET}', ports: [{target: 80, published: 8080-8081}]}}")
+        spec("services: {web: {image: a, tmpfs: '/tmp:rw,noexec,nosuid,size=64m', dns: '${UNSET}',"
+                + " ports: [{target: 80, published: 8080-8081}]}}")
             .getServices(0)
             .getSpec();
     assertEquals(
@@ -60,7 +61,12 @@ class ProjectInputsTest {
   void secretOfAnIncludedProjectComesFromThatProjectsVariables() throws IOException {
     StackSpec spec =
         spec(
-            "include: [db/compose.yaml]\n== db/.env\nKEY=inner\n== db/compose.yaml\nservices: {db: {image: a, secrets: [key]}}\nsecrets: {key: {environment: KEY}}");
+            "include: [db/compose.yaml]\n"
+                + "== db/.env\n"
+                + "KEY=inner\n"
+                + "== db/compose.yaml\n"
+                + "services: {db: {image: a, secrets: [key]}}\n"
+                + "secrets: {key: {environment: KEY}}");
     assertEquals("inner", spec.getSecrets(0).getData().toStringUtf8());
   }
 
@@ -118,7 +124,8 @@ class ProjectInputsTest {
   void downDeletesDeclaredAndAnonymousVolumesButNoBindMounts() throws IOException {
     ComposeFile file =
         reader(
-                "services: {a: {image: a, volumes: ['./data:/d', 'named:/n']}}\nvolumes: {named: {}}")
+                "services: {a: {image: a, volumes: ['./data:/d', 'named:/n']}}\n"
+                    + "volumes: {named: {}}")
             .read();
     assertEquals(List.of("app_named"), file.volumeNames("app"));
     assertEquals(

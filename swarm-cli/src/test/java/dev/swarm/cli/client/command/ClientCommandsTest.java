@@ -644,7 +644,8 @@ class ClientCommandsTest {
         "services | Did you mean 'swarm service' or 'swarm stack services'?",
         "scale web=3 | Did you mean 'swarm service scale'?",
         "service scael web=3 | Did you mean 'swarm service scale'?",
-        "ps | Did you mean 'swarm node ps', 'swarm service ps', 'swarm stack ps' or 'swarm compose ps'?",
+        "ps | Did you mean 'swarm node ps', 'swarm service ps', 'swarm stack ps' or 'swarm compose"
+            + " ps'?",
         "jion | Did you mean 'swarm join'?",
       })
   void unknownCommandSuggestsSimilarCommands(String line, String hint) throws IOException {

@@ -77,7 +77,11 @@ final class ComposeDifferentialIT {
     Path context =
         ComposeFixture.write(
             laptop.disk().resolve("image"),
-            "== Dockerfile\nFROM busybox\nCOPY Dockerfile /uploads/from-image\nCOPY Dockerfile /uploads/kept\nVOLUME /uploads\n");
+            "== Dockerfile\n"
+                + "FROM busybox\n"
+                + "COPY Dockerfile /uploads/from-image\n"
+                + "COPY Dockerfile /uploads/kept\n"
+                + "VOLUME /uploads\n");
     for (Host host : List.of(laptop, manager, worker)) {
       host.docker("build", "-t", GeneratedProject.IMAGE_WITH_VOLUME, context.toString()).ok();
     }

@@ -34,7 +34,8 @@ final class DifferentialRun {
    */
   private static final Pattern ANNOUNCED =
       Pattern.compile(
-          "no longer mounts volume|not what they wrote to volume|cannot change this file permanently");
+          "no longer mounts volume|not what they wrote to volume|cannot change this file"
+              + " permanently");
 
   private final Random random;
   private final GeneratedProject project;
@@ -169,9 +170,12 @@ final class DifferentialRun {
     String script =
         project.any(
             List.of(
-                "for d in /data /code /sub /conf /named /cache /uploads /project /code/node_modules; do echo $1 >\"$d/by task\"; done",
-                "for d in /data /named /cache /uploads; do [ -d $d ] && mkdir -p $d/a && echo $1 >>$d/a/log; done",
-                "for f in /app.db /code/main.py /sub/a /uploads/version; do [ -f $f ] && echo $1 >>$f; done",
+                "for d in /data /code /sub /conf /named /cache /uploads /project"
+                    + " /code/node_modules; do echo $1 >\"$d/by task\"; done",
+                "for d in /data /named /cache /uploads; do [ -d $d ] && mkdir -p $d/a && echo $1"
+                    + " >>$d/a/log; done",
+                "for f in /app.db /code/main.py /sub/a /uploads/version; do [ -f $f ] && echo $1"
+                    + " >>$f; done",
                 "rm -f /code/.hidden /uploads/from-image '/named/by task'"));
     inBoth(service, script, text);
     compare("in " + service + ": " + script);

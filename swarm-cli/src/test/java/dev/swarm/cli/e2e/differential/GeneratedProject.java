@@ -98,9 +98,10 @@ final class GeneratedProject {
 
   /** Records how it was started, serves its name, and exits on request. */
   private static final String PROGRAM =
-      "rm -f /dev/shm/*; { printf '[%s]' \"$$@\"; id -u; pwd; env | grep -v ^HOSTNAME= | sort; } >/dev/shm/start;"
-          + " cat /proc/sys/kernel/random/uuid >/dev/shm/boot; echo $$0 >/dev/shm/who; httpd -p 8000 -h /dev/shm;"
-          + " while [ ! -e /dev/shm/crash ]; do usleep 300000; done; exit 3";
+      "rm -f /dev/shm/*; { printf '[%s]' \"$$@\"; id -u; pwd; env | grep -v ^HOSTNAME= | sort; }"
+          + " >/dev/shm/start; cat /proc/sys/kernel/random/uuid >/dev/shm/boot; echo $$0"
+          + " >/dev/shm/who; httpd -p 8000 -h /dev/shm; while [ ! -e /dev/shm/crash ]; do usleep"
+          + " 300000; done; exit 3";
 
   private final Random random;
   private final Map<String, Map<String, Object>> services = new LinkedHashMap<>();

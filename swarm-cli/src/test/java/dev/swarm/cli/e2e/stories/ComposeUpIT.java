@@ -222,7 +222,8 @@ final class ComposeUpIT {
     old.engine().of(EngineKind.STOCK);
     start(List.of(old));
     String service =
-        "services: {web: {image: busybox, init: true, command: sleep 600, deploy: {update_config: {monitor: 1s}}, volumes: [/cache";
+        "services: {web: {image: busybox, init: true, command: sleep 600, deploy: {update_config:"
+            + " {monitor: 1s}}, volumes: [/cache";
     ComposeFixture.write(project, "== compose.yaml\n" + service + "]}}\n== app.db\nlocal\n");
     manager.swarm("node", "update", "--availability=pause", manager.name()).ok();
     manager

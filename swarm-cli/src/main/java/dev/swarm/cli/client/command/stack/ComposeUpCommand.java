@@ -51,7 +51,8 @@ public final class ComposeUpCommand {
             Flag.value(
                     "pull",
                     "string",
-                    "When to look up newer images (\"always\", \"missing\", \"never\") (default \"missing\")")
+                    "When to look up newer images (\"always\", \"missing\", \"never\") (default"
+                        + " \"missing\")")
                 .withChoices("always", "missing", "never"),
             Flag.toggle(
                 "remove-orphans", "Remove services that are no longer in the Compose files"),
