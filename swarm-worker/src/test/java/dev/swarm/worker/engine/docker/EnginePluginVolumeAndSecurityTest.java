@@ -92,7 +92,8 @@ class EnginePluginVolumeAndSecurityTest {
   void enabledManagedPluginsAreAdvertisedOnce() {
     replies.put("/info", "{'Plugins':{'Volume':['local'],'Network':['weave:2']}}");
     assertEquals(
-        List.of("Network weave:2", "Runtime container", "Secret env", "Volume local"),
+        List.of(
+            "Mount project", "Network weave:2", "Runtime container", "Secret env", "Volume local"),
         plugins(),
         "an engine without /plugins");
     String plugin = "{'Name':'%s','Enabled':%b,'Config':{'Interface':{'Types':['%s/1.0']}}}";
@@ -108,6 +109,7 @@ class EnginePluginVolumeAndSecurityTest {
     assertEquals(
         List.of(
             "Log loki:latest",
+            "Mount project",
             "Network weave:2",
             "Runtime container",
             "Secret env",

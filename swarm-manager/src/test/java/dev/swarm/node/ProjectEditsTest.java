@@ -1,4 +1,4 @@
-package dev.swarm.worker.volume.files;
+package dev.swarm.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
@@ -18,6 +18,8 @@ import dev.swarm.v1.FileSync;
 import dev.swarm.v1.FileSyncResult;
 import dev.swarm.v1.SentFiles;
 import dev.swarm.v1.SyncVolumeRequest;
+import dev.swarm.worker.volume.files.TarArchive;
+import dev.swarm.worker.volume.files.TreePatcher;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -33,11 +35,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends a project's local edits to a real directory, which stands for the volume. */
+@EnabledForJreRange(min = JRE.JAVA_25)
 class ProjectEditsTest {
   @TempDir Path folder;
   private Path local;
