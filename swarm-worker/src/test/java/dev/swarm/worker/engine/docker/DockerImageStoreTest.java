@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.ImageVolumes;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,7 +47,7 @@ final class DockerImageStoreTest {
             new ImagePuller(
                 api,
                 inventory,
-                ForkJoinPool.commonPool(),
+                NodeThreads::start,
                 new SystemClock(),
                 false,
                 ImagePulls.UNWATCHED,
