@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -28,6 +27,7 @@ import java.util.stream.Collectors;
  */
 final class AnonymousVolumes {
   private static final String PREFIX = "anon-";
+  private static final String SLOT = "-{{.Task.Slot}}";
   private static final int TOKEN_LENGTH = 6;
   private static final int NAME_PART_MAX = 80;
 
@@ -51,9 +51,14 @@ final class AnonymousVolumes {
     this.renewed = renewed;
   }
 
-  static boolean isOf(StackNamespace stack, String volume) {
-    return volume.matches(
-        Pattern.quote(stack.scope(PREFIX)) + ".*-[a-z]{" + TOKEN_LENGTH + "}(-\\d+)?");
+  /** Whether a replica of the service keeps an anonymous volume in {@code volume}. */
+  static boolean isOf(ServiceSpec service, String volume) {
+    return service.getTask().getContainer().getMountsList().stream()
+        .filter(ProjectLabels::isAnonymous)
+        .map(Mount::getSource)
+        .anyMatch(
+            source ->
+                source.equals(volume) || source.equals(volume.replaceFirst("-[0-9]+\\z", SLOT)));
   }
 
   /** Describes the volumes that the last call of {@link #keep} added. */
@@ -142,7 +147,7 @@ final class AnonymousVolumes {
     while (isTaken(service, stack.scope(PREFIX + unique + "-" + token))) {
       unique += "-x";
     }
-    mount.setSource(stack.scope(PREFIX + unique + "-" + token + (global ? "" : "-{{.Task.Slot}}")));
+    mount.setSource(stack.scope(PREFIX + unique + "-" + token + (global ? "" : SLOT)));
     mount
         .getVolumeOptionsBuilder()
         .putAllLabels(stack.labelled(Map.of()))

@@ -5,6 +5,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.deploy.StackSource;
 import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -154,11 +155,15 @@ public final class ComposeFile implements StackSource {
         .toList();
   }
 
-  /** Whether {@code down --volumes} deletes a volume: it is declared, or anonymous. */
-  public boolean ownsVolume(String stack, String volume) {
+  /**
+   * Whether {@code down --volumes} deletes a volume: it is declared, or it is an anonymous volume
+   * of one of the stack's {@code deployed} services. List those before you remove the stack.
+   */
+  public boolean ownsVolume(String stack, List<ServiceSpec> deployed, String volume) {
     Arguments.notNull("stack", stack, "volume", volume);
+    Arguments.notNull("deployed", deployed);
     return volumeNames(stack).contains(volume)
-        || AnonymousVolumes.isOf(StackNamespace.named(stack), volume);
+        || deployed.stream().anyMatch(service -> AnonymousVolumes.isOf(service, volume));
   }
 
   ComposeProject contents() {

@@ -3,8 +3,8 @@ package dev.swarm.compose;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.port.Sha256;
 import dev.swarm.host.tar.Entry;
-import dev.swarm.host.tar.FileDigest;
 import dev.swarm.host.tar.LocalTree;
 import dev.swarm.v1.FileChange;
 import dev.swarm.v1.FileState;
@@ -98,8 +98,7 @@ final class LocalEdits implements LocalTree.Visitor {
   }
 
   private static ByteString digest(Path file) throws IOException {
-    try (DigestInputStream in =
-        new DigestInputStream(Files.newInputStream(file), FileDigest.start())) {
+    try (DigestInputStream in = new DigestInputStream(Files.newInputStream(file), Sha256.start())) {
       in.transferTo(OutputStream.nullOutputStream());
       return ByteString.copyFrom(in.getMessageDigest().digest());
     }

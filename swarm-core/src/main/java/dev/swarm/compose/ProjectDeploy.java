@@ -229,8 +229,13 @@ public final class ProjectDeploy {
     if (old == null) {
       return;
     }
+    String recreation = old.getAnnotations().getLabelsOrDefault(ProjectLabels.RECREATED, "");
     if (recreated.contains(name)) {
       service.getTaskBuilder().setForceUpdate(old.getTask().getForceUpdate() + 1);
+      recreation = Long.toString(service.getTask().getForceUpdate());
+    }
+    if (!recreation.isEmpty()) {
+      service.getAnnotationsBuilder().putLabels(ProjectLabels.RECREATED, recreation);
     }
     if (files.marked().contains(name)) {
       service.getAnnotationsBuilder().putLabels(ProjectLabels.READ_ONLY_FILES, "true");

@@ -11,6 +11,7 @@ import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.VolumeKind;
+import dev.swarm.core.template.Template;
 import dev.swarm.v1.Dependency;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackService;
@@ -272,8 +273,7 @@ final class ProjectTranslator {
         service =
             service.edit(
                 "environment",
-                all ->
-                    all.with(variable.getKey(), variable.getValue().replace("{{", "{{\"{{\"}}")));
+                all -> all.with(variable.getKey(), Template.literal(variable.getValue())));
       }
     }
     // A service spec cannot clear the image's entrypoint, but can replace it.

@@ -64,6 +64,7 @@ final class ServiceChanges {
         .getAnnotationsBuilder()
         .removeLabels(StackNamespace.IMAGE_LABEL)
         .removeLabels(ProjectLabels.STOPPED)
+        .removeLabels(ProjectLabels.RECREATED)
         .removeLabels(ProjectLabels.PULLED);
     return result.build();
   }

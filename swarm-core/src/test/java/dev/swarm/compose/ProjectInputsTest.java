@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
@@ -128,10 +129,24 @@ class ProjectInputsTest {
                     + "volumes: {named: {}}")
             .read();
     assertEquals(List.of("app_named"), file.volumeNames("app"));
+    ServiceSpec.Builder service = ServiceSpec.newBuilder();
+    ContainerSpec.Builder container = service.getTaskBuilder().getContainerBuilder();
+    container.addMountsBuilder().setSource("app_anon-data-backup");
+    for (String source : List.of("app_anon-a-d-abcdef-{{.Task.Slot}}", "app_anon-g-abcdef")) {
+      container
+          .addMountsBuilder()
+          .setSource(source)
+          .getVolumeOptionsBuilder()
+          .putLabels(ProjectLabels.ANONYMOUS, "new");
+    }
+    List<String> owned = List.of("app_named", "app_anon-a-d-abcdef-12", "app_anon-g-abcdef");
+    Stream<String> others =
+        Stream.of(
+            "app_dir-data", "app_anon-data-backup", "app_anon-a-d-former-1", "app_anon-g-abcdef-1");
     assertEquals(
-        List.of("app_named", "app_anon-a-d-abcdef-1"),
-        Stream.of("app_named", "app_dir-data", "app_anon-a-d-abcdef-1", "app2_anon-a-d-abcdef-1")
-            .filter(volume -> file.ownsVolume("app", volume))
+        owned,
+        Stream.concat(owned.stream(), others)
+            .filter(volume -> file.ownsVolume("app", List.of(service.build()), volume))
             .toList());
   }
 

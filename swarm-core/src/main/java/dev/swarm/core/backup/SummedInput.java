@@ -1,9 +1,9 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.port.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
@@ -16,7 +16,7 @@ public final class SummedInput extends InputStream {
   private static final int BUFFER_BYTES = 64 << 10;
 
   private final InputStream in;
-  private final MessageDigest digest = sha256();
+  private final MessageDigest digest = Sha256.start();
   // Holds unread data from position to end. The last bytes may be the checksum and are held back.
   private final byte[] buffer = new byte[BUFFER_BYTES + SUM_BYTES];
   private int position;
@@ -25,14 +25,6 @@ public final class SummedInput extends InputStream {
 
   public SummedInput(InputStream in) {
     this.in = in;
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime has no SHA-256", e);
-    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.port.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
@@ -7,7 +8,7 @@ import java.security.MessageDigest;
 /** An output stream that appends the SHA-256 of its data on {@link #finish}. */
 public final class SummedOutput extends OutputStream {
   private final OutputStream out;
-  private final MessageDigest digest = SummedInput.sha256();
+  private final MessageDigest digest = Sha256.start();
 
   public SummedOutput(OutputStream out) {
     this.out = out;

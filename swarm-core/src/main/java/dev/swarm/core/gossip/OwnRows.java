@@ -10,14 +10,11 @@ import dev.swarm.core.network.NetworkService;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
+import dev.swarm.core.port.Sha256;
 import docker.libnetwork.v1.IngressPort;
 import docker.libnetwork.v1.PeerRow;
 import docker.libnetwork.v1.ServiceRow;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -188,12 +185,6 @@ public final class OwnRows {
    */
   private String key(String about) {
     String whole = state.shape().id() + " " + member + " " + about;
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(whole.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime has no SHA-256", e);
-    }
+    return Sha256.hex(whole);
   }
 }

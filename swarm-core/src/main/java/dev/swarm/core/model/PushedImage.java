@@ -1,10 +1,9 @@
 package dev.swarm.core.model;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.port.Sha256;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.stream.Stream;
 
@@ -54,13 +53,7 @@ public record PushedImage(
   }
 
   public static String digestOf(ByteString content) {
-    try {
-      return "sha256:"
-          + HexFormat.of()
-              .formatHex(MessageDigest.getInstance("SHA-256").digest(content.toByteArray()));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the JVM lacks SHA-256", e);
-    }
+    return "sha256:" + HexFormat.of().formatHex(Sha256.of(content.toByteArray()));
   }
 
   /**

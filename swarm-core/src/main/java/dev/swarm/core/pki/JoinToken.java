@@ -2,6 +2,7 @@ package dev.swarm.core.pki;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.swarm.core.port.Sha256;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -99,7 +100,7 @@ public record JoinToken(String rootDigest, String secret) {
 
   /** Returns a one-way ID under which the token can be stored: half of its SHA-256, in base 36. */
   public String fingerprint() {
-    byte[] hash = RootCertificate.sha256(format().getBytes(UTF_8));
+    byte[] hash = Sha256.of(format().getBytes(UTF_8));
     return Base36.encode(Arrays.copyOf(hash, SECRET_BYTES), SECRET_DIGITS);
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.pki;
 
+import dev.swarm.core.port.Sha256;
 import java.lang.reflect.InvocationTargetException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -48,9 +49,7 @@ public final class NativeCrypto {
   public static MessageDigest sha256() {
     Provider provider = LOADED.provider();
     try {
-      return provider == null
-          ? MessageDigest.getInstance("SHA-256")
-          : MessageDigest.getInstance("SHA-256", provider);
+      return provider == null ? Sha256.start() : MessageDigest.getInstance("SHA-256", provider);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the JVM lacks SHA-256", e);
     }

@@ -1,10 +1,9 @@
 package dev.swarm.core.pki;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.port.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
@@ -27,7 +26,7 @@ public final class RootCertificate {
   private RootCertificate(byte[] pem, List<X509Certificate> certificates) {
     this.pem = pem;
     this.certificates = certificates;
-    this.digest = Base36.encode(sha256(pem), JoinToken.DIGEST_DIGITS);
+    this.digest = Base36.encode(Sha256.of(pem), JoinToken.DIGEST_DIGITS);
   }
 
   /**
@@ -119,14 +118,6 @@ public final class RootCertificate {
       certificate.verify(certificate.getPublicKey(), NativeCrypto.provider().orElse(null));
     } catch (GeneralSecurityException e) {
       throw new CredentialException(WHAT + " is not self-signed", e);
-    }
-  }
-
-  static byte[] sha256(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime has no SHA-256", e);
     }
   }
 }

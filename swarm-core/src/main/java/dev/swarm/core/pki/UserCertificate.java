@@ -1,5 +1,6 @@
 package dev.swarm.core.pki;
 
+import dev.swarm.core.port.Sha256;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
@@ -39,6 +40,6 @@ public record UserCertificate(String name, String keyDigest) {
 
   /** Returns the SHA-256 of a key in hexadecimal. */
   public static String digest(PublicKey key) {
-    return HexFormat.of().formatHex(RootCertificate.sha256(key.getEncoded()));
+    return HexFormat.of().formatHex(Sha256.of(key.getEncoded()));
   }
 }

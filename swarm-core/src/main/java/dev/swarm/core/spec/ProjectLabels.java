@@ -3,6 +3,7 @@ package dev.swarm.core.spec;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.PluginDescription;
+import docker.swarmkit.v1.ServiceSpec;
 
 /**
  * The labels that make a service behave as under Docker Compose. They give no privileges, so they
@@ -17,6 +18,9 @@ public final class ProjectLabels {
 
   /** On a service that {@code compose pull} found a newer image for. */
   public static final String PULLED = "swarm.compose.pulled";
+
+  /** On a service; changes when {@code up} recreates its tasks although their spec is the same. */
+  public static final String RECREATED = "swarm.compose.recreated";
 
   /** On a service that {@code compose stop} scaled to zero; has its former number of replicas. */
   public static final String STOPPED = "swarm.compose.stopped";
@@ -41,6 +45,13 @@ public final class ProjectLabels {
 
   public static boolean isProject(Annotations service) {
     return service.containsLabels(PROJECT);
+  }
+
+  /** Whether an update only adds {@link #PULLED}, and so must not run a job. */
+  public static boolean onlyPulls(ServiceSpec before, ServiceSpec after) {
+    ServiceSpec.Builder pulled = before.toBuilder();
+    pulled.getAnnotationsBuilder().putLabels(PULLED, "true");
+    return pulled.build().equals(after);
   }
 
   public static boolean isAnonymous(Mount mount) {

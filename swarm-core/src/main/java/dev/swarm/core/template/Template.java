@@ -62,4 +62,9 @@ public final class Template {
   public String render(Object data, Absent absent) {
     return new TemplateEvaluator(source, data, templateFunctions, absent).all(parts);
   }
+
+  /** Returns a template that expands to {@code text}. */
+  public static String literal(String text) {
+    return text.replace("{{", "{{\"{{\"}}");
+  }
 }

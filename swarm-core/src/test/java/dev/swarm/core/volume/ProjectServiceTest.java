@@ -15,6 +15,7 @@ import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.network.NetworkStates;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.ServiceProgress;
@@ -163,5 +164,16 @@ class ProjectServiceTest extends VolumeScenario {
     assertEquals(
         List.of(true, false),
         serving.apply(before.after(applied.snapshot(), List.of(applied.delta())).states()));
+  }
+
+  @Test
+  void pullDoesNotRunAJobButTheNextUpDoes() {
+    ServiceSpec job = ServiceSpecFixtures.job("migrate", 1, 1);
+    cluster.submit(job);
+    long run = service("migrate").template().jobIteration().orElseThrow();
+    cluster.submit(label(job, ProjectLabels.PULLED, "true"));
+    assertEquals(run, service("migrate").template().jobIteration().orElseThrow());
+    cluster.submit(job);
+    assertEquals(run + 1, service("migrate").template().jobIteration().orElseThrow());
   }
 }

@@ -1,14 +1,13 @@
 package dev.swarm.cli.node.dashboard;
 
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Sha256;
 import dev.swarm.host.TextFileReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -47,7 +46,7 @@ public final class PasswordAuth implements AuthMethod {
       };
 
   PasswordAuth(String password, Clock clock) {
-    this.digest = digest(password);
+    this.digest = Sha256.of(password);
     this.clock = clock;
   }
 
@@ -88,19 +87,11 @@ public final class PasswordAuth implements AuthMethod {
     if (before.count() >= WRONG_MAX) {
       return Outcome.TOO_MANY;
     }
-    if (MessageDigest.isEqual(digest, digest(password))) {
+    if (MessageDigest.isEqual(digest, Sha256.of(password))) {
       failures.remove(address);
       return Outcome.RIGHT;
     }
     failures.put(address, new FailedAttempts(before.count() + 1, before.sinceNanos()));
     return Outcome.WRONG;
-  }
-
-  private static byte[] digest(String password) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(password.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
-    }
   }
 }

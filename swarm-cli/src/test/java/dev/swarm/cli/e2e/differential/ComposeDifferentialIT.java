@@ -80,7 +80,6 @@ final class ComposeDifferentialIT {
             "== Dockerfile\n"
                 + "FROM busybox\n"
                 + "COPY Dockerfile /uploads/from-image\n"
-                + "COPY Dockerfile /uploads/kept\n"
                 + "VOLUME /uploads\n");
     for (Host host : List.of(laptop, manager, worker)) {
       host.docker("build", "-t", GeneratedProject.IMAGE_WITH_VOLUME, context.toString()).ok();

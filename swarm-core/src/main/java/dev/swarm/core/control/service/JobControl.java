@@ -11,6 +11,7 @@ import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.schedule.RunAttempts;
 import dev.swarm.core.schedule.RunEditor;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
@@ -42,6 +43,9 @@ public final class JobControl {
         || (snapshot.featureLevel() >= FeatureLevel.SCHEDULES
             && Schedule.of(job.spec()).isPresent())) {
       return new RunEditor(snapshot, job, now).edited(before);
+    }
+    if (before.filter(old -> ProjectLabels.onlyPulls(old.spec(), job.spec())).isPresent()) {
+      return job.job().map(job::withJob).orElse(job);
     }
     JobStatus.Builder run = JobStatus.newBuilder().setLastExecution(Durations.toWire(now));
     run.getJobIterationBuilder()

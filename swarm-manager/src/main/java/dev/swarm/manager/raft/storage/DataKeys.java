@@ -1,5 +1,6 @@
 package dev.swarm.manager.raft.storage;
 
+import dev.swarm.core.port.Sha256;
 import dev.swarm.host.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,8 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -47,12 +46,7 @@ public final class DataKeys {
 
   /** Returns a key set with only this 32-byte key, whose ID is derived from its SHA-256 hash. */
   public static DataKeys of(byte[] key) {
-    try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(key);
-      return new DataKeys(List.of(new DataKey(ByteBuffer.wrap(hash).getLong(), key)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JDK does not provide SHA-256", e);
-    }
+    return new DataKeys(List.of(new DataKey(ByteBuffer.wrap(Sha256.of(key)).getLong(), key)));
   }
 
   /**

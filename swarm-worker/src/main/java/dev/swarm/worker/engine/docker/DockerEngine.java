@@ -349,10 +349,13 @@ public final class DockerEngine implements Engine {
       }
       SecretEnvironment secrets = SecretEnvironment.resolve(task, dependencies);
       SecretMountPreparer.WrittenFiles writtenFiles = files.write(task, dependencies);
-      Task.Builder resolved = projectMounts.prepare(task).toBuilder();
-      resolved.getSpecBuilder().getContainerBuilder().addAllEnv(secrets.entries());
       try {
-        createOrAdopt(resolved.build(), writtenFiles.mounts(), taskHandle);
+        projectMounts.createWith(
+            task,
+            resolved -> {
+              resolved.getSpecBuilder().getContainerBuilder().addAllEnv(secrets.entries());
+              createOrAdopt(resolved.build(), writtenFiles.mounts(), taskHandle);
+            });
       } catch (ApiException e) {
         throw e.edited(secrets::redact);
       }

@@ -1,7 +1,9 @@
 package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.TextFormat;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.port.Sha256;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.host.DurableFiles;
@@ -15,11 +17,17 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Prepares the mounts of a Compose project that an engine cannot create by itself. Blocks. */
 final class ProjectMountPreparer {
+  private static final Logger LOG = LoggerFactory.getLogger(ProjectMountPreparer.class);
   private static final int SUBPATHS_SINCE = 26;
 
   private final DockerVolumeStore volumes;
@@ -30,27 +38,84 @@ final class ProjectMountPreparer {
     this.containers = containers;
   }
 
-  /** Returns the task with mounts that this engine supports. */
-  Task prepare(Task task) {
+  /** Calls {@code create} with the task, changed to have mounts that this engine supports. */
+  void createWith(Task task, Consumer<Task.Builder> create) {
     Task.Builder result = task.toBuilder();
-    ContainerSpec spec = task.getSpec().getContainer();
-    for (int i = 0; i < spec.getMountsCount(); i++) {
-      Mount mount = spec.getMounts(i);
+    List<Mount> mounts = task.getSpec().getContainer().getMountsList();
+    boolean bindsFiles = mounts.stream().anyMatch(ProjectLabels::isFile) && !hasSubpaths();
+    List<Mount> filled = new ArrayList<>();
+    for (int i = 0; i < mounts.size(); i++) {
+      Mount mount = mounts.get(i);
+      ContainerSpec.Builder container = result.getSpecBuilder().getContainerBuilder();
       try {
         if (ProjectLabels.inherits(mount)) {
           inherit(task, mount);
-        } else if (ProjectLabels.isFile(mount) && !hasSubpaths()) {
+        }
+        if (ProjectLabels.isFile(mount) && bindsFiles) {
           // The engine must still see that the volume is in use.
           Mount.Builder whole = mount.toBuilder().setTarget("/dev/.volume-" + i);
           whole.getVolumeOptionsBuilder().clearSubpath();
-          result.getSpecBuilder().getContainerBuilder().setMounts(i, bind(mount)).addMounts(whole);
+          container.setMounts(i, bind(mount)).addMounts(whole);
+        } else if (ProjectLabels.isProject(task.getServiceAnnotations()) && isFilled(mount)) {
+          if (restarts(task, mount)) {
+            container.getMountsBuilder(i).getVolumeOptionsBuilder().setNocopy(true);
+          } else {
+            filled.add(mount);
+          }
         }
       } catch (IOException e) {
         throw new EngineException(
             "cannot prepare volume %s: %s".formatted(mount.getSource(), Reason.of(e)), e);
       }
     }
-    return result.build();
+    create.accept(result);
+    filled.forEach(mount -> recordCreation(task, mount));
+  }
+
+  private static boolean isFilled(Mount mount) {
+    return mount.getType() == Mount.Type.VOLUME
+        && !mount.getSource().isEmpty()
+        && !mount.getVolumeOptions().getNocopy();
+  }
+
+  /**
+   * Whether Docker Compose would restart the replica's container instead of creating one. Only a
+   * creation fills an empty volume from the image.
+   */
+  private boolean restarts(Task task, Mount mount) throws IOException {
+    Optional<Path> record = creationRecord(task, mount).filter(Files::isRegularFile);
+    return record.isPresent() && Files.readString(record.get()).equals(configuration(task));
+  }
+
+  private void recordCreation(Task task, Mount mount) {
+    try {
+      Optional<Path> record = creationRecord(task, mount);
+      if (record.isPresent()) {
+        Files.writeString(record.get(), configuration(task));
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot record that volume {} was filled: {}", mount.getSource(), Reason.of(e));
+    }
+  }
+
+  private Optional<Path> creationRecord(Task task, Mount mount) {
+    String replica = Sha256.hex(task.getServiceAnnotations().getName() + "." + task.getSlot());
+    return volumes
+        .find(mount.getSource())
+        .flatMap(VolumeStore.Volume::directory)
+        .map(data -> beside(data, "created-" + replica));
+  }
+
+  private static String configuration(Task task) {
+    return Sha256.hex(
+        task.getServiceId()
+            + task.getServiceAnnotations().getLabelsOrDefault(ProjectLabels.RECREATED, "")
+            + TextFormat.printer().printToString(task.getSpec().toBuilder().clearForceUpdate()));
+  }
+
+  /** Returns a file that is removed with the volume, but that its tasks do not see. */
+  private static Path beside(Path data, String suffix) {
+    return data.resolveSibling(data.getFileName() + "." + suffix);
   }
 
   private boolean hasSubpaths() {
@@ -68,8 +133,8 @@ final class ProjectMountPreparer {
       throw new IOException("its subpath is not a file's name");
     }
     Path data = directory(volumes.find(mount.getSource()));
-    Path link = data.resolveSibling(data.getFileName() + ".file-" + name);
-    Path next = data.resolveSibling(data.getFileName() + ".link");
+    Path link = beside(data, "file-" + name);
+    Path next = beside(data, "link");
     Files.deleteIfExists(next);
     try {
       if (!Files.isRegularFile(
@@ -99,13 +164,16 @@ final class ProjectMountPreparer {
       return;
     }
     try {
-      Path from = directory(volumes.find(old.get()));
       Path to =
           directory(
               Optional.of(
                   volumes.create(mount.getSource(), mount.getVolumeOptions().getLabelsMap())));
-      if (isEmpty(to) && !isEmpty(from)) {
+      // A second takeover would unlink the directory that the previous task still writes.
+      Path done = beside(to, "inherited");
+      if (Files.notExists(done) && isEmpty(to)) {
+        Path from = directory(volumes.find(old.get()));
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        Files.createFile(done);
         DurableFiles.force(to.resolveSibling(""));
         Files.createDirectory(from);
       }

@@ -1,15 +1,13 @@
 package dev.swarm.worker.engine.process;
 
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Sha256;
 import dev.swarm.worker.engine.EngineException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -116,14 +114,7 @@ record ProcessEngineContext(
    * that nodes on one host differ.
    */
   static String name(Path directory) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256")
-              .digest(directory.toString().getBytes(StandardCharsets.UTF_8));
-      return "swarm-" + HexFormat.of().formatHex(digest, 0, 6);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JDK does not provide SHA-256", e);
-    }
+    return "swarm-" + HexFormat.of().formatHex(Sha256.of(directory.toString()), 0, 6);
   }
 
   /**

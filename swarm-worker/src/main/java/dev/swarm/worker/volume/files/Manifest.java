@@ -11,8 +11,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.Provider;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +31,8 @@ final class Manifest implements AutoCloseable {
   private static final byte[] END = {};
 
   private final Path scratchDirectory;
-  private final MessageDigest blockDigest = sha256();
-  private final MessageDigest digest = sha256();
+  private final MessageDigest blockDigest = NativeCrypto.sha256();
+  private final MessageDigest digest = NativeCrypto.sha256();
   private @Nullable ScratchFile previous;
   private @Nullable ScratchFile next;
   private @Nullable DataInputStream in;
@@ -152,18 +150,6 @@ final class Manifest implements AutoCloseable {
     record.put(BLOCK).putLong(offset).putInt(data.remaining());
     blockDigest.update(data);
     return record.put(blockDigest.digest()).array();
-  }
-
-  /** Prefers the native provider, because the JDK's SHA-256 is slow without the C2 compiler. */
-  private static MessageDigest sha256() {
-    try {
-      Provider provider = NativeCrypto.provider().orElse(null);
-      return provider == null
-          ? MessageDigest.getInstance("SHA-256")
-          : MessageDigest.getInstance("SHA-256", provider);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("cannot hash a volume's files: SHA-256 is unavailable", e);
-    }
   }
 
   @Override

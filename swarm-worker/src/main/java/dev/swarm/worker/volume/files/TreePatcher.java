@@ -3,8 +3,8 @@ package dev.swarm.worker.volume.files;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.pki.NativeCrypto;
 import dev.swarm.host.tar.Entry;
-import dev.swarm.host.tar.FileDigest;
 import dev.swarm.v1.FileChange;
 import dev.swarm.v1.FileState;
 import dev.swarm.v1.FileState.Kind;
@@ -142,7 +142,7 @@ public final class TreePatcher implements AutoCloseable {
   }
 
   private ByteString digest(Descriptor pinned) throws IOException {
-    MessageDigest digest = FileDigest.start();
+    MessageDigest digest = NativeCrypto.sha256();
     try (Descriptor file = pinned.reopen(descriptors, false)) {
       int count = chunk.length;
       for (long at = 0; count == chunk.length; at += count) {
@@ -245,7 +245,7 @@ public final class TreePatcher implements AutoCloseable {
 
   private void receive(FileChange change, Descriptor parent, InputStream content)
       throws IOException {
-    MessageDigest digest = FileDigest.start();
+    MessageDigest digest = NativeCrypto.sha256();
     try (Descriptor file = parent.createFile(TEMPORARY)) {
       for (long at = 0, size = change.getAfter().getSize(); at < size; ) {
         int count = content.readNBytes(chunk, 0, (int) Math.min(chunk.length, size - at));

@@ -21,10 +21,10 @@ import dev.swarm.v1.UserRole;
 import dev.swarm.v1.UserSpec;
 import dev.swarm.v1.VolumeCopy;
 import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * Implements the {@code swarm compose} commands that read the project's files but deploy nothing.
@@ -162,8 +162,10 @@ public final class ComposeProjectCommands {
       throw new IOException(
           "cannot remove the volumes of " + stack + ": only an admin may; omit --volumes");
     }
-    Predicate<VolumeCopy> deleted =
-        copy -> flags.on("volumes") && file.ownsVolume(stack, copy.getName());
+    List<Service> services = compose.services(stack, List.of());
+    List<ServiceSpec> deployed = services.stream().map(Service::getSpec).toList();
+    Predicate<VolumeCopy> owned = copy -> file.ownsVolume(stack, deployed, copy.getName());
+    Predicate<VolumeCopy> deleted = owned.and(_ -> flags.on("volumes"));
     DataPrompt prompt = DataPrompt.of(context, flags);
     if (flags.on("volumes") && prompt.mayAsk()) {
       List<String> copies =
@@ -175,7 +177,6 @@ public final class ComposeProjectCommands {
         prompt.confirm("This deletes the data in volume " + String.join(", ", copies) + ".");
       }
     }
-    List<Service> services = compose.services(stack, List.of());
     compose.setStopTimeout(services);
     int code = StackRmCommand.remove(context, List.of(new StackNamespace(stack)), true);
     if (code != 0) {
@@ -195,10 +196,8 @@ public final class ComposeProjectCommands {
                         .delete(
                             RequestTarget.of("swarm", "volumes", name)
                                 .with("node", copy.getNodeId())));
-      } else if (file.ownsVolume(stack, copy.getName())) {
+      } else if (owned.test(copy) || copy.getName().startsWith(stack + "_")) {
         context.line("Keeping volume " + describe(copy));
-      } else if (copy.getName().matches(Pattern.quote(stack) + "_(dir|file)-.*")) {
-        context.line("Keeping volume " + describe(copy) + ", which has a bind mount's files");
       }
     }
     return code;

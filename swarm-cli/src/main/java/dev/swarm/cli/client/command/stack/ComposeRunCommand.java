@@ -19,6 +19,7 @@ import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.template.Template;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.TextSplitter;
 import dev.swarm.v1.DeployRequest;
@@ -186,10 +187,7 @@ public final class ComposeRunCommand {
             container.getEnvList().stream()
                 .filter(old -> !old.startsWith(pair.key() + "="))
                 .toList();
-        container
-            .clearEnv()
-            .addAllEnv(others)
-            .addEnv(pair.key() + "=" + value.replace("{{", "{{\"{{\"}}"));
+        container.clearEnv().addAllEnv(others).addEnv(pair.key() + "=" + Template.literal(value));
       }
     }
     flags.value("user", user -> user).ifPresent(container::setUser);

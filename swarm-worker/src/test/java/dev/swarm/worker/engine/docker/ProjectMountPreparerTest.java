@@ -1,0 +1,132 @@
+package dev.swarm.worker.engine.docker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.worker.engine.EngineException;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ProjectMountPreparerTest {
+  private static final String ANONYMOUS = "a".repeat(64);
+
+  @TempDir Path directory;
+  private FakeDocker docker;
+  private EngineApi api;
+  private ProjectMountPreparer preparer;
+  private final Task.Builder task = Task.newBuilder().setId("new").setServiceId("s").setSlot(1);
+
+  @BeforeEach
+  void start() throws IOException {
+    docker = new FakeDocker(directory);
+    docker.answer = request -> Optional.of(FakeDocker.Reply.ok(answer(request)));
+    api = new EngineApi(docker.address());
+    preparer =
+        new ProjectMountPreparer(
+            new DockerVolumeStore(api, unused -> {}), new TaskContainerClient(api));
+    Files.createDirectories(data(ANONYMOUS));
+    Files.createDirectories(data("kept"));
+    task.getServiceAnnotationsBuilder().setName("web").putLabels(ProjectLabels.PROJECT, "shop");
+    task.getSpecBuilder()
+        .getContainerBuilder()
+        .addMountsBuilder()
+        .setType(Mount.Type.VOLUME)
+        .setSource("kept")
+        .setTarget("/uploads");
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    api.close();
+    docker.close();
+  }
+
+  private Path data(String volume) {
+    return directory.resolve(volume).resolve("_data");
+  }
+
+  private String answer(FakeDocker.Request request) {
+    if (request.is("GET", "/containers/json")) {
+      return """
+      [{"State": "running", "Labels": {"com.docker.swarm.task.name": "web.1.old"},
+        "Mounts": [{"Destination": "/uploads", "Name": "%s"}]}]\
+      """
+          .formatted(ANONYMOUS);
+    }
+    String name = request.target().contains(ANONYMOUS) ? ANONYMOUS : "kept";
+    return """
+    {"Name": "%s", "Driver": "local", "Mountpoint": "%s"}\
+    """
+        .formatted(name, data(name));
+  }
+
+  /** Creates a container, and returns whether the engine would fill its empty volume. */
+  private boolean fills() {
+    List<Mount> mounts = new ArrayList<>();
+    preparer.createWith(
+        task.build(), ready -> mounts.addAll(ready.getSpec().getContainer().getMountsList()));
+    return !mounts.getFirst().getVolumeOptions().getNocopy();
+  }
+
+  @Test
+  void emptyAnonymousVolumeIsTakenOverOnceSoThatLaterWritesArrive() throws IOException {
+    task.getSpecBuilder()
+        .getContainerBuilder()
+        .getMountsBuilder(0)
+        .getVolumeOptionsBuilder()
+        .putLabels(ProjectLabels.ANONYMOUS, ProjectLabels.INHERITED);
+    Object mounted = Files.getAttribute(data(ANONYMOUS), "fileKey");
+    for (int attempt = 0; attempt < 2; attempt++) {
+      preparer.createWith(task.build(), unused -> {});
+      assertEquals(mounted, Files.getAttribute(data("kept"), "fileKey"));
+    }
+  }
+
+  @Test
+  void volumeIsFilledByANewConfigurationButNotByARestart() {
+    assertTrue(fills());
+    task.setId("after a crash");
+    assertFalse(fills());
+    task.getSpecBuilder().setForceUpdate(1);
+    assertFalse(fills());
+    task.getServiceAnnotationsBuilder().putLabels(ProjectLabels.RECREATED, "2");
+    assertTrue(fills());
+    task.getSpecBuilder().getContainerBuilder().addEnv("A=1");
+    assertTrue(fills());
+    task.setServiceId("after down and up");
+    assertTrue(fills());
+  }
+
+  @Test
+  void failedCreationLeavesTheFillingToTheNextTask() {
+    assertThrows(
+        EngineException.class,
+        () ->
+            preparer.createWith(
+                task.build(),
+                unused -> {
+                  throw new EngineException("no space");
+                }));
+    assertTrue(fills());
+  }
+
+  @Test
+  void taskOfAPlainServiceAlwaysFillsItsVolume() {
+    task.getServiceAnnotationsBuilder().clearLabels();
+    assertTrue(fills());
+    assertTrue(fills());
+  }
+}
