@@ -3,7 +3,7 @@ package dev.swarm.compose;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.port.Sha256;
+import dev.swarm.core.Sha256;
 import dev.swarm.host.tar.Entry;
 import dev.swarm.host.tar.LocalTree;
 import dev.swarm.v1.FileChange;

@@ -1,6 +1,6 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.port.Sha256;
+import dev.swarm.core.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;

@@ -1,5 +1,6 @@
 package dev.swarm.core.gossip;
 
+import dev.swarm.core.Sha256;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.network.Ipv4;
@@ -10,7 +11,6 @@ import dev.swarm.core.network.NetworkService;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
-import dev.swarm.core.port.Sha256;
 import docker.libnetwork.v1.IngressPort;
 import docker.libnetwork.v1.PeerRow;
 import docker.libnetwork.v1.ServiceRow;

@@ -1,6 +1,6 @@
 package dev.swarm.core.kernel;
 
-import dev.swarm.core.port.Sha256;
+import dev.swarm.core.Sha256;
 import java.util.HexFormat;
 
 /**

@@ -1,7 +1,7 @@
 package dev.swarm.core.model;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.port.Sha256;
+import dev.swarm.core.Sha256;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
 import java.util.HexFormat;

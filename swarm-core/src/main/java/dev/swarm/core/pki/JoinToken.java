@@ -2,7 +2,7 @@ package dev.swarm.core.pki;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.swarm.core.port.Sha256;
+import dev.swarm.core.Sha256;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;

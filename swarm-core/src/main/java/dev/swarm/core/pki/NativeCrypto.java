@@ -1,6 +1,6 @@
 package dev.swarm.core.pki;
 
-import dev.swarm.core.port.Sha256;
+import dev.swarm.core.Sha256;
 import java.lang.reflect.InvocationTargetException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;

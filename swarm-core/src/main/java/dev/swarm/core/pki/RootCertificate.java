@@ -1,7 +1,7 @@
 package dev.swarm.core.pki;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.port.Sha256;
+import dev.swarm.core.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;

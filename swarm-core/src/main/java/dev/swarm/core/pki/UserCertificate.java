@@ -1,6 +1,6 @@
 package dev.swarm.core.pki;
 
-import dev.swarm.core.port.Sha256;
+import dev.swarm.core.Sha256;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;

@@ -1,6 +1,7 @@
 package dev.swarm.core.port;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.Sha256;
 import java.util.Arrays;
 
 /** Generates unique IDs of 25 base-36 characters. Thread-safe. */

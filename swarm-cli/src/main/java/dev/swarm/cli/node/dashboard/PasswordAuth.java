@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.dashboard;
 
+import dev.swarm.core.Sha256;
 import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Sha256;
 import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -97,7 +97,7 @@ final class ComposeUpIT {
     laptop.run("install", "-d", "-o999", "-m700", project + "/data").ok();
 
     lab.journal().step("plan and deploy");
-    expect(2, "./data: volume shop_dir-data, new; filled with", up("admin", "--dry-run"));
+    expect(2, "./data: volume shop_dir-data, new and empty", up("admin", "--dry-run"));
     up("admin").ok();
     awaitPage("v1");
     sql("insert into orders values (7)");

@@ -1,6 +1,6 @@
 package dev.swarm.manager.raft.storage;
 
-import dev.swarm.core.port.Sha256;
+import dev.swarm.core.Sha256;
 import dev.swarm.host.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -2,8 +2,8 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.TextFormat;
+import dev.swarm.core.Sha256;
 import dev.swarm.core.port.Reason;
-import dev.swarm.core.port.Sha256;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.host.DurableFiles;

@@ -1,7 +1,7 @@
 package dev.swarm.worker.engine.process;
 
+import dev.swarm.core.Sha256;
 import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Sha256;
 import dev.swarm.worker.engine.EngineException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package dev.swarm.core.port;
+package dev.swarm.core;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
