@@ -75,8 +75,11 @@ final class FollowerReplicator extends LogAppenderBase {
 
   @Override
   public void run() throws InterruptedException, RaftLogIOException {
+    transport.confirmations().add(this);
     try (heartbeats) {
       replicate();
+    } finally {
+      transport.confirmations().remove(this);
     }
   }
 
@@ -106,7 +109,7 @@ final class FollowerReplicator extends LogAppenderBase {
     signals.release();
   }
 
-  /** Ratis asks for a heartbeat to confirm its leadership before a read. */
+  /** Sends a heartbeat now, to confirm the leadership for a read. */
   @Override
   public void triggerHeartbeat() {
     heartbeatWanted.set(true);
@@ -141,7 +144,8 @@ final class FollowerReplicator extends LogAppenderBase {
   }
 
   private void sendHeartbeat() throws RaftLogIOException {
-    boolean awaited = heartbeatWanted.getAndSet(false);
+    heartbeatWanted.set(false);
+    long round = transport.confirmations().round();
     AppendEntriesRequestProto request = newAppendEntriesRequest(callIds.getAndIncrement(), true);
     if (!hasAppendEntries()) {
       lastCommitSent = request.getLeaderCommit();
@@ -150,9 +154,20 @@ final class FollowerReplicator extends LogAppenderBase {
     getFollower().updateLastRpcSendTime(true);
     Timestamp sent = Timestamp.currentTime();
     onReply(
-        transport.heartbeat(request, heartbeats),
+        transport
+            .heartbeat(request, heartbeats)
+            .thenApply(
+                reply -> {
+                  if (reply.getResult() != AppendResult.NOT_LEADER
+                      && reply.getTerm() == request.getLeaderTerm()) {
+                    transport
+                        .confirmations()
+                        .answered(getFollowerId().toString(), reply.getTerm(), round);
+                  }
+                  return reply;
+                }),
         reply ->
-            awaited
+            heartbeatWanted.get()
                 || reply.getResult() != AppendResult.SUCCESS
                 || reply.getFollowerCommit() > getFollower().getCommitIndex(),
         () -> heartbeatsUnderWay--,

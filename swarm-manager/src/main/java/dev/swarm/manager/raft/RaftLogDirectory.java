@@ -144,6 +144,9 @@ final class RaftLogDirectory implements AutoCloseable {
           last.index());
       alone = true;
     }
+    if (alone || !exists) {
+      files.repairEmptyVote(last);
+    }
     return new RaftLogDirectory(group, storage, lock, snapshots, alone);
   }
 

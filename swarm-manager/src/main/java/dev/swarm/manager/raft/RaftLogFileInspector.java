@@ -26,7 +26,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 final class RaftLogFileInspector {
   private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
   private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
-  private static final String VOTERS = "raft-meta.conf";
+  private static final String VOTE = "raft-meta";
+  static final String VOTERS = "raft-meta.conf";
 
   private final Path storage;
   private final UUID group;
@@ -231,6 +232,24 @@ final class RaftLogFileInspector {
             .setConfigurationEntry(voters)
             .build();
     DurableFiles.replace(current.resolve(VOTERS), entry.toByteArray());
+  }
+
+  /** Saves the term and the vote in Ratis's format. {@code votedFor} is a node ID, or empty. */
+  static void writeVote(Path current, long term, String votedFor) throws IOException {
+    DurableFiles.replace(
+        current.resolve(VOTE),
+        ("term=" + term + "\nvotedFor=" + votedFor + "\n").getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Replaces a vote file that a full disk left empty, when Ratis created it or in an earlier
+   * version. Call only if this replica cannot have voted for another.
+   */
+  void repairEmptyVote(LastEntry last) throws IOException {
+    Path file = current.resolve(VOTE);
+    if (Files.exists(file) && Files.size(file) == 0) {
+      writeVote(current, last.term(), "");
+    }
   }
 
   /**

@@ -12,6 +12,11 @@ final class RaftLogStatusTracker implements RatisStateMachineAdapter.Listener {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile Leadership announced = NO_LEADER;
   private volatile boolean expected;
+  private final LeadershipConfirmations confirmations;
+
+  RaftLogStatusTracker(LeadershipConfirmations confirmations) {
+    this.confirmations = confirmations;
+  }
 
   CompletableFuture<Throwable> failure() {
     return failure;
@@ -37,7 +42,7 @@ final class RaftLogStatusTracker implements RatisStateMachineAdapter.Listener {
 
   @Override
   public void failed(Throwable cause) {
-    announced = NO_LEADER;
+    announce(NO_LEADER);
     failure.complete(cause);
   }
 
@@ -48,7 +53,7 @@ final class RaftLogStatusTracker implements RatisStateMachineAdapter.Listener {
 
   @Override
   public void ended(boolean votes) {
-    announced = NO_LEADER;
+    announce(NO_LEADER);
     if (votes && !expected) {
       failed(
           new IOException(
@@ -63,6 +68,11 @@ final class RaftLogStatusTracker implements RatisStateMachineAdapter.Listener {
 
   @Override
   public void leads(Leadership leadership) {
-    announced = failure.isDone() ? NO_LEADER : leadership;
+    announce(failure.isDone() ? NO_LEADER : leadership);
+  }
+
+  private void announce(Leadership leadership) {
+    confirmations.leadershipChanged(leadership);
+    announced = leadership;
   }
 }

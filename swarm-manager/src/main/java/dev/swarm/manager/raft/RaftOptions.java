@@ -78,7 +78,7 @@ public record RaftOptions(
         self,
         start,
         Duration.ofSeconds(1),
-        Duration.ofMillis(1300),
+        Duration.ofSeconds(2), // a narrower range lets votes split on slow links
         Duration.ofSeconds(10),
         Duration.ofMinutes(2),
         new SnapshotLimits(10_000, 64L << 20, 1),

@@ -41,6 +41,7 @@ final class RaftReplica {
   private final RaftServer.Division division;
   private final RatisRequestTracker ratisRequestTracker;
   private final RaftMembershipAdmin members;
+  private final LeadershipConfirmations confirmations;
   private final AtomicBoolean yielding = new AtomicBoolean();
 
   private RaftReplica(
@@ -61,6 +62,7 @@ final class RaftReplica {
     this.executors = executors;
     this.loop = loop;
     this.server = server;
+    this.confirmations = transport.confirmations();
     this.division = server.getDivision(RaftGroupId.valueOf(directory.group()));
     this.ratisRequestTracker =
         new RatisRequestTracker(server, division, executors.timer(), executors.bulk());
@@ -214,7 +216,8 @@ final class RaftReplica {
     // No other leader can have been elected without the only voter's vote.
     return members.isAlone()
         ? CompletableFuture.completedFuture(null)
-        : ratisRequestTracker.read(options.proposeTimeout());
+        : ratisRequestTracker.read(
+            confirmations.confirm(division.getRaftConf()), options.proposeTimeout());
   }
 
   /**

@@ -62,6 +62,7 @@ final class RaftTransport implements RaftServerRpc {
   private final PeerConnections connections;
   private final Executor callbacks;
   private final Deadlines deadlines;
+  private final LeadershipConfirmations confirmations;
   private final Runnable candidate;
   private final Runnable removed;
   private final Map<String, Timestamp> answeredAt = new ConcurrentHashMap<>();
@@ -79,6 +80,7 @@ final class RaftTransport implements RaftServerRpc {
       PeerConnections connections,
       Executor callbacks,
       Deadlines deadlines,
+      LeadershipConfirmations confirmations,
       Runnable candidate,
       Runnable removed) {
     this.self = RaftPeerId.valueOf(self.id());
@@ -87,8 +89,13 @@ final class RaftTransport implements RaftServerRpc {
     this.connections = connections;
     this.callbacks = callbacks;
     this.deadlines = deadlines;
+    this.confirmations = confirmations;
     this.candidate = candidate;
     this.removed = removed;
+  }
+
+  LeadershipConfirmations confirmations() {
+    return confirmations;
   }
 
   Optional<Duration> sinceReply(String peerId) {

@@ -41,7 +41,8 @@ final class RatisConfigBuilder {
     memory(properties);
     disk(properties);
     lifeCycle(properties);
-    // A read waits until a majority has confirmed the leader.
+    // A read waits until the committed entries are applied. LeadershipConfirmations does the rest.
+    RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(properties, false);
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     return properties;
   }

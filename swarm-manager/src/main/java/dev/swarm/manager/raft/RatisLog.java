@@ -34,7 +34,7 @@ public final class RatisLog implements ReplicatedLog {
   private final PeerConnections connections;
   private final RaftTransport transport;
   private final RaftService service;
-  private final RaftLogStatusTracker state = new RaftLogStatusTracker();
+  private final RaftLogStatusTracker state;
   private final CatchUpTracker catchUpTracker = new CatchUpTracker();
   private volatile Optional<RaftReplica> replica = Optional.empty();
   private volatile Optional<RaftLogDirectory> directory = Optional.empty();
@@ -61,12 +61,15 @@ public final class RatisLog implements ReplicatedLog {
     this.connections = new PeerConnections(dialControl, dialBulk);
     var deadlines =
         new RaftTransport.Deadlines(options.electionTimeoutMax(), options.proposeTimeout());
+    var confirmations = new LeadershipConfirmations(options.self().id());
+    this.state = new RaftLogStatusTracker(confirmations);
     this.transport =
         new RaftTransport(
             options.self(),
             connections,
             executors.control(),
             deadlines,
+            confirmations,
             () -> replica.ifPresent(RaftReplica::leaderless),
             state::expectEnd);
     this.service =

@@ -78,10 +78,17 @@ final class RatisRequestTracker {
     return track(() -> requests.submitClientRequestAsync(request), proposedEntryMessage, timeout);
   }
 
-  /** Performs an empty linearizable read, which confirms leadership (read index). */
-  CompletableFuture<Void> read(Duration timeout) {
+  /**
+   * Completes when the entries that are committed now are applied, and so does {@code confirmed}.
+   */
+  CompletableFuture<Void> read(CompletableFuture<Void> confirmed, Duration timeout) {
     RaftClientRequest request = request(Message.EMPTY, RaftClientRequest.readRequestType());
-    return administer(() -> requests.submitClientRequestAsync(request), timeout);
+    return administer(
+        () ->
+            requests
+                .submitClientRequestAsync(request)
+                .thenCombine(confirmed, (reply, unused) -> reply),
+        timeout);
   }
 
   private RaftClientRequest request(Message message, RaftClientRequest.Type type) {
@@ -194,6 +201,7 @@ final class RatisRequestTracker {
     }
     return switch (cause) {
       case org.apache.ratis.protocol.exceptions.NotLeaderException e -> notLeader(e);
+      case NotLeaderException e -> e;
       case LeaderNotReadyException e -> new NotLeaderException("");
       case LeaderSteppingDownException e -> new NotLeaderException("");
       case null -> new IOException("refused");

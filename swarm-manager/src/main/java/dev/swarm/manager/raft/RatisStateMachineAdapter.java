@@ -86,6 +86,8 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
    */
   private volatile Optional<Snapshots.Stored> inEffect = Optional.empty();
 
+  private volatile Optional<GuardedRatisStorage> storage = Optional.empty();
+
   // Accessed only by Ratis's applying thread.
   private long votersTerm;
 
@@ -125,6 +127,9 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
       throws IOException {
     super.initialize(server, group, storage);
     getLifeCycle().startAndTransition(this::restoreLatest, IOException.class);
+    GuardedRatisStorage guarded = new GuardedRatisStorage(storage, listener::failed);
+    guarded.installIn(division());
+    this.storage = Optional.of(guarded);
   }
 
   /** Loads a snapshot that was just fetched into the state machine. */
@@ -261,6 +266,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
 
   @Override
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto voters) {
+    storage.ifPresent(files -> files.requireVotersSaved(index));
     votersTerm = term;
     loop.execute(
         () -> {

@@ -284,10 +284,25 @@ class RaftReplicationTest {
   }
 
   @Test
+  void partitionedLeaderDoesNotConfirmASecondReadOfTheSameState() throws IOException {
+    List<Manager> all = three();
+    Manager leader = raftTestCluster.leader();
+    done(leader.log().confirm());
+    partition(leader, all);
+    assertInstanceOf(NotLeaderException.class, failure(leader.log().confirm()));
+  }
+
+  private void partition(Manager leader, List<Manager> all) {
+    all.stream()
+        .filter(other -> !other.equals(leader))
+        .forEach(other -> raftTestCluster.makeUnreachable(other.peer().id()));
+  }
+
+  @Test
   void proposalFailsWithoutAMajority() throws IOException {
-    Manager one = three().getFirst();
-    raftTestCluster.makeUnreachable("two");
-    raftTestCluster.makeUnreachable("three");
+    List<Manager> all = three();
+    Manager one = raftTestCluster.leader();
+    partition(one, all);
     Throwable failure = failure(one.log().propose(bytes("unknown")));
     assertFalse(failure instanceof NotLeaderException, failure.toString());
     one.stateMachine()

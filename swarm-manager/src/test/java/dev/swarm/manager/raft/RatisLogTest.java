@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the Ratis-based Raft log with a single voter. */
 class RatisLogTest {
@@ -236,5 +238,39 @@ class RatisLogTest {
 
   static List<String> numbered(int from, int to) {
     return IntStream.range(from, to).mapToObj(i -> "entry " + i).toList();
+  }
+
+  private Path ratisFile(String name) {
+    return raftTestCluster
+        .home("one")
+        .resolve(
+            "raft/" + RaftLogFileInspector.group(RaftTestCluster.CLUSTER) + "/current/" + name);
+  }
+
+  /** A directory in place of the temporary file makes the write fail. */
+  @ParameterizedTest
+  @ValueSource(strings = {"raft-meta~", "raft-meta.conf.tmp"})
+  void logStopsIfItCannotSaveItsVoteOrVotersAndRestartsLater(String temporary) throws IOException {
+    raftTestCluster.bootstrap("one").propose("kept");
+    raftTestCluster.stop("one");
+    Path obstacle = Files.createDirectories(ratisFile(temporary).resolve("x"));
+    RaftTestCluster.failure(raftTestCluster.start("one", Start.RESTART).log().ended());
+    raftTestCluster.stop("one");
+    Files.delete(obstacle);
+    Files.delete(obstacle.getParent());
+    Manager again = raftTestCluster.start("one", Start.RESTART);
+    again.stateMachine().awaitLeading();
+    assertEquals(List.of("kept"), again.stateMachine().entries());
+  }
+
+  @Test
+  void soleVoterStartsAlthoughAFullDiskEmptiedItsVote() throws IOException {
+    raftTestCluster.bootstrap("one").propose("kept");
+    raftTestCluster.stop("one");
+    Files.write(ratisFile("raft-meta"), new byte[0]);
+    Manager again = raftTestCluster.start("one", Start.RESTART);
+    again.stateMachine().awaitLeading();
+    assertEquals(2, again.log().leadership().term());
+    assertEquals(List.of("kept"), again.stateMachine().entries());
   }
 }

@@ -62,7 +62,7 @@ final class FailoverBenchmark {
           .measurement(
               "from the loss of the leader until a write succeeds, median",
               outage.median(),
-              Duration.ofSeconds(2));
+              Duration.ofMillis(2500));
     }
   }
 }

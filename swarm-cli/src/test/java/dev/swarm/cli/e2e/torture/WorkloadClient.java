@@ -38,6 +38,7 @@ final class WorkloadClient implements Runnable {
   private final String id;
   private final OperationHistory operationHistory;
   private final AcknowledgedWrites acknowledgedWrites;
+  private final boolean onlyReads;
   private int written;
   private volatile boolean over;
 
@@ -55,15 +56,18 @@ final class WorkloadClient implements Runnable {
   /**
    * @param id distinguishes this client's values from those of other clients
    * @param turns the iteration counter that all clients share
+   * @param onlyReads keeps the client reading while a partitioned leader blocks the writers
    */
   WorkloadClient(
       String id,
       String manager,
       AtomicInteger turns,
       long seed,
+      boolean onlyReads,
       OperationHistory operationHistory,
       AcknowledgedWrites acknowledgedWrites) {
     this.id = id;
+    this.onlyReads = onlyReads;
     this.manager = Endpoint.parse(manager);
     this.turns = turns;
     this.random = new Random(seed);
@@ -95,6 +99,8 @@ final class WorkloadClient implements Runnable {
     try {
       if (random.nextInt(LIST_ONE_IN) == 0) {
         list(api);
+      } else if (onlyReads) {
+        var _ = read(api, "config-" + newest);
       } else {
         readAndWrite(api, "config-" + (old ? random.nextInt(newest) : newest));
       }

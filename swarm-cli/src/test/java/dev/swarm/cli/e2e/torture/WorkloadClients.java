@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Runs two workload clients per manager, so that requests continue while one manager is down. */
+/**
+ * Runs a reader and two writers per manager, so that requests continue while one manager is down.
+ */
 final class WorkloadClients implements AutoCloseable {
-  private static final int CLIENTS_PER_MANAGER = 2;
+  private static final int CLIENTS_PER_MANAGER = 3;
 
   /** The time in which a pending call must succeed or fail once all faults have ended. */
   private static final Duration LAST_ANSWER = Duration.ofMinutes(3);
@@ -30,7 +32,13 @@ final class WorkloadClients implements AutoCloseable {
         String url = manager.host().daemon().url();
         WorkloadClient workloadClient =
             new WorkloadClient(
-                id, url, turns, seed + clients.size(), operationHistory, acknowledgedWrites);
+                id,
+                url,
+                turns,
+                seed + clients.size(),
+                i == 0,
+                operationHistory,
+                acknowledgedWrites);
         clients.add(workloadClient);
         threads.add(Thread.ofPlatform().daemon().name(id).start(workloadClient));
       }

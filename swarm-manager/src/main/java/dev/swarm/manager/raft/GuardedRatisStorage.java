@@ -1,0 +1,111 @@
+package dev.swarm.manager.raft;
+
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.InaccessibleObjectException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops the Raft log if its term, vote or voter list cannot be saved. On a full disk, Ratis
+ * replaces those files with empty ones, and then continues, or never runs for election again.
+ */
+record GuardedRatisStorage(RaftStorage ratis, Consumer<Throwable> failed)
+    implements RaftStorage, RaftStorageMetadataFile {
+  private static final Logger LOG = LoggerFactory.getLogger(GuardedRatisStorage.class);
+
+  /**
+   * Opens the log, just before Ratis would, and makes it save its term and vote through this
+   * object. Ratis has no setting for that.
+   */
+  void installIn(RaftServer.Division division) {
+    try {
+      Object state = RatisTimers.field(division, "state").get(division);
+      Object log = ((Supplier<?>) RatisTimers.field(state, "log").get(state)).get();
+      RatisTimers.field(log, "storage").set(log, this);
+    } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+      LOG.warn(
+          "a full disk can erase this manager's Raft vote: use the version of Ratis that Swarm"
+              + " depends on",
+          e);
+    }
+  }
+
+  @Override
+  public void persist(RaftStorageMetadata metadata) throws IOException {
+    // Ratis interrupts its threads when the role changes, which would abort the write.
+    boolean interrupted = Thread.interrupted();
+    try {
+      RaftLogFileInspector.writeVote(
+          current(), metadata.getTerm(), metadata.getVotedFor().toString());
+    } catch (IOException e) {
+      failed.accept(e);
+      throw e;
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /**
+   * Call after Ratis has applied a voter list. The entry must stay in the log until it is saved.
+   */
+  void requireVotersSaved(long index) {
+    Path file = current().resolve(RaftLogFileInspector.VOTERS);
+    try (InputStream in = new FileInputStream(file.toFile())) {
+      LogEntryProto saved = LogEntryProto.parseFrom(in);
+      if (!saved.hasConfigurationEntry() || saved.getIndex() != index) {
+        throw new IOException("cannot save the Raft voters in " + file + ": check the disk");
+      }
+    } catch (IOException e) {
+      failed.accept(e);
+    }
+  }
+
+  private Path current() {
+    return getStorageDir().getCurrentDir().toPath();
+  }
+
+  /** Returns the term and vote at the start, which is when Ratis reads them. */
+  @Override
+  public RaftStorageMetadata getMetadata() throws IOException {
+    return ratis.getMetadataFile().getMetadata();
+  }
+
+  @Override
+  public RaftStorageMetadataFile getMetadataFile() {
+    return this;
+  }
+
+  @Override
+  public RaftStorageDirectory getStorageDir() {
+    return ratis.getStorageDir();
+  }
+
+  @Override
+  public CorruptionPolicy getLogCorruptionPolicy() {
+    return ratis.getLogCorruptionPolicy();
+  }
+
+  @Override
+  public void initialize() throws IOException {
+    ratis.initialize();
+  }
+
+  @Override
+  public void close() throws IOException {
+    ratis.close();
+  }
+}
