@@ -34,7 +34,7 @@ final class ComponentSupervisor<T> implements AutoCloseable {
     /**
      * Blocks until the component runs. Interrupted if the component is no longer wanted.
      *
-     * @param again whether an earlier instance ended by itself
+     * @param again whether the last instance ended by itself without an error
      */
     T start(boolean again) throws IOException;
 
@@ -75,7 +75,7 @@ final class ComponentSupervisor<T> implements AutoCloseable {
   private boolean checkAgain; // guarded by this
   private boolean stepCancelled; // guarded by this; the current step was cancelled
   private boolean needsClearing; // guarded by this; there may be data to clear
-  private boolean endedBefore; // guarded by this
+  private boolean dismissedBefore; // guarded by this
   private boolean closed; // guarded by this
   private Duration retry = RETRIES.first(); // guarded by this
   private Cancellable timer = () -> {}; // guarded by this
@@ -155,7 +155,7 @@ final class ComponentSupervisor<T> implements AutoCloseable {
     }
     if (wanted && running.isEmpty()) {
       markNeedsClearing();
-      T started = component.start(hasEndedBefore());
+      T started = component.start(wasDismissed());
       markRunning(started);
       component.changed();
     } else if (!wanted && needsClearing()) {
@@ -185,8 +185,8 @@ final class ComponentSupervisor<T> implements AutoCloseable {
     return closed;
   }
 
-  private synchronized boolean hasEndedBefore() {
-    return endedBefore;
+  private synchronized boolean wasDismissed() {
+    return dismissedBefore;
   }
 
   private synchronized boolean needsClearing() {
@@ -199,7 +199,7 @@ final class ComponentSupervisor<T> implements AutoCloseable {
 
   private synchronized void cleared() {
     needsClearing = false;
-    endedBefore = false;
+    dismissedBefore = false;
     problem = "";
   }
 
@@ -227,7 +227,7 @@ final class ComponentSupervisor<T> implements AutoCloseable {
       }
       running = Optional.empty();
       endedInstances.add(what);
-      endedBefore = true;
+      dismissedBefore = failure == null;
       dismissed = failure == null;
     }
     component.changed();

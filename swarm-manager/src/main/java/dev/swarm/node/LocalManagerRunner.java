@@ -5,6 +5,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.Manager;
@@ -43,6 +44,8 @@ final class LocalManagerRunner implements ManagerRole {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration FIRST_LEADER_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration KEYS_STORED_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration RESERVE_AFTER_START = Duration.ofSeconds(10);
+  private static final Duration RESERVE_AFTER_FAILURE = Duration.ofMinutes(10);
 
   record Settings(
       Measures measures, Optional<Validity> certificateValidity, Clock clock, SecureRandom random) {
@@ -66,7 +69,9 @@ final class LocalManagerRunner implements ManagerRole {
   private final Runnable firstReady;
   private final ComponentSupervisor<Manager> componentSupervisor;
   private final DemotionInterceptor demotion;
+  private final DiskReserve reserve;
   private final ManagerCertificateExtender certificate;
+  private Cancellable reserveTimer = () -> {}; // guarded by this
 
   private LocalManagerRunner(
       Context node,
@@ -79,6 +84,7 @@ final class LocalManagerRunner implements ManagerRole {
     this.firstReady = firstReady;
     componentSupervisor =
         new ComponentSupervisor<>(new ManagerComponent(), node.loop(), node.blocking());
+    reserve = new DiskReserve(node.directory().manager());
     demotion = new DemotionInterceptor(node.renewCertificate());
     certificate =
         new ManagerCertificateExtender(
@@ -107,9 +113,30 @@ final class LocalManagerRunner implements ManagerRole {
   }
 
   private Manager startManager(ManagerOptions options) throws IOException {
+    boolean failed = !componentSupervisor.problem().isEmpty();
+    if (failed) {
+      reserve.release();
+    }
     Manager started = Manager.start(options, settings.measures());
     started.onFollowing(node.followsLeader());
+    fillReserve(failed ? RESERVE_AFTER_FAILURE : RESERVE_AFTER_START);
     return started;
+  }
+
+  private synchronized void fillReserve(Duration delay) {
+    reserveTimer.cancel();
+    reserveTimer =
+        node.loop()
+            .schedule(
+                delay,
+                () ->
+                    node.blocking()
+                        .execute(
+                            () -> {
+                              if (running().isPresent() && !reserve.fill(settings.random())) {
+                                fillReserve(RESERVE_AFTER_FAILURE);
+                              }
+                            }));
   }
 
   private NodeId nodeId() {
@@ -287,7 +314,7 @@ final class LocalManagerRunner implements ManagerRole {
         LOG.info("this node is now a manager");
         return started;
       } catch (IOException e) {
-        throw new IOException("cannot change this node's role: " + e.getMessage(), e);
+        throw new IOException("cannot start this node's manager: " + e.getMessage(), e);
       }
     }
 
@@ -309,6 +336,7 @@ final class LocalManagerRunner implements ManagerRole {
 
     @Override
     public void clear() throws IOException {
+      reserve.release(); // waits for a fill, whose files would keep the directory
       node.files().deleteManager();
       LOG.info("this node is now a worker");
     }

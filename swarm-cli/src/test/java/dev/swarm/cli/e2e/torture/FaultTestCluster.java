@@ -47,6 +47,10 @@ final class FaultTestCluster {
     for (int i = 0; i < 2; i++) {
       workers.add(new FaultTestNode(testEnvironment.host("worker" + i), false));
     }
+    return start(managers, workers);
+  }
+
+  static FaultTestCluster start(List<FaultTestNode> managers, List<FaultTestNode> workers) {
     FaultTestCluster faultTestCluster = new FaultTestCluster(managers, workers);
     together(faultTestCluster.machines(), FaultTestNode::start);
     FaultTestNode first = managers.getFirst();

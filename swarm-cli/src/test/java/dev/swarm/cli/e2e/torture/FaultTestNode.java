@@ -34,7 +34,15 @@ final class FaultTestNode {
     if (smallDisk) {
       String data = host.daemon().data().toString();
       host.run("mkdir", "-p", data).ok();
-      host.run("mount", "-t", "tmpfs", "-o", "mode=711,size=" + DISK_SIZE, "tmpfs", data).ok();
+      host.run(
+              "mount",
+              "-t",
+              "tmpfs",
+              "-o",
+              "mode=711,nr_inodes=2000,size=" + DISK_SIZE,
+              "tmpfs",
+              data)
+          .ok();
     }
   }
 
@@ -77,11 +85,15 @@ final class FaultTestNode {
 
   void fillDisk() {
     // dd exits when the disk is full.
-    host.run("dd", "if=/dev/zero", "bs=64k", "of=" + filling());
+    host.run("dd", "if=/dev/zero", "bs=64k", "oflag=append", "conv=notrunc", "of=" + filling());
   }
 
   void freeDisk() {
-    host.run("rm", "-f", filling()).ok();
+    host.run("sh", "-c", "rm -f \"$0\"*", filling()).ok();
+  }
+
+  void useUpInodes() {
+    host.run("sh", "-c", "i=0; while true >\"$0$((i += 1))\"; do :; done", filling());
   }
 
   private String filling() {
