@@ -14,21 +14,55 @@ interface Problem {
   Remedy: string;
 }
 
+/** An element of Advice in the same response. */
+type Advice = Pick<Problem, "Kind" | "Summary" | "Remedy">;
+
 const REFRESH_MS = 10_000;
 const SHOWN_MAX = 5;
 const RANKS = { critical: 0, warning: 1, info: 2 };
 const TAGS = { critical: "tag bad", warning: "tag warn", info: "tag" };
 
-/** Shows the problems of `swarm health`, the most severe first. This works without a quorum. */
+/** Shows the problems of `swarm health`, the most severe first, and its advice. Needs no quorum. */
 export function Problems() {
   const { value, error } = useFetched(
     "",
-    () => get<{ ProblemDetails?: Problem[] }>("swarm/health"),
+    () => get<{ ProblemDetails?: Problem[]; Advice?: Advice[] }>("swarm/health"),
     REFRESH_MS,
   );
   if (error) return <p class="notice">Cannot check the swarm's health: {error}</p>;
-  if (!value?.ProblemDetails?.length) return null;
-  const items = [...value.ProblemDetails]
+  return (
+    <>
+      <ProblemCard problems={value?.ProblemDetails ?? []} />
+      <AdviceCard advice={value?.Advice ?? []} />
+    </>
+  );
+}
+
+function AdviceCard({ advice }: { advice: Advice[] }) {
+  if (!advice.length) return null;
+  return (
+    <details class="card">
+      <summary>Advice ({advice.length})</summary>
+      <ul class="feed">
+        {advice.map((each) => (
+          <li key={each.Kind}>
+            <div>
+              <span class="tag">{each.Kind}</span> {each.Summary}
+              <p class="why">Remedy: {each.Remedy}</p>
+            </div>
+          </li>
+        ))}
+      </ul>
+      <p class="dim">
+        To hide one, run <code>swarm update --dismiss-advice KIND</code>.
+      </p>
+    </details>
+  );
+}
+
+function ProblemCard({ problems }: { problems: Problem[] }) {
+  if (!problems.length) return null;
+  const items = [...problems]
     .sort((a, b) => RANKS[a.Severity] - RANKS[b.Severity])
     .map((problem, at) => <Item key={at} problem={problem} />);
   return (

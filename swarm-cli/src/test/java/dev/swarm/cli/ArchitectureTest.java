@@ -293,6 +293,7 @@ class ArchitectureTest {
           Map.entry(
               "alert",
               Set.of(
+                  "retry",
                   "control",
                   "health",
                   "model",

@@ -318,12 +318,12 @@ public final class Manager implements AutoCloseable {
             control::snapshot,
             self,
             ownCheckup,
-            pushedImages::lost,
+            pushedImages::copies,
             log::dial,
             localChannel,
             clock,
             blocking);
-    webhooks = new WebhookSender(control::snapshot, new NodeId(self), blocking);
+    webhooks = new WebhookSender(control::snapshot, new NodeId(self), blocking, clock);
     control.listen(
         new AlertMonitor(
             control,

@@ -3,8 +3,10 @@ package dev.swarm.node;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.pki.UnlockKeyText;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.port.Clock;
@@ -19,6 +21,7 @@ import dev.swarm.node.adopt.AdoptionWorkflow;
 import dev.swarm.node.bootstrap.AutomaticSwarmBootstrapper;
 import dev.swarm.node.bootstrap.Bootstrap;
 import dev.swarm.node.client.SwarmClient;
+import dev.swarm.v1.Problem;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.EngineFactory;
@@ -55,6 +58,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -412,6 +416,11 @@ public final class SwarmNode implements AutoCloseable {
     return diagnose().report();
   }
 
+  /** The advice of {@code swarm health}. Requires a running manager, but no leader. */
+  public List<Problem> advice() {
+    return Advice.of(requireManager().requests().snapshot());
+  }
+
   /** Like {@link #health}, with each problem's kind, object, severity, start time and remedy. */
   public Diagnosis diagnose() {
     try {
@@ -610,6 +619,13 @@ public final class SwarmNode implements AutoCloseable {
     public Builder measures(Measures receiver) {
       Arguments.notNull("receiver", receiver);
       measures = receiver;
+      return this;
+    }
+
+    /** Adds problems that the node reports about itself. Polled every 20 s; must not block. */
+    @PublicApi.Excluded
+    public Builder conditions(Supplier<List<NodeCondition>> conditions) {
+      config.setConditions(conditions);
       return this;
     }
 

@@ -1,11 +1,13 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Notification;
+import dev.swarm.core.alert.AlertDelivery.Response;
 import dev.swarm.core.control.task.TaskViews;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.alert.AlertSender;
 import dev.swarm.v1.Alert;
+import dev.swarm.v1.AlertOutbox;
 import dev.swarm.v1.Problem;
 import dev.swarm.v1.ReceiverSpec;
 import java.time.Duration;
@@ -26,11 +28,12 @@ final class SimWebhooks implements AlertSender {
   }
 
   @Override
-  public CompletionStage<String> send(ReceiverSpec receiver, List<Alert> alerts) {
+  public CompletionStage<Response> send(
+      ReceiverSpec receiver, List<Alert> alerts, AlertOutbox outbox) {
     if (receiver.getUrl().endsWith("flaky")) {
       refused = !refused;
       if (refused) {
-        return CompletableFuture.completedStage("HTTP status 503");
+        return CompletableFuture.completedStage(Response.of(503, Duration.ZERO));
       }
     }
     for (Alert alert : alerts) {
@@ -53,8 +56,10 @@ final class SimWebhooks implements AlertSender {
                     simulation.elapsed()));
       }
     }
-    CompletableFuture<String> answer = new CompletableFuture<>();
-    simulation.time().after(Duration.ofSeconds(1), () -> answer.complete(""));
+    CompletableFuture<Response> answer = new CompletableFuture<>();
+    simulation
+        .time()
+        .after(Duration.ofSeconds(1), () -> answer.complete(Response.of(200, Duration.ZERO)));
     return answer;
   }
 

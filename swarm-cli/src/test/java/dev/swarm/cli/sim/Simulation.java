@@ -354,8 +354,13 @@ final class Simulation {
     return simulationTrace.hash();
   }
 
-  void takeTurn(ScriptGenerator generator) {
+  /** The limit on events detects endless loops, so a long run applies it to each part. */
+  void resetEventCount() {
     events = 0;
+  }
+
+  void takeTurn(ScriptGenerator generator) {
+    resetEventCount();
     generator
         .next(invariants.newest(), raft.leaderId().isEmpty() ? "manager-0" : raft.leaderId())
         .forEach(user::run);

@@ -154,19 +154,4 @@ public final class ProblemTracker {
   private static String shareable(String text) {
     return Excerpt.of(Printable.of(ResponseFilter.text(text)), TEXT_BYTES_MAX);
   }
-
-  /**
-   * Returns the outbox after a request with its undelivered alerts. An empty {@code failure} means
-   * success.
-   */
-  public static AlertOutbox afterDelivery(AlertOutbox outbox, String failure) {
-    if (!failure.isEmpty()) {
-      return outbox.toBuilder().setFailure(failure).build();
-    }
-    AlertOutbox.Builder open = AlertOutbox.newBuilder();
-    outbox.getAlertsList().stream()
-        .filter(alert -> !alert.hasEndedAt())
-        .forEach(alert -> open.addAlerts(alert.toBuilder().setDelivered(true)));
-    return open.build();
-  }
 }

@@ -2,6 +2,7 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.codec.TimeRewind;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.User;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.RootCertificate;
@@ -15,15 +16,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Reports a root CA and users that expire soon, and a Raft log that is dated in the future. */
-final class DateHealthRules {
+/** Reports the credentials that expire soon, and a Raft log that is dated in the future. */
+public final class DateHealthRules {
   /** A rotation waits for every node, so it needs time. */
   private static final Duration ROOT_CA_NOTICE = Duration.ofDays(90);
 
-  private static final Duration USER_NOTICE = Duration.ofDays(7);
+  private static final Duration NOTICE = Duration.ofDays(14);
 
-  /** A shorter-lived user is meant to expire, and would degrade the swarm for much of its life. */
-  private static final Duration USER_LIFETIME_MIN = Duration.ofDays(28);
+  /**
+   * A shorter-lived credential is meant to expire, and would degrade the swarm for much of its
+   * life.
+   */
+  private static final Duration LIFETIME_MIN = Duration.ofDays(28);
 
   private DateHealthRules() {}
 
@@ -33,9 +37,38 @@ final class DateHealthRules {
       return Map.of();
     }
     return state.table(StoredKinds.USERS).stream()
-        .filter(user -> !user.isExpired(now) && user.isExpired(now.plus(USER_NOTICE)))
-        .filter(user -> !user.isExpired(user.issuedAt().plus(USER_LIFETIME_MIN)))
+        .filter(user -> !user.isExpired(now) && isDue(user.issuedAt(), user.until(), now))
         .collect(Collectors.toMap(User::id, User::until));
+  }
+
+  /** Whether a credential needs attention because it expires soon, or has expired. */
+  public static boolean isDue(Instant from, Instant until, Instant now) {
+    return !now.plus(NOTICE).isBefore(until) && from.plus(LIFETIME_MIN).isBefore(until);
+  }
+
+  static void judgeJoinTokens(Snapshot state, Instant now, ProblemList problems) {
+    String root =
+        state.cluster().map(swarm -> swarm.object().getRootCa().getCaCertHash()).orElse("");
+    state.table(StoredKinds.INVITATIONS).stream()
+        .filter(token -> token.state(now, root) == Invitation.State.OPEN)
+        .sorted(Comparator.comparing(Invitation::id))
+        .forEach(
+            token ->
+                token
+                    .until()
+                    .filter(until -> isDue(token.meta().createdAt(), until, now))
+                    .ifPresent(
+                        until ->
+                            problems.add(
+                                ProblemKind.JOIN_TOKEN_EXPIRING,
+                                token.id(),
+                                "join token %s expires in %s"
+                                    .formatted(
+                                        token.id(),
+                                        DurationAndSizeFormatter.time(
+                                            Duration.between(now, until))),
+                                "if machines still join with it, replace it with 'swarm join-token create'; then run 'swarm join-token rm %s'"
+                                    .formatted(token.id()))));
   }
 
   static Optional<Instant> rootCaUntil(Snapshot state) {

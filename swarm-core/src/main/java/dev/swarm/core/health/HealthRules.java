@@ -2,9 +2,9 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
+import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Node;
-import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -27,19 +27,12 @@ public final class HealthRules {
   /** Finds all problems, if the managers have every pushed image. */
   public static Diagnosis diagnose(
       HealthFacts facts, Snapshot state, Optional<Diagnosis> previous) {
-    return diagnose(facts, state, List.of(), previous);
+    return diagnose(facts, state, ImageCopies.NONE, previous);
   }
 
-  /**
-   * Finds all problems. Those that {@code previous} also has keep their start times.
-   *
-   * @param lostImages the pushed images that no reachable manager has
-   */
+  /** Finds all problems. Those that {@code previous} also has keep their start times. */
   public static Diagnosis diagnose(
-      HealthFacts facts,
-      Snapshot state,
-      List<PushedImage> lostImages,
-      Optional<Diagnosis> previous) {
+      HealthFacts facts, Snapshot state, ImageCopies images, Optional<Diagnosis> previous) {
     Quorum quorum = Quorum.of(facts.managers());
     boolean changes = quorum.isThere() && facts.managers().stream().anyMatch(ManagerHealth::serves);
     ProblemList problems = new ProblemList(new ProblemOrigins(facts, state, previous));
@@ -48,17 +41,10 @@ public final class HealthRules {
     }
     judgePauses(facts, problems);
     DateHealthRules.judge(facts, problems);
+    DateHealthRules.judgeJoinTokens(state, facts.at(), problems);
     facts
         .managers()
         .forEach(manager -> ManagerHealthRules.judge(manager, facts, changes, problems));
-    if (changes && quorum.managers() == 2) {
-      problems.add(
-          ProblemKind.TWO_MANAGERS,
-          "",
-          "the swarm has two managers and loses its quorum if either fails, so it is no safer than"
-              + " with one",
-          "add a third (see 'swarm join-token manager') or demote one");
-    }
     judgeNodes(facts, problems);
     facts
         .setAside()
@@ -77,10 +63,11 @@ public final class HealthRules {
     VolumeHealthRules.judgeReaders(state, problems);
     VolumeHealthRules.judgeConflicts(state, problems);
     VolumeHealthRules.judgeDrains(state, problems);
-    NextStartHealthRules.judge(facts, state, lostImages, problems);
+    NextStartHealthRules.judge(facts, state, images.lost(state), problems);
+    ManagerHealthRules.judgeImageSpace(images, state, problems);
     LastBackup.judge(state, facts.at(), problems);
     judgeReceivers(state, problems);
-    DiskHealthRules.advise(facts, state, problems);
+
     Status status =
         changes
             ? problems.messages().isEmpty() ? Status.HEALTHY : Status.DEGRADED

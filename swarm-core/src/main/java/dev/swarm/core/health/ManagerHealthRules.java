@@ -3,7 +3,9 @@ package dev.swarm.core.health;
 import dev.swarm.core.health.ManagerHealth.Answer;
 import dev.swarm.core.health.ManagerHealth.Disk;
 import dev.swarm.core.health.ManagerHealth.Trial;
+import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
 
 /**
@@ -69,6 +71,23 @@ final class ManagerHealthRules {
               .formatted(who, DurationAndSizeFormatter.time(answer.commit().took())),
           "check for a slow disk or network between the managers");
     }
+  }
+
+  static void judgeImageSpace(ImageCopies images, Snapshot state, ProblemList problems) {
+    images
+        .byManager()
+        .forEach(
+            (manager, stored) -> {
+              if (!stored.getSpaceRefusal().isEmpty()) {
+                String name = state.nodeName(manager);
+                problems.add(
+                    ProblemKind.IMAGE_STORAGE_FULL,
+                    problems.nameOf(manager, name),
+                    "manager %s has no room for pushed images, so pushes and demotions can fail"
+                        .formatted(name),
+                    stored.getSpaceRefusal());
+              }
+            });
   }
 
   /** Whether the disk is nearly full. A Raft snapshot needs about as much space as the Raft log. */

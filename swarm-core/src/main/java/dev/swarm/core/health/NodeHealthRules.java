@@ -10,8 +10,8 @@ import java.util.List;
 final class NodeHealthRules {
   private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
 
-  /** Renewal is overdue if less than a seventh of a certificate's lifetime remains. */
-  private static final int LATE_FRACTION = 7;
+  /** Renewal is overdue if less than a sixth of a certificate's lifetime remains. */
+  private static final int LATE_FRACTION = 6;
 
   private NodeHealthRules() {}
 
@@ -99,6 +99,12 @@ final class NodeHealthRules {
                   .formatted(who, condition.detail()),
               "to change the address, run 'swarm update --advertise-addr ADDRESS' on the node, with"
                   + " --listen-addr if it listens on one address");
+      case SERVER_CERTIFICATE_EXPIRING ->
+          problems.add(
+              ProblemKind.SERVER_CERTIFICATE_EXPIRING,
+              called,
+              "a TLS certificate of %s expires: %s".formatted(who, condition.detail()),
+              "replace the file, and run 'systemctl reload swarm' on the node");
       case LOW_DISK -> DiskHealthRules.judge(condition, who, called, problems);
     }
   }

@@ -48,7 +48,13 @@ public enum ProblemKind {
   NETWORK_FULL("NetworkFull", "network", Severity.WARNING, 300),
   SUBNET_OVERLAP("SubnetOverlap", "network", Severity.WARNING, 300),
   USER_EXPIRING("UserExpiring", "user", Severity.WARNING, 300),
-  ALERT_DELIVERY_FAILED("AlertDeliveryFailed", "receiver", Severity.WARNING, 300);
+  ALERT_DELIVERY_FAILED("AlertDeliveryFailed", "receiver", Severity.WARNING, 300),
+  IMAGE_STORAGE_FULL("ImageStorageFull", "node", Severity.WARNING, 300),
+  JOIN_TOKEN_EXPIRING("JoinTokenExpiring", "join-token", Severity.WARNING, 300),
+  SERVER_CERTIFICATE_EXPIRING("ServerCertificateExpiring", "node", Severity.WARNING, 300),
+  NO_BACKUP("NoBackup", "swarm", Severity.INFO, 0),
+  NO_ALERT_RECEIVER("NoAlertReceiver", "swarm", Severity.INFO, 0),
+  LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0);
 
   private final String id;
   private final String objectType;

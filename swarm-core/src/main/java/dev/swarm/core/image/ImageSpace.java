@@ -31,7 +31,7 @@ public record ImageSpace(long usedBytes, long freeBytes, long totalBytes) {
     return bytes <= freeBytes - reserve
         ? Optional.empty()
         : Optional.of(
-            "the manager's disk must keep %d MiB free for the Raft log: free some space, or remove pushed images with 'swarm image rm'"
+            "its disk must keep %d MiB free for the Raft log: free some space, or remove pushed images with 'swarm image rm'"
                 .formatted(reserve >> 20));
   }
 }

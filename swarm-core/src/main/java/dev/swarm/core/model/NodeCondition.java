@@ -39,7 +39,9 @@ public record NodeCondition(Kind kind, String detail) {
     /** The engine is low on disk space. The detail is the directory on the affected filesystem. */
     LOW_DISK,
     /** The machine has lost its advertise or data path address. The detail is that address. */
-    ADDRESS_GONE;
+    ADDRESS_GONE,
+    /** A TLS file of the daemon expires soon, or has expired. The detail has the path and date. */
+    SERVER_CERTIFICATE_EXPIRING;
 
     private final String pluginType =
         "Condition/" + name().toLowerCase(Locale.ROOT).replace('_', '-');

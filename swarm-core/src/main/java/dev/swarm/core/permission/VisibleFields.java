@@ -124,7 +124,7 @@ final class VisibleFields {
           DrainStatus: node_id hostname draining complete warnings started_at deadline tasks
             volume_moves volume_errors;
           DrainedTask: task_id service_id name state done forced destination message;
-          ListProblemsResponse: problems;
+          ListProblemsResponse: problems advice;
           Problem: kind object severity since summary remedy caused_by;
           MaintenanceStatus: state started_at options nodes current message warnings;
           MaintenanceStatus.Entry: id name phase;

@@ -20,11 +20,12 @@ public record ImagePrunePolicy(Optional<Integer> thresholdPercent, Optional<Dura
   /** A clean-up ends this far below the threshold, so that the next pull does not start another. */
   private static final int MARGIN_PERCENT = 5;
 
-  /** A setting, with its flag of {@code swarm update} and its label. */
+  /** A setting that limits disk use, with its flag of {@code swarm update} and its label. */
   public enum Setting {
     THRESHOLD("image-prune-threshold", "a percentage from 1 to 99, such as 85"),
     AFTER("image-prune-after", "a duration from 1m to 8760h, such as 168h"),
-    PUSH_LIMIT("image-push-limit", "a size such as 20g");
+    PUSH_LIMIT("image-push-limit", "a size such as 20g"),
+    LOG_LIMIT("task-log-limit", "a size of at least 1m, such as 100m");
 
     private final String flag;
     private final String expected;
@@ -52,6 +53,16 @@ public record ImagePrunePolicy(Optional<Integer> thresholdPercent, Optional<Dura
         case THRESHOLD -> percent(value).isPresent();
         case AFTER -> age(value).isPresent();
         case PUSH_LIMIT -> size(value).isPresent();
+        case LOG_LIMIT -> logSize(value).isPresent();
+      };
+    }
+
+    /** Returns the value in a new swarm. An older swarm has none until its operator sets one. */
+    public String initial() {
+      return switch (this) {
+        case THRESHOLD -> "85";
+        case LOG_LIMIT -> "100m";
+        case AFTER, PUSH_LIMIT -> "off";
       };
     }
 
@@ -76,6 +87,16 @@ public record ImagePrunePolicy(Optional<Integer> thresholdPercent, Optional<Dura
   public static Optional<Long> pushLimit(Annotations swarm) {
     return Optional.ofNullable(swarm.getLabelsMap().get(Setting.PUSH_LIMIT.label()))
         .flatMap(ImagePrunePolicy::size);
+  }
+
+  /** Returns the most bytes of logs that a node keeps for a task without log settings. */
+  public static Optional<Long> logLimit(Annotations swarm) {
+    return Optional.ofNullable(swarm.getLabelsMap().get(Setting.LOG_LIMIT.label()))
+        .flatMap(ImagePrunePolicy::logSize);
+  }
+
+  private static Optional<Long> logSize(String text) {
+    return size(text).filter(bytes -> bytes >= 1 << 20);
   }
 
   public boolean isOn() {

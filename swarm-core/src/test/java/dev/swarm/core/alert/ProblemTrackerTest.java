@@ -57,7 +57,7 @@ class ProblemTrackerTest {
   @Test
   void briefRecoveryOrANewLeaderSendsNothingAgain() {
     see(130, LOOP);
-    AlertOutbox sent = ProblemTracker.afterDelivery(outbox, "");
+    AlertOutbox sent = afterDelivery(200);
     outbox = sent;
     see(20);
     see(200, LOOP);
@@ -71,10 +71,10 @@ class ProblemTrackerTest {
   void endStaysInTheOutboxUntilItIsAccepted() {
     see(130, LOOP);
     see(30);
-    outbox = ProblemTracker.afterDelivery(outbox, "HTTP status 429");
+    outbox = afterDelivery(429);
     see(600);
     assertTrue(outbox.getAlerts(0).hasEndedAt());
-    assertEquals(AlertOutbox.getDefaultInstance(), ProblemTracker.afterDelivery(outbox, ""));
+    assertEquals(AlertOutbox.getDefaultInstance(), afterDelivery(200));
   }
 
   @Test
@@ -122,5 +122,10 @@ class ProblemTrackerTest {
             .build());
     String summary = outbox.getAlerts(0).getProblem().getSummary();
     assertTrue(summary.endsWith("code 1 (hidden)"), summary);
+  }
+
+  private AlertOutbox afterDelivery(int status) {
+    return new AlertDelivery()
+        .after(outbox, outbox.getAlertsList(), AlertDelivery.Response.of(status, Duration.ZERO), 0);
   }
 }

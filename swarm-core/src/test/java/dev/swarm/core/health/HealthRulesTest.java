@@ -117,9 +117,7 @@ class HealthRulesTest {
         new Row(
             "two managers",
             facts(List.of(manager("m1", WELL), manager("m2", WELL))),
-            Status.DEGRADED,
-            "no safer than with one",
-            "join-token manager"),
+            Status.HEALTHY),
         new Row(
             "one of three silent",
             facts(List.of(manager("m1", WELL), manager("m2", WELL), silent("m3"))),

@@ -258,7 +258,7 @@ class UserControlTest {
   }
 
   @Test
-  void healthReportsALongLivedUserInItsLastWeek() {
+  void healthReportsALongLivedUserInItsLastTwoWeeks() {
     createCi();
     swarm.accept(
         create(
@@ -269,7 +269,8 @@ class UserControlTest {
                     .getSpecBuilder()
                     .setName("guest")));
     assertEquals(List.of(), expiring(1));
-    assertEquals(List.of(), expiring(82));
+    assertEquals(List.of(), expiring(75));
+    assertEquals(1, expiring(77).size());
     assertEquals(List.of("the credential of user ci expires in 5 days"), expiring(85));
     assertEquals(List.of(), expiring(91));
     enable(false);

@@ -8,6 +8,7 @@ import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.Alert;
+import dev.swarm.v1.AlertOutbox;
 import dev.swarm.v1.Problem;
 import dev.swarm.v1.ReceiverSpec;
 import java.nio.charset.StandardCharsets;
@@ -16,16 +17,25 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The body of a request to an alert receiver.
  *
+ * @param news the alerts that opened or ended
+ * @param outbox has the other alerts too
  * @param cluster the swarm's ID
  * @param manager the name of the sending manager
  */
-record AlertMessage(ReceiverSpec receiver, List<Alert> alerts, String cluster, String manager) {
+record AlertMessage(
+    ReceiverSpec receiver, List<Alert> news, AlertOutbox outbox, String cluster, String manager) {
+  static final String TEST = "Test";
+
   /** Discord accepts 2,000 characters. */
-  private static final int CHAT_CHARS_MAX = 1900;
+  private static final int CHAT_BYTES_MAX = 1900;
+
+  /** ntfy accepts 4,096 bytes. */
+  private static final int TEXT_BYTES_MAX = 4000;
 
   String contentType() {
     return receiver.getFormat() == ReceiverSpec.Format.TEXT
@@ -48,28 +58,32 @@ record AlertMessage(ReceiverSpec receiver, List<Alert> alerts, String cluster, S
         json.put("content", codeBlock()).putObject("allowed_mentions").putArray("parse");
         yield json.toString();
       }
-      case TEXT, HEARTBEAT, UNRECOGNIZED -> text(true);
+      case TEXT, HEARTBEAT, UNRECOGNIZED -> textWithin(TEXT_BYTES_MAX);
     };
   }
 
   /** In a code block, a task's error cannot format text or mention people. */
   private String codeBlock() {
+    return "```\n" + textWithin(CHAT_BYTES_MAX).replace('`', '\'') + "```";
+  }
+
+  /** Omits the details, and then the least severe alerts. A note about that follows the limit. */
+  private String textWithin(int bytes) {
     String whole = text(true);
-    String text = whole.length() <= CHAT_CHARS_MAX ? whole : text(false);
-    if (text.length() > CHAT_CHARS_MAX) {
-      text = text.substring(0, text.lastIndexOf('\n', CHAT_CHARS_MAX) + 1);
+    if (whole.getBytes(StandardCharsets.UTF_8).length <= bytes) {
+      return whole;
     }
-    return "```\n"
-        + text.replace('`', '\'')
-        + (text.equals(whole) ? "" : "This message was shortened: run 'swarm health'\n")
-        + "```";
+    byte[] brief = text(false).getBytes(StandardCharsets.UTF_8);
+    String start = new String(brief, 0, Math.min(brief.length, bytes), StandardCharsets.UTF_8);
+    return start.substring(0, start.lastIndexOf('\n') + 1)
+        + "This message was shortened: run 'swarm health'\n";
   }
 
   private String text(boolean details) {
     StringBuilder text =
         new StringBuilder("Swarm manager " + Printable.of(manager) + " reports:\n");
     for (Alert alert :
-        alerts.stream()
+        news.stream()
             .sorted(
                 Comparator.comparingInt(
                     one -> one.hasEndedAt() ? 1 : -one.getProblem().getSeverityValue()))
@@ -89,11 +103,25 @@ record AlertMessage(ReceiverSpec receiver, List<Alert> alerts, String cluster, S
     return text.toString();
   }
 
+  /** As in Alertmanager, a message repeats its group's open alerts, and fires while any is open. */
   private ObjectNode alertmanager(ObjectNode json) {
+    List<Alert> others =
+        outbox.getAlertsList().stream()
+            .filter(alert -> !alert.hasEndedAt() && !news.contains(alert))
+            .toList();
+    // The receiver may have rejected the last message for its size.
+    List<Alert> repeated =
+        others.stream()
+            .filter(alert -> alert.getDelivered() && outbox.getFailure().isEmpty())
+            .toList();
+    List<Alert> alerts = Stream.concat(news.stream(), repeated.stream()).toList();
+    // Each manager reports a lost quorum by itself, and no message ends a test.
+    Problem first = news.getFirst().getProblem();
+    boolean apart = ProblemKind.NO_QUORUM.matches(first) || first.getKind().equals(TEST);
     json.put("version", "4")
-        .put("groupKey", cluster)
-        .put("truncatedAlerts", 0)
-        .put("status", status(alerts.stream().allMatch(Alert::hasEndedAt)))
+        .put("groupKey", apart ? String.join("/", cluster, first.getKind(), manager) : cluster)
+        .put("truncatedAlerts", others.size() - repeated.size())
+        .put("status", status(others.isEmpty() && news.stream().allMatch(Alert::hasEndedAt)))
         .put("receiver", receiver.getName())
         .put("externalURL", "");
     json.putObject("groupLabels").put("cluster", cluster);

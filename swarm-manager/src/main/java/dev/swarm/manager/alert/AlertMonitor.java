@@ -1,6 +1,7 @@
 package dev.swarm.manager.alert;
 
 import dev.swarm.core.alert.AlertControl;
+import dev.swarm.core.alert.AlertDelivery;
 import dev.swarm.core.alert.ProblemTracker;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.ProblemKind;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,10 +46,6 @@ public final class AlertMonitor implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(AlertMonitor.class);
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
-  // A request waits for the next check, so these pauses give periods of about 30 s and 60 s.
-  private static final Duration AFTER_FAILURE = Duration.ofSeconds(25);
-  private static final Duration AFTER_HEARTBEAT = Duration.ofSeconds(55);
-
   /** A receiver has one outbox in the Raft log, and a {@code local} one on each manager. */
   private record OutboxId(ReceiverSpec receiver, boolean local) {}
 
@@ -62,7 +60,7 @@ public final class AlertMonitor implements CommitListener {
 
   // Only the event loop uses the following.
   private final Set<OutboxId> sending = new HashSet<>();
-  private final Map<OutboxId, Long> pausedUntilNanos = new HashMap<>();
+  private final Map<OutboxId, AlertDelivery> deliveries = new HashMap<>();
   private @Nullable ProblemTracker quorumTracker;
   private @Nullable ProblemTracker leaderTracker;
 
@@ -102,7 +100,7 @@ public final class AlertMonitor implements CommitListener {
     if (!running.get()) {
       quorumTracker = null;
       leaderTracker = null;
-      pausedUntilNanos.clear();
+      deliveries.clear();
     } else if (leadership.self() || leadership.leaderId().isEmpty()) {
       checkup
           .get()
@@ -124,8 +122,12 @@ public final class AlertMonitor implements CommitListener {
     ProblemTracker quorum = observed(quorumTracker, noQuorum);
     quorumTracker = quorum;
     leaderTracker = leads && noQuorum.isEmpty() ? observed(leaderTracker, problems) : null;
-    pausedUntilNanos.values().removeIf(until -> until - clock.nanoTime() <= 0);
-    for (AlertReceiver receiver : AlertControl.receivers(requests.snapshot())) {
+    List<AlertReceiver> receivers = AlertControl.receivers(requests.snapshot());
+    deliveries
+        .keySet()
+        .removeIf(
+            id -> receivers.stream().noneMatch(one -> one.info().getSpec().equals(id.receiver())));
+    for (AlertReceiver receiver : receivers) {
       ReceiverSpec spec = receiver.info().getSpec();
       if (!receiver.isHeartbeat()) {
         update(new OutboxId(spec, true), receiver, quorumAlerts.get(receiver.id()), quorum);
@@ -162,25 +164,21 @@ public final class AlertMonitor implements CommitListener {
 
   private CompletionStage<AlertOutbox> deliver(
       OutboxId id, AlertReceiver receiver, AlertOutbox outbox) {
-    List<Alert> news =
-        outbox.getAlertsList().stream().filter(alert -> !alert.getDelivered()).toList();
-    if ((news.isEmpty() && !receiver.isHeartbeat())
-        || receiver.isSilenced(clock.now())
-        || pausedUntilNanos.containsKey(id)) {
+    AlertDelivery delivery = deliveries.computeIfAbsent(id, unused -> new AlertDelivery());
+    Optional<List<Alert>> news = delivery.next(outbox, receiver.isHeartbeat(), clock.nanoTime());
+    if (news.isEmpty() || receiver.isSilenced(clock.now())) {
       return CompletableFuture.completedStage(outbox);
     }
     return sender
-        .send(id.receiver(), news)
+        .send(id.receiver(), news.get(), outbox)
         .thenComposeAsync(
-            failure -> {
-              if (!failure.isEmpty() && !failure.equals(outbox.getFailure())) {
-                LOG.warn("a request to {} failed; retrying: {}", receiver, failure);
+            response -> {
+              if (!response.failure().isEmpty()
+                  && !response.failure().equals(outbox.getFailure())) {
+                LOG.warn("a request to {} failed; retrying: {}", receiver, response.failure());
               }
-              if (!failure.isEmpty() || receiver.isHeartbeat()) {
-                Duration pause = failure.isEmpty() ? AFTER_HEARTBEAT : AFTER_FAILURE;
-                pausedUntilNanos.put(id, clock.nanoTime() + pause.toNanos());
-              }
-              return store(id, outbox, ProblemTracker.afterDelivery(outbox, failure));
+              return store(
+                  id, outbox, delivery.after(outbox, news.get(), response, clock.nanoTime()));
             },
             events::execute);
   }

@@ -2,6 +2,7 @@ package dev.swarm.manager.alert;
 
 import dev.swarm.core.alert.AlertControl;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.plan.Rejection;
@@ -11,6 +12,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.v1.Alert;
+import dev.swarm.v1.AlertOutbox;
 import dev.swarm.v1.AlertsGrpc;
 import dev.swarm.v1.ListProblemsRequest;
 import dev.swarm.v1.ListProblemsResponse;
@@ -52,7 +54,10 @@ public final class AlertsService extends AlertsGrpc.AlertsImplBase {
             .get()
             .thenApply(
                 found ->
-                    ListProblemsResponse.newBuilder().addAllProblems(found.problems()).build()),
+                    ListProblemsResponse.newBuilder()
+                        .addAllProblems(found.problems())
+                        .addAllAdvice(Advice.of(requests.snapshot()))
+                        .build()),
         observer);
   }
 
@@ -90,21 +95,21 @@ public final class AlertsService extends AlertsGrpc.AlertsImplBase {
     Alert.Builder alert = Alert.newBuilder();
     alert
         .getProblemBuilder()
-        .setKind("Test")
+        .setKind(AlertMessage.TEST)
         .setObject("swarm")
         .setSince(Durations.toWire(clock.now()))
         .setSummary("this is a test of " + receiver)
         .setRemedy("no action is needed");
     return sender
-        .send(receiver.info().getSpec(), List.of(alert.build()))
+        .send(receiver.info().getSpec(), List.of(alert.build()), AlertOutbox.getDefaultInstance())
         .thenCompose(
-            failure ->
-                failure.isEmpty()
+            response ->
+                response.failure().isEmpty()
                     ? CompletableFuture.completedStage(AlertControl.shown(receiver, clock.now()))
                     : rejected(
                         Refuse.precondition(
                             "the test of %s failed (%s): check its URL and format, and that the leader can reach it"
-                                .formatted(receiver, failure))));
+                                .formatted(receiver, response.failure()))));
   }
 
   private static CompletionStage<ReceiverInfo> rejected(Rejection why) {

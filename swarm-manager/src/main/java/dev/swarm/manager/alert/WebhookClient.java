@@ -1,5 +1,8 @@
 package dev.swarm.manager.alert;
 
+import dev.swarm.core.alert.AlertDelivery.Response;
+import dev.swarm.core.net.Subnet;
+import dev.swarm.core.port.Clock;
 import dev.swarm.v1.ReceiverSpec;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -19,7 +22,10 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -34,18 +40,15 @@ import javax.net.ssl.TrustManagerFactory;
  * Makes one HTTP request, with the host's CAs and proxy settings. It follows no redirects and reads
  * no response body.
  */
-record WebhookClient(Map<String, String> environment, Duration timeout) {
+record WebhookClient(Map<String, String> environment, Duration timeout, Clock clock) {
   private static final List<String> CA_BUNDLES =
       List.of(
           "/etc/ssl/certs/ca-certificates.crt",
           "/etc/pki/tls/certs/ca-bundle.crt",
           "/etc/ssl/ca-bundle.pem");
 
-  /**
-   * Returns the reason for a failure, or an empty string. An exception's own message could quote
-   * the URL.
-   */
-  String send(AlertMessage message) {
+  /** A failure has its own text, because an exception's message could quote the URL. */
+  Response send(AlertMessage message) {
     URI url = URI.create(message.receiver().getUrl());
     try {
       HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
@@ -55,27 +58,40 @@ record WebhookClient(Map<String, String> environment, Duration timeout) {
       }
       HttpClient client = builder.build();
       try {
-        int status =
-            client
-                .send(request(url, message), HttpResponse.BodyHandlers.ofInputStream())
-                .statusCode();
-        return status / 100 == 2 ? "" : "HTTP status " + status;
+        HttpResponse<?> response =
+            client.send(request(url, message), HttpResponse.BodyHandlers.ofInputStream());
+        return Response.of(
+            response.statusCode(),
+            retryAfter(response.headers().firstValue("Retry-After").orElse(""), clock.now()));
       } finally {
         client.shutdownNow();
       }
     } catch (HttpTimeoutException e) {
-      return "no response within " + timeout.toSeconds() + " s";
+      return Response.failed("no response within " + timeout.toSeconds() + " s");
     } catch (SSLException e) {
-      return "the TLS handshake failed, or the manager does not trust the certificate";
+      return Response.failed(
+          "the TLS handshake failed, or the manager does not trust the certificate");
     } catch (GeneralSecurityException e) {
-      return "the manager's CA bundle cannot be read";
+      return Response.failed("the manager's CA bundle cannot be read");
     } catch (IOException | UncheckedIOException e) {
-      return "the connection failed";
+      return Response.failed("the connection failed");
     } catch (IllegalArgumentException e) {
-      return "the URL or the manager's proxy setting is invalid";
+      return Response.failed("the URL or the manager's proxy setting is invalid");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return "the manager is stopping";
+      return Response.failed("the manager is stopping");
+    }
+  }
+
+  /** Reads a number of seconds or a date. */
+  static Duration retryAfter(String header, Instant now) {
+    try {
+      return header.matches("[0-9]{1,18}")
+          ? Duration.ofSeconds(Long.parseLong(header))
+          : Duration.between(
+              now, DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from));
+    } catch (DateTimeException e) {
+      return Duration.ZERO;
     }
   }
 
@@ -99,17 +115,29 @@ record WebhookClient(Map<String, String> environment, Duration timeout) {
 
   /** Java ignores the usual proxy variables. */
   Optional<InetSocketAddress> proxy(URI url) {
-    String host = "." + url.getHost().toLowerCase(Locale.ROOT);
     boolean direct =
-        Stream.of(("localhost,127.0.0.1,[::1]," + variable("no_proxy").orElse("")).split(","))
-            .map(entry -> entry.strip().toLowerCase(Locale.ROOT).replaceFirst("^\\*?\\.", ""))
-            .anyMatch(entry -> entry.equals("*") || host.endsWith("." + entry));
+        Stream.of(("localhost,127.0.0.0/8,::1," + variable("no_proxy").orElse("")).split("[,\\s]+"))
+            .anyMatch(entry -> matches(entry.toLowerCase(Locale.ROOT), url));
     return variable(url.getScheme() + "_proxy")
         .filter(unused -> !direct)
         .map(text -> URI.create(text.contains("://") ? text : "http://" + text))
         .map(
             proxy ->
                 new InetSocketAddress(proxy.getHost(), proxy.getPort() < 0 ? 80 : proxy.getPort()));
+  }
+
+  /** An entry of NO_PROXY is a domain, an address or a subnet, optionally with a port. */
+  private static boolean matches(String entry, URI url) {
+    int port = url.getPort() >= 0 ? url.getPort() : url.getScheme().equals("https") ? 443 : 80;
+    String name =
+        Subnet.single(entry).isPresent() ? entry : entry.replaceFirst(":" + port + "$", "");
+    String host = url.getHost().toLowerCase(Locale.ROOT);
+    return Subnet.parse(name)
+        .or(() -> Subnet.single(name))
+        .map(subnet -> subnet.find(host).isPresent())
+        .orElseGet(
+            () ->
+                name.equals("*") || ("." + host).endsWith("." + name.replaceFirst("^\\*?\\.", "")));
   }
 
   private Optional<String> variable(String name) {

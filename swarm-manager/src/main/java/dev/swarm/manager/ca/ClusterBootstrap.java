@@ -23,6 +23,7 @@ import dev.swarm.core.pki.Validity;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.ImagePrunePolicy;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Annotations;
@@ -56,8 +57,12 @@ public record ClusterBootstrap(
     Cluster cluster, Node node, NodeIdentity identity, List<Network> networks) {
   /** Returns the cluster spec with all default values. */
   public static ClusterSpec defaultSpec() {
+    Annotations.Builder annotations = Annotations.newBuilder().setName("default");
+    for (ImagePrunePolicy.Setting setting : ImagePrunePolicy.Setting.values()) {
+      setting.apply(setting.initial(), annotations);
+    }
     return ClusterSpec.newBuilder()
-        .setAnnotations(Annotations.newBuilder().setName("default"))
+        .setAnnotations(annotations)
         .setOrchestration(
             OrchestrationConfig.newBuilder()
                 .setTaskHistoryRetentionLimit(Defaults.TASK_HISTORY_LIMIT))

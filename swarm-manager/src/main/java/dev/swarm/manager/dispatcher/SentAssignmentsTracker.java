@@ -5,6 +5,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.ImagePrunePolicy;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
@@ -17,6 +18,7 @@ import docker.swarmkit.v1.Assignment;
 import docker.swarmkit.v1.AssignmentChange;
 import docker.swarmkit.v1.AssignmentChange.AssignmentAction;
 import docker.swarmkit.v1.AssignmentsMessage;
+import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.Driver;
@@ -133,18 +135,23 @@ final class SentAssignmentsTracker {
     return all;
   }
 
-  /** Adds the cluster's default log driver to a task that has none. */
+  /** Adds the cluster's default log driver, or else its log limit, to a task that has no driver. */
   private static docker.swarmkit.v1.Task withDefaults(
       Snapshot snapshot, docker.swarmkit.v1.Task wire) {
     if (wire.hasLogDriver()) {
       return wire;
     }
-    Driver usual =
+    ClusterSpec swarm =
         snapshot
             .cluster()
-            .map(cluster -> cluster.object().getSpec().getTaskDefaults().getLogDriver())
-            .orElse(Driver.getDefaultInstance());
-    return usual.getName().isEmpty() ? wire : wire.toBuilder().setLogDriver(usual).build();
+            .map(cluster -> cluster.object().getSpec())
+            .orElse(ClusterSpec.getDefaultInstance());
+    Driver usual = swarm.getTaskDefaults().getLogDriver();
+    return usual.getName().isEmpty()
+        ? ImagePrunePolicy.logLimit(swarm.getAnnotations())
+            .map(limit -> wire.toBuilder().setLogLimitBytes(limit).build())
+            .orElse(wire)
+        : wire.toBuilder().setLogDriver(usual).build();
   }
 
   private void send(

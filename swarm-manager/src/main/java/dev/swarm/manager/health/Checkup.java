@@ -9,9 +9,9 @@ import dev.swarm.core.health.ManagerHealth.Answer;
 import dev.swarm.core.health.ManagerHealth.Disk;
 import dev.swarm.core.health.NodeHealth;
 import dev.swarm.core.health.NodeHealth.Beat;
+import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Promises;
 import dev.swarm.core.port.ReplicatedLog;
@@ -56,7 +56,7 @@ public final class Checkup {
   private final Supplier<Snapshot> state;
   private final String self;
   private final OwnCheckup own;
-  private final Supplier<List<PushedImage>> lostImages;
+  private final Supplier<ImageCopies> images;
   private final Function<Peer, ManagedChannel> dial;
   private final Channel leader;
   private final Clock clock;
@@ -68,7 +68,7 @@ public final class Checkup {
   /**
    * Creates a health checker on the manager with node ID {@code self}.
    *
-   * @param lostImages finds the pushed images that no reachable manager has; may block
+   * @param images asks the managers for their copies of the pushed images; may block
    * @param dial opens a channel to another manager; this class shuts it down
    * @param blocking runs blocking work, one thread per task
    */
@@ -77,7 +77,7 @@ public final class Checkup {
       Supplier<Snapshot> state,
       String self,
       OwnCheckup own,
-      Supplier<List<PushedImage>> lostImages,
+      Supplier<ImageCopies> images,
       Function<Peer, ManagedChannel> dial,
       Channel leader,
       Clock clock,
@@ -86,7 +86,7 @@ public final class Checkup {
     this.state = state;
     this.self = self;
     this.own = own;
-    this.lostImages = lostImages;
+    this.images = images;
     this.dial = dial;
     this.leader = leader;
     this.clock = clock;
@@ -138,7 +138,7 @@ public final class Checkup {
         log.peers().stream()
             .map(peer -> CompletableFuture.supplyAsync(() -> ask(peer), blocking))
             .toList();
-    List<PushedImage> lost = lostImages.get();
+    ImageCopies copies = images.get();
     List<ManagerHealth> managers =
         asked.stream()
             .map(CompletableFuture::join)
@@ -156,7 +156,7 @@ public final class Checkup {
                 said.<List<String>>map(ListBeatsResponse::getSetAsideList).orElse(List.of()),
                 said.isPresent()),
             now,
-            lost,
+            copies,
             last);
     last = Optional.of(report);
     return report;

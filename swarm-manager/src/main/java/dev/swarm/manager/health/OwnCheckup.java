@@ -55,7 +55,7 @@ public final class OwnCheckup {
    * Creates a health checker.
    *
    * @param leader reaches the leader by the same path as API requests
-   * @param directory the Raft log directory; empty for an in-memory log
+   * @param directory the manager's directory; empty for an in-memory log
    */
   public OwnCheckup(
       ReplicatedLog log, Channel leader, Optional<Path> directory, Clock clock, Executor blocking) {
@@ -129,7 +129,7 @@ public final class OwnCheckup {
     try {
       FileStore disk = Files.getFileStore(directory);
       answer.setDiskFreeBytes(disk.getUsableSpace()).setDiskSizeBytes(disk.getTotalSpace());
-      answer.setLogBytes(bytesIn(directory));
+      answer.setLogBytes(bytesIn(directory.resolve("raft")));
     } catch (IOException e) {
       // An unreadable disk is assumed to be unwritable too.
       answer.setCommit(

@@ -3,6 +3,7 @@ package dev.swarm.manager.image;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.swarm.core.image.ImageSpace;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.NativeCrypto;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.PushProtocol;
@@ -46,6 +47,7 @@ final class BlobStore {
   private static final String SHA256 = "sha256:";
 
   private final Path directory;
+  private final NodeId self;
   private final Supplier<Snapshot> state;
   private final FileStore disk;
   private final AtomicLong usedBytes = new AtomicLong();
@@ -59,7 +61,8 @@ final class BlobStore {
   private final ReentrantLock verifying = new ReentrantLock();
 
   /** Opens or creates the store, and deletes unfinished files. */
-  BlobStore(Path directory, Supplier<Snapshot> state) throws IOException {
+  BlobStore(Path directory, NodeId self, Supplier<Snapshot> state) throws IOException {
+    this.self = self;
     this.directory = directory;
     this.state = state;
     DurableFiles.createDirectory(directory);
@@ -147,13 +150,6 @@ final class BlobStore {
             .build());
   }
 
-  /** Returns a config or manifest, if it is intact. */
-  Optional<ByteString> readSmall(String digest) throws IOException {
-    return find(digest).isEmpty()
-        ? Optional.empty()
-        : Optional.of(ByteString.copyFrom(Files.readAllBytes(file(digest))));
-  }
-
   static ImageBlob describe(ByteString content) {
     return ImageBlob.newBuilder()
         .setDigest(text(NativeCrypto.sha256().digest(content.toByteArray())))
@@ -175,12 +171,16 @@ final class BlobStore {
     return new Upload(digest);
   }
 
+  Optional<String> spaceRefusal(long bytes) throws IOException {
+    return new ImageSpace(usedBytes.get(), disk.getUsableSpace(), disk.getTotalSpace())
+        .refusal(state.get(), bytes);
+  }
+
   void requireSpace(long bytes) throws IOException {
-    Optional<String> refusal =
-        new ImageSpace(usedBytes.get(), disk.getUsableSpace(), disk.getTotalSpace())
-            .refusal(state.get(), bytes);
+    Optional<String> refusal = spaceRefusal(bytes);
     if (refusal.isPresent()) {
-      throw new IOException(refusal.get());
+      throw new IOException(
+          "manager %s has no room: %s".formatted(state.get().nodeName(self), refusal.get()));
     }
   }
 

@@ -28,6 +28,7 @@ import dev.swarm.v1.PruneImagesRequest;
 import dev.swarm.v1.RemoveImageRequest;
 import dev.swarm.v1.RemoveImageResponse;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +77,7 @@ public final class ClusterImages {
 
   /** Removes the images that the swarm's policy selects. */
   ImageReport pruneByPolicy() throws RejectedException {
-    return visit(read(), "", "prune", node -> node.prune(true));
+    return visit(state.snapshot(), "", "prune", NodeVisit::pruneByPolicy);
   }
 
   /** Fails unless this manager knows the latest state. */
@@ -164,10 +165,26 @@ public final class ClusterImages {
       report.addAllImages(neededNow().unneeded(node, images));
     }
 
+    /** Skips a node that is absent, which health reports, or that cannot list its images. */
+    void pruneByPolicy() {
+      try {
+        prune(true);
+      } catch (RuntimeException e) {
+        if (!(e.getCause() instanceof AgentRequestException known)
+            || known.kind() == AgentRequestException.Kind.TIMEOUT
+            || known.kind() == AgentRequestException.Kind.FAILED) {
+          throw e;
+        }
+      }
+    }
+
     /** Removes the images that nothing needs, or only those of them that the policy selects. */
     void prune(boolean byPolicy) {
       NodeImages listed = fetch();
       int percent = listed.getDiskUsedPercent();
+      if (byPolicy && !policy().removes(ChronoUnit.FOREVER.getDuration(), percent, percent)) {
+        return; // spares an idle swarm the read
+      }
       for (NodeImage image : neededNow().unneeded(node, listed.getImagesList())) {
         Duration unused =
             Duration.ofSeconds(listed.getNow().getSeconds() - image.getLastUsedAt().getSeconds());

@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.wire.PushProtocol;
+import dev.swarm.v1.ImageBlob;
+import dev.swarm.v1.ImageContent;
 import docker.swarmkit.v1.Platform;
 import java.io.IOException;
 import java.util.List;
@@ -22,6 +24,11 @@ record ImageConfig(Platform platform, List<String> layers) {
       new ObjectMapper()
           .enable(com.fasterxml.jackson.core.JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  static ImageConfig of(ImageContent image) {
+    return new ImageConfig(
+        image.getPlatform(), image.getLayersList().stream().map(ImageBlob::getDigest).toList());
+  }
 
   static ImageConfig parse(ByteString bytes) throws RejectedException {
     JsonNode config;

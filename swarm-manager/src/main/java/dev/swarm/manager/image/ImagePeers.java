@@ -36,6 +36,10 @@ final class ImagePeers {
     this.dial = dial;
   }
 
+  String self() {
+    return self;
+  }
+
   List<Peer> others() {
     return log.peers().stream().filter(peer -> !peer.id().equals(self)).toList();
   }

@@ -1,30 +1,29 @@
 package dev.swarm.manager.image;
 
-import dev.swarm.core.image.PushControl;
+import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.v1.HoldImageRequest;
 import dev.swarm.v1.ImageContent;
 import dev.swarm.v1.ListStoredImagesRequest;
+import dev.swarm.v1.StoredImages;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The requests to all managers about their copies of images. Calls block. */
 record ImageQuorum(
@@ -74,56 +73,32 @@ record ImageQuorum(
     }
   }
 
-  /** Returns, by digest, how many reachable managers have each image. */
-  Map<String, Integer> copies() {
-    return copiesWithout("");
+  /** Asks the managers that the leader can reach. */
+  ImageCopies copies() throws IOException {
+    return copies(peers.reachable());
   }
 
-  /** Returns the images that no manager that answers has. Also works on a follower. */
-  List<PushedImage> lost() {
-    List<PushedImage> lost = new ArrayList<>(PushControl.all(state.get()).toList());
-    Set<String> own = Set.copyOf(replica.complete());
-    lost.removeIf(image -> own.contains(image.digest()));
-    if (!lost.isEmpty()) {
-      Set<String> elsewhere = storedOn(peers.others()).collect(Collectors.toSet());
-      lost.removeIf(image -> elsewhere.contains(image.digest()));
-    }
-    return lost;
+  /** A manager that does not answer counts as one without images. */
+  ImageCopies copies(List<Peer> asked) throws IOException {
+    Map<NodeId, CompletableFuture<StoredImages>> answers = new HashMap<>();
+    asked.forEach(
+        peer ->
+            answers.put(
+                new NodeId(peer.id()),
+                CompletableFuture.supplyAsync(() -> storedOn(peer), blocking)));
+    Map<NodeId, StoredImages> all =
+        new TreeMap<>(Map.of(new NodeId(peers.self()), replica.stored()));
+    answers.forEach((manager, answer) -> all.put(manager, answer.join()));
+    return new ImageCopies(all);
   }
 
-  private Map<String, Integer> copiesWithout(String manager) {
-    List<Peer> asked =
-        peers.reachable().stream().filter(peer -> !peer.id().equals(manager)).toList();
-    return Stream.concat(replica.complete().stream(), storedOn(asked))
-        .collect(Collectors.toMap(digest -> digest, unused -> 1, Integer::sum));
-  }
-
-  /** Whether a reachable manager has an image that no majority of the other reachable ones has. */
-  boolean dependsOn(String manager) {
-    List<Peer> reachable = peers.reachable();
-    Map<String, Integer> elsewhere = copiesWithout(manager);
-    return reachable.stream()
-        .filter(peer -> peer.id().equals(manager))
-        .flatMap(peer -> storedOn(peer).stream())
-        .anyMatch(digest -> elsewhere.getOrDefault(digest, 0) <= reachable.size() / 2);
-  }
-
-  private Stream<String> storedOn(List<Peer> asked) {
-    List<CompletableFuture<List<String>>> answers =
-        asked.stream()
-            .map(peer -> CompletableFuture.supplyAsync(() -> storedOn(peer), blocking))
-            .toList();
-    return answers.stream().flatMap(answer -> answer.join().stream());
-  }
-
-  private List<String> storedOn(Peer peer) {
+  private StoredImages storedOn(Peer peer) {
     try {
       return peers
           .stub(peer, LIST_TIMEOUT)
-          .listStoredImages(ListStoredImagesRequest.getDefaultInstance())
-          .getDigestsList();
+          .listStoredImages(ListStoredImagesRequest.getDefaultInstance());
     } catch (StatusRuntimeException e) {
-      return List.of();
+      return StoredImages.getDefaultInstance();
     }
   }
 }

@@ -10,6 +10,7 @@ import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.HoldImageRequest;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
+import dev.swarm.v1.StoredImages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,13 +144,27 @@ final class ImageReplica {
     return digests(image.content()).allMatch(store::lists);
   }
 
-  /** Returns the digests of the images that this manager has completely. */
-  List<String> complete() {
-    return PushControl.all(state.get())
-        .filter(this::has)
-        .map(PushedImage::digest)
-        .distinct()
-        .toList();
+  /** Returns the images that this manager has completely, and whether each other one fits. */
+  StoredImages stored() throws IOException {
+    Set<String> complete = new TreeSet<>();
+    long needed = 0;
+    for (PushedImage image : PushControl.all(state.get()).toList()) {
+      if (has(image)) {
+        complete.add(image.digest());
+      } else {
+        needed =
+            Math.max(
+                needed,
+                PushedImage.blobs(image.content())
+                    .filter(blob -> !store.lists(blob.getDigest()))
+                    .mapToLong(ImageBlob::getSize)
+                    .sum());
+      }
+    }
+    return StoredImages.newBuilder()
+        .addAllDigests(complete)
+        .setSpaceRefusal(store.spaceRefusal(needed).orElse(""))
+        .build();
   }
 
   /**

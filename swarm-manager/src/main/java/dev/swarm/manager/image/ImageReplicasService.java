@@ -58,12 +58,6 @@ public final class ImageReplicasService extends ImageReplicasGrpc.ImageReplicasI
   public void listStoredImages(
       ListStoredImagesRequest request, StreamObserver<StoredImages> observer) {
     Replies.answer(
-        storage.call(
-            "list the images",
-            () ->
-                StoredImages.newBuilder()
-                    .addAllDigests(storage.open().replica().complete())
-                    .build()),
-        observer);
+        storage.call("list the images", () -> storage.open().replica().stored()), observer);
   }
 }

@@ -1,7 +1,9 @@
 package dev.swarm.manager.image;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.image.PushControl;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.PushedImage;
@@ -23,6 +25,7 @@ import dev.swarm.core.wire.PushProtocol;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.v1.BlobChunk;
 import dev.swarm.v1.GetBlobRequest;
+import dev.swarm.v1.ImageBlob;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -105,6 +108,7 @@ public final class ImageStorage implements CommitListener {
                 host.directory().isPresent()
                     ? host.directory().get()
                     : Files.createTempDirectory("swarm-images"),
+                new NodeId(host.nodeId()),
                 state);
         ImagePeers peers = new ImagePeers(host.log(), host.nodeId(), host.dial());
         ImageReplica replica = new ImageReplica(store, peers, state, host.clock());
@@ -126,12 +130,12 @@ public final class ImageStorage implements CommitListener {
     return !host.requests().snapshot().table(StoredKinds.PUSHED_IMAGES).isEmpty();
   }
 
-  /** Returns the images that no reachable manager has, as after a restore. Blocks. */
-  public List<PushedImage> lost() {
+  /** Asks all managers for their copies. Also works on a follower. Blocks. */
+  public ImageCopies copies() {
     try {
-      return hasImages() ? open().quorum().lost() : List.of();
+      return hasImages() ? open().quorum().copies(open().peers().others()) : ImageCopies.NONE;
     } catch (IOException e) {
-      return List.of(); // the upkeep logs this, and the other managers' reports are complete
+      return ImageCopies.NONE; // the upkeep logs this, and the other managers' reports are complete
     }
   }
 
@@ -178,10 +182,29 @@ public final class ImageStorage implements CommitListener {
                       () ->
                           new RejectedException(
                               Refuse.denied("the node has no task that needs this pushed image")));
-          GetBlobRequest blob = request.toBuilder().setDigest(digest).build();
-          Optional<BlobChunk> own = readOwn(blob);
-          return own.isPresent() ? own.get() : open().peers().read(blob);
+          return readAnywhere(request.toBuilder().setDigest(digest).build());
         });
+  }
+
+  private BlobChunk readAnywhere(GetBlobRequest request) throws IOException {
+    Optional<BlobChunk> own = readOwn(request);
+    return own.isPresent() ? own.get() : open().peers().read(request);
+  }
+
+  /** Reads a config or manifest from any manager. */
+  ByteString readWhole(ImageBlob blob) throws IOException {
+    ByteString whole = ByteString.EMPTY;
+    for (long offset = 0; offset < blob.getSize(); offset += PushProtocol.CHUNK_BYTES_MAX) {
+      whole =
+          whole.concat(
+              readAnywhere(
+                      GetBlobRequest.newBuilder()
+                          .setDigest(blob.getDigest())
+                          .setOffset(offset)
+                          .build())
+                  .getData());
+    }
+    return whole;
   }
 
   Optional<BlobChunk> readOwn(GetBlobRequest request) throws IOException {
@@ -201,9 +224,15 @@ public final class ImageStorage implements CommitListener {
         : call(
             "remove the manager",
             () -> {
-              if (open().quorum().dependsOn(manager.value())) {
+              List<String> awaited =
+                  open().quorum().copies().awaitedBy(manager).stream()
+                      .map(host.requests().snapshot()::nodeName)
+                      .toList();
+              if (!awaited.isEmpty()) {
                 throw new IOException(
-                    "the other managers have not copied all of its pushed images");
+                    "its pushed images are not yet copied to "
+                        + String.join(", ", awaited)
+                        + "; see 'swarm health'");
               }
               return manager;
             });

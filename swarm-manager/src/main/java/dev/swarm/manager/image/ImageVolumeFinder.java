@@ -143,9 +143,9 @@ public record ImageVolumeFinder(AgentRequests agents, ImageStorage pushed, Execu
       Optional<ByteString> config =
           image.isEmpty()
               ? Optional.empty()
-              : pushed.open().store().readSmall(image.get().content().getConfig().getDigest());
+              : Optional.of(pushed.readWhole(image.get().content().getConfig()));
       return config.isEmpty()
-          ? unknown("the leader does not have its image yet")
+          ? unknown("the managers do not have its image")
           : checked(
               ImageVolumes.newBuilder()
                   .setState(ImageVolumes.State.KNOWN)

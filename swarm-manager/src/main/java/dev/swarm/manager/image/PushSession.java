@@ -29,6 +29,7 @@ final class PushSession implements Closeable {
 
   private final ImageBlob configBlob;
   private BlobStore.@Nullable Upload upload;
+  private @Nullable ImageContent stored;
   private @Nullable Future<ImageContent> result;
   private boolean closed;
   private volatile long usedNanos;
@@ -75,6 +76,13 @@ final class PushSession implements Closeable {
     store.find(layer).ifPresent(blob -> present.put(layer, blob));
   }
 
+  /** Spares the whole upload, because the managers have the image. */
+  synchronized void reuse(ImageContent image) {
+    replica.pin(this, ImageReplica.digests(image).toList());
+    image.getLayersList().forEach(layer -> present.put(layer.getDigest(), layer));
+    stored = image.toBuilder().setSourceId(request.getSourceId()).build();
+  }
+
   synchronized void write(WriteLayerRequest chunk) throws IOException {
     String digest = chunk.getDigest();
     if (closed || !config.layers().contains(digest)) {
@@ -104,7 +112,9 @@ final class PushSession implements Closeable {
   /** Writes the manifest and starts {@code replicate}. A later call returns the same result. */
   synchronized Future<ImageContent> finish(Function<ImageContent, Future<ImageContent>> replicate)
       throws IOException {
-    if (result == null) {
+    if (result == null && stored != null && !closed) {
+      result = replicate.apply(stored);
+    } else if (result == null) {
       if (closed || !missing().isEmpty()) {
         throw new IOException(
             closed ? "the push has ended" : "layer " + missing().getFirst() + " was not uploaded");

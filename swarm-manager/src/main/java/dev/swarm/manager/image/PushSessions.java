@@ -1,6 +1,5 @@
 package dev.swarm.manager.image;
 
-import com.google.protobuf.ByteString;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.image.PushControl;
@@ -18,6 +17,7 @@ import dev.swarm.v1.BeginPushResponse;
 import dev.swarm.v1.FinishPushRequest;
 import dev.swarm.v1.FinishPushResponse;
 import dev.swarm.v1.HoldImageRequest;
+import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
 import dev.swarm.v1.WriteLayerRequest;
 import dev.swarm.v1.WriteLayerResponse;
@@ -75,32 +75,30 @@ final class PushSessions {
         Checks.refuseIf(
             !request.getSourceId().isEmpty() && !PushProtocol.isDigest(request.getSourceId()),
             "the image's ID must be a SHA-256 digest"));
-    Optional<ByteString> json =
-        request.getConfig().isEmpty()
-            ? storedConfig(state, request)
-            : Optional.of(request.getConfig());
-    if (json.isEmpty()) {
+    Optional<ImageContent> stored = storedImage(state, request);
+    if (stored.isEmpty() && request.getConfig().isEmpty()) {
       return BeginPushResponse.getDefaultInstance();
     }
-    ImageConfig config = ImageConfig.parse(json.get());
+    ImageConfig config =
+        stored.isPresent() ? ImageConfig.of(stored.get()) : ImageConfig.parse(request.getConfig());
     Refuse.ifPresent(PushControl.refusalOfPlatform(state, request.getName(), config.platform()));
     String id = ids.next();
-    PushSession push = add(id, request.toBuilder().setConfig(json.get()).build(), config);
+    PushSession push = add(id, request, config);
     try {
-      store.put(json.get());
-      Set<String> known = knownLayers(state, request.getStack());
-      for (String layer : config.layers()) {
-        if (!caller.isRestricted() || known.contains(layer)) {
-          push.reuse(layer);
+      if (stored.isPresent()) {
+        push.reuse(stored.get());
+      } else {
+        store.put(request.getConfig());
+        Set<String> known = knownLayers(state, request.getStack());
+        for (String layer : config.layers()) {
+          if (!caller.isRestricted() || known.contains(layer)) {
+            push.reuse(layer);
+          }
         }
       }
     } catch (IOException e) {
       end(id);
       throw e;
-    }
-    if (request.getConfig().isEmpty() && !push.missing().isEmpty()) {
-      end(id);
-      return BeginPushResponse.getDefaultInstance();
     }
     return BeginPushResponse.newBuilder()
         .setPushId(id)
@@ -109,19 +107,34 @@ final class PushSessions {
         .build();
   }
 
-  /** Another stack's deployer could have claimed the ID for any content. */
-  private Optional<ByteString> storedConfig(Snapshot state, BeginPushRequest request)
+  /**
+   * Finds the same image, if any manager still has it, so that an unchanged push needs no space.
+   * Another stack's deployer could have claimed the ID for any content.
+   */
+  private Optional<ImageContent> storedImage(Snapshot state, BeginPushRequest request)
       throws IOException {
-    Optional<ImageContent> same =
+    ImageBlob config = BlobStore.describe(request.getConfig());
+    Optional<PushedImage> same =
         PushControl.all(state)
             .filter(image -> image.isUsableIn(request.getStack()))
-            .map(PushedImage::content)
             .filter(
                 image ->
-                    !image.getSourceId().isEmpty()
-                        && image.getSourceId().equals(request.getSourceId()))
+                    request.getConfig().isEmpty()
+                        ? !request.getSourceId().isEmpty()
+                            && image.content().getSourceId().equals(request.getSourceId())
+                        : image.content().getConfig().equals(config))
             .findAny();
-    return same.isEmpty() ? Optional.empty() : store.readSmall(same.get().getConfig().getDigest());
+    if (same.isEmpty()) {
+      return Optional.empty();
+    }
+    for (String blob : ImageReplica.digests(same.get().content()).toList()) {
+      if (store.find(blob).isEmpty()) {
+        return quorum.copies().count(same.get().digest()) > 0
+            ? same.map(PushedImage::content)
+            : Optional.empty();
+      }
+    }
+    return same.map(PushedImage::content);
   }
 
   /**
@@ -204,7 +217,16 @@ final class PushSessions {
     FutureTask<ImageContent> copied =
         new FutureTask<>(
             () -> {
-              quorum.replicate(image);
+              try {
+                quorum.replicate(image);
+              } catch (IOException e) {
+                // The managers keep trying to copy an image that an earlier push stored.
+                if (PushControl.all(requests.snapshot())
+                    .noneMatch(
+                        stored -> stored.content().getManifest().equals(image.getManifest()))) {
+                  throw e;
+                }
+              }
               return image;
             });
     quorum.blocking().execute(copied);

@@ -1,6 +1,7 @@
 package dev.swarm.manager.image;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.image.PushControl;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Requests;
@@ -19,7 +20,6 @@ import dev.swarm.v1.RemovePushedImageRequest;
 import dev.swarm.v1.WriteLayerRequest;
 import dev.swarm.v1.WriteLayerResponse;
 import io.grpc.stub.StreamObserver;
-import java.util.Map;
 
 /** Serves the clients' requests about pushed images, and the nodes' downloads. */
 public final class PushedImagesService extends PushedImagesGrpc.PushedImagesImplBase {
@@ -75,7 +75,7 @@ public final class PushedImagesService extends PushedImagesGrpc.PushedImagesImpl
                                 request.getStack(),
                                 storage.hasImages()
                                     ? storage.open().quorum().copies()
-                                    : Map.of()))),
+                                    : ImageCopies.NONE))),
         observer);
   }
 

@@ -1,6 +1,7 @@
 package dev.swarm.manager.micrometer;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
@@ -9,12 +10,15 @@ import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.AdviceLabels;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.Manager;
+import dev.swarm.v1.Problem;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
@@ -239,7 +243,9 @@ public final class ClusterGauges implements MeterBinder {
               () ->
                   diagnosis()
                       .map(
-                          found -> (double) found.problems().stream().filter(kind::matches).count())
+                          found ->
+                              AdviceLabels.KINDS.contains(kind.id()) ? advice() : found.problems())
+                      .map(found -> (double) found.stream().filter(kind::matches).count())
                       .orElse(Double.NaN))
           .description("Problems of one kind that 'swarm health' reports")
           .tags("kind", kind.id(), "severity", lower(kind.severity()))
@@ -253,6 +259,10 @@ public final class ClusterGauges implements MeterBinder {
             diagnosis()
                 .flatMap(Diagnosis::lastBackup)
                 .map(at -> seconds(Duration.between(at, report.facts().at()))));
+  }
+
+  private List<Problem> advice() {
+    return manager.get().map(own -> Advice.of(own.requests().snapshot())).orElse(List.of());
   }
 
   private Optional<Diagnosis> diagnosis() {

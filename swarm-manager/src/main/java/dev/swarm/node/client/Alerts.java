@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.AdviceLabels;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.AlertsGrpc;
 import dev.swarm.v1.AlertsGrpc.AlertsBlockingStub;
@@ -28,9 +29,11 @@ import java.util.function.Function;
  */
 @PublicApi
 public final class Alerts {
+  private final SwarmClient swarm;
   private final RetryingManagerConnection connection;
 
-  Alerts(RetryingManagerConnection connection) {
+  Alerts(SwarmClient swarm, RetryingManagerConnection connection) {
+    this.swarm = swarm;
     this.connection = connection;
   }
 
@@ -41,6 +44,32 @@ public final class Alerts {
   public List<Problem> problems() {
     return call(alerts -> alerts.listProblems(ListProblemsRequest.getDefaultInstance()))
         .getProblemsList();
+  }
+
+  /** Returns the precautions that the swarm lacks, such as a backup. Advice causes no alert. */
+  public List<Problem> advice() {
+    return call(alerts -> alerts.listProblems(ListProblemsRequest.getDefaultInstance()))
+        .getAdviceList();
+  }
+
+  /** Hides a kind of advice, such as {@code NoBackup}. */
+  public void dismissAdvice(String kind) {
+    dismiss(kind, true);
+  }
+
+  /** Shows a dismissed kind of advice again. */
+  public void restoreAdvice(String kind) {
+    dismiss(kind, false);
+  }
+
+  private void dismiss(String kind, boolean dismissed) {
+    Arguments.notNull("kind", kind);
+    if (!AdviceLabels.KINDS.contains(kind)) {
+      throw new IllegalArgumentException("the kind of advice must be one of " + AdviceLabels.KINDS);
+    }
+    var unused =
+        swarm.updateCluster(
+            spec -> AdviceLabels.dismiss(kind, dismissed, spec.getAnnotationsBuilder()));
   }
 
   /**

@@ -244,7 +244,7 @@ public final class SwarmClient implements AutoCloseable {
 
   /** Returns the operations on problems and alert receivers. */
   public Alerts alerts() {
-    return new Alerts(retryingManagerConnection);
+    return new Alerts(this, retryingManagerConnection);
   }
 
   /** Returns the operations on users. */

@@ -8,15 +8,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.Alert;
+import dev.swarm.v1.AlertOutbox;
 import dev.swarm.v1.Problem;
 import dev.swarm.v1.ReceiverSpec;
 import dev.swarm.v1.ReceiverSpec.Format;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AlertMessageTest {
   private static Alert.Builder alert(String service, String summary) {
@@ -31,11 +35,14 @@ class AlertMessageTest {
   }
 
   private static JsonNode body(Format format, Alert.Builder... alerts) throws IOException {
+    return new ObjectMapper().readTree(text(format, AlertOutbox.getDefaultInstance(), alerts));
+  }
+
+  private static String text(Format format, AlertOutbox outbox, Alert.Builder... alerts) {
     ReceiverSpec spec = ReceiverSpec.newBuilder().setName("ops").setFormat(format).build();
-    return new ObjectMapper()
-        .readTree(
-            new AlertMessage(spec, Stream.of(alerts).map(Alert.Builder::build).toList(), "c1", "m1")
-                .body());
+    return new AlertMessage(
+            spec, Stream.of(alerts).map(Alert.Builder::build).toList(), outbox, "c1", "m1")
+        .body();
   }
 
   @Test
@@ -76,5 +83,42 @@ class AlertMessageTest {
         mixed.findValue("fingerprint"),
         body(Format.JSON, alert("web", "other")).findValue("fingerprint"));
     assertEquals("resolved", body(Format.JSON, ended).path("status").asText());
+  }
+
+  @Test
+  void groupFiresWhileAnEarlierAlertIsOpen() throws IOException {
+    Alert.Builder ended = alert("web", "a").setEndedAt(Durations.toWire(Instant.ofEpochSecond(60)));
+    AlertOutbox.Builder outbox =
+        AlertOutbox.newBuilder().addAlerts(ended).addAlerts(alert("db", "b").setDelivered(true));
+    JsonNode whole = new ObjectMapper().readTree(text(Format.JSON, outbox.build(), ended));
+    assertEquals(List.of("firing", "resolved", "firing"), whole.findValuesAsText("status"));
+    JsonNode retry =
+        new ObjectMapper()
+            .readTree(text(Format.JSON, outbox.setFailure("HTTP status 413").build(), ended));
+    assertEquals(List.of("firing", "resolved"), retry.findValuesAsText("status"));
+    assertEquals(1, retry.path("truncatedAlerts").asInt());
+  }
+
+  @Test
+  void endOfALostQuorumDoesNotResolveTheOtherAlerts() throws IOException {
+    Alert.Builder quorum = alert("", "a");
+    quorum.getProblemBuilder().setKind("NoQuorum");
+    assertEquals("c1/NoQuorum/m1", body(Format.JSON, quorum).path("groupKey").asText());
+    assertEquals("c1", body(Format.JSON, alert("db", "b")).path("groupKey").asText());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 20, 200})
+  void textStaysUnder4096Bytes(int count) {
+    Alert.Builder[] alerts =
+        IntStream.range(0, count)
+            .mapToObj(i -> alert("é" + i, "é".repeat(700)))
+            .toArray(Alert.Builder[]::new);
+    String text = text(Format.TEXT, AlertOutbox.getDefaultInstance(), alerts);
+    assertTrue(
+        text.getBytes(StandardCharsets.UTF_8).length < 4096
+            && text.contains("é2\n")
+            && text.contains("shortened"),
+        text);
   }
 }

@@ -4,12 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.swarm.core.alert.AlertDelivery;
+import dev.swarm.core.sim.VirtualTime;
+import dev.swarm.v1.AlertOutbox;
 import dev.swarm.v1.ReceiverSpec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,6 +41,7 @@ class WebhookClientTest {
           int status = Integer.parseInt(exchange.getRequestURI().getPath().substring(1));
           if (status > 0) {
             exchange.getResponseHeaders().set("Location", "/200");
+            exchange.getResponseHeaders().set("Retry-After", "120");
             exchange.sendResponseHeaders(status, 0);
             exchange.getResponseBody().flush();
           }
@@ -49,10 +54,11 @@ class WebhookClientTest {
     server.stop(0);
   }
 
-  private String send(ReceiverSpec.Format format, int status, Duration timeout) {
+  private AlertDelivery.Response send(ReceiverSpec.Format format, int status, Duration timeout) {
     String url = "http://me:secret@127.0.0.1:" + server.getAddress().getPort() + "/" + status;
     ReceiverSpec spec = ReceiverSpec.newBuilder().setUrl(url).setFormat(format).build();
-    return new WebhookClient(Map.of(), timeout).send(new AlertMessage(spec, List.of(), "c1", "m1"));
+    return new WebhookClient(Map.of(), timeout, new VirtualTime())
+        .send(new AlertMessage(spec, List.of(), AlertOutbox.getDefaultInstance(), "c1", "m1"));
   }
 
   @ParameterizedTest
@@ -64,13 +70,16 @@ class WebhookClientTest {
   })
   void statusAloneDecidesTheOutcome(
       ReceiverSpec.Format format, int status, String method, String failure) {
-    assertEquals(failure, send(format, status, Duration.ofMinutes(1)));
+    assertEquals(failure, send(format, status, Duration.ofMinutes(1)).failure());
     assertEquals(List.of(method + " Basic bWU6c2VjcmV0"), requests);
   }
 
   @Test
   void unresponsiveReceiverTimesOut() {
-    assertTrue(send(ReceiverSpec.Format.TEXT, 0, Duration.ofMillis(100)).startsWith("no response"));
+    assertTrue(
+        send(ReceiverSpec.Format.TEXT, 0, Duration.ofMillis(100))
+            .failure()
+            .startsWith("no response"));
   }
 
   @ParameterizedTest
@@ -79,13 +88,40 @@ class WebhookClientTest {
     "https://a.inside.example, false",
     "https://notinside.example, true",
     "https://localhost, false",
+    "https://[::1]:8443, false",
+    "https://10.1.2.3, false",
+    "https://11.1.2.3, true",
+    "https://[fd00::5], false",
+    "https://ports.example, false",
+    "https://ports.example:8443, true",
+    "https://192.168.0.9:9093, false",
+    "https://192.168.0.9, true",
+    "https://[2001:db8::1]:81, false",
+    "https://[2001:db8::1], true",
     "http://chat.example, false"
   })
   void proxyVariablesApply(String url, boolean proxied) {
     var client =
         new WebhookClient(
-            Map.of("https_proxy", "127.0.0.1:3128", "NO_PROXY", "x, .inside.example"),
-            Duration.ZERO);
+            Map.of(
+                "https_proxy",
+                "127.0.0.1:3128",
+                "NO_PROXY",
+                "x, .inside.example,10.0.0.0/8"
+                    + " fd00::/8,ports.example:443,192.168.0.9:9093,[2001:db8::1]:81"),
+            Duration.ZERO,
+            new VirtualTime());
     assertEquals(proxied, client.proxy(URI.create(url)).isPresent());
+  }
+
+  @Test
+  void retryAfterIsReadAsSecondsOrAsADate() {
+    assertEquals(
+        Duration.ofMinutes(2),
+        send(ReceiverSpec.Format.TEXT, 429, Duration.ofMinutes(1)).retryAfter());
+    assertEquals(
+        Duration.ofMinutes(5),
+        WebhookClient.retryAfter("Thu, 01 Jan 1970 00:05:00 GMT", Instant.EPOCH));
+    assertEquals(Duration.ZERO, WebhookClient.retryAfter("soon", Instant.EPOCH));
   }
 }

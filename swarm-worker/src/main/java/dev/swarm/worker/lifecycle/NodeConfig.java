@@ -1,5 +1,6 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.worker.api.EngineFactory;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.engine.Engine;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The options collected by the {@code WorkerNode} and {@code SwarmNode} builders. Not thread-safe.
@@ -17,6 +19,7 @@ import java.util.Optional;
 public final class NodeConfig {
   final Path dataDir;
   final List<EngineFactory> engines = new ArrayList<>();
+  Supplier<List<NodeCondition>> conditions = List::of;
   final List<Engine> borrowed = new ArrayList<>();
   DockerRuntime docker = DockerRuntime.withoutEngine().build();
   AddressDefaults addresses = new AddressDefaults(AddressDefaults.STANDARD_LISTEN, "");
@@ -70,5 +73,9 @@ public final class NodeConfig {
       throw new InvalidRequestException("the node's host name must not be empty");
     }
     hostname = Optional.of(name);
+  }
+
+  public void setConditions(Supplier<List<NodeCondition>> conditions) {
+    this.conditions = conditions;
   }
 }

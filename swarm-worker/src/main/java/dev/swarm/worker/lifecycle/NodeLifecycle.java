@@ -78,7 +78,7 @@ public final class NodeLifecycle implements AutoCloseable {
       throw e;
     }
     try {
-      runtime = new NodeRuntime(config.dataDir, config.docker, config.engines);
+      runtime = new NodeRuntime(config.dataDir, config.docker, config.engines, config.conditions);
     } catch (IOException | RuntimeException | LinkageError e) {
       engines.close();
       lock.close();

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,12 +42,19 @@ public final class NodeRuntime implements AutoCloseable {
   private final Path dataDir;
   private final DockerRuntime docker;
   private final List<EngineFactory> factories;
+  private final Supplier<List<NodeCondition>> conditions;
   private final Optional<EnginePlugin> plugin;
   private final Optional<OverlayNetworking> networks;
   private Optional<NodeCondition> startFailure = Optional.empty();
 
-  public NodeRuntime(Path dataDir, DockerRuntime docker, List<EngineFactory> factories)
+  /** The node reports {@code conditions} as its own problems. */
+  public NodeRuntime(
+      Path dataDir,
+      DockerRuntime docker,
+      List<EngineFactory> factories,
+      Supplier<List<NodeCondition>> conditions)
       throws IOException {
+    this.conditions = conditions;
     this.dataDir = dataDir;
     this.docker = docker;
     this.factories = List.copyOf(factories);
@@ -88,15 +96,16 @@ public final class NodeRuntime implements AutoCloseable {
     }
   }
 
-  private Engine withStartFailure(Engine engine) {
-    if (startFailure.isEmpty()) {
-      return engine;
-    }
+  private Engine withConditions(Engine engine) {
     return new ForwardingEngine(engine) {
       @Override
       public CompletionStage<EngineOffer> describe() {
         return super.describe()
-            .thenApply(offer -> offer.withConditions(startFailure.stream().toList()));
+            .thenApply(
+                offer ->
+                    offer
+                        .withConditions(startFailure.stream().toList())
+                        .withConditions(conditions.get()));
       }
     };
   }
@@ -114,7 +123,7 @@ public final class NodeRuntime implements AutoCloseable {
       if (docker.socket().isPresent()) {
         DockerEngine engine = openDocker(docker.socket().get(), nodeId, directory, clock);
         networks.ifPresent(own -> engine.onSwarmMode(own.plane()::engineSwarmMode));
-        engines.add(withStartFailure(docker.decorate(engine)));
+        engines.add(docker.decorate(engine));
         attachments = Optional.of(engine.attachments(networks.map(OverlayNetworking::latecomers)));
         engines.add(attachments.get());
       }
@@ -126,7 +135,8 @@ public final class NodeRuntime implements AutoCloseable {
       throw e;
     }
     return new NodeEngines(
-        engines.isEmpty() ? new NoEngine(SwarmVersion.CURRENT) : new Engines(engines),
+        withConditions(
+            engines.isEmpty() ? new NoEngine(SwarmVersion.CURRENT) : new Engines(engines)),
         attachments,
         TaskThreads.inUse(engines));
   }

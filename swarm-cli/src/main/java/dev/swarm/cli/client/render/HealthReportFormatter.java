@@ -50,6 +50,20 @@ public final class HealthReportFormatter {
                     cells(text(tasks, "Service"), text(tasks, "Tasks"), text(tasks, "Reason"))));
     table(terminalTextBuilder, report.path("Networks"), "NETWORK\tSTATUS\tNODES\tADDRESSES IN USE");
     report.path("Networks").forEach(network -> terminalTextBuilder.line(network(network)));
+    table(
+        terminalTextBuilder,
+        report.path("Advice"),
+        "Advice (to hide one, run 'swarm update --dismiss-advice KIND'):");
+    report
+        .path("Advice")
+        .forEach(
+            advice ->
+                terminalTextBuilder.line(
+                    "- %s: %s: %s"
+                        .formatted(
+                            text(advice, "Kind"),
+                            text(advice, "Summary"),
+                            text(advice, "Remedy"))));
     return ColumnAligner.align(terminalTextBuilder.toString());
   }
 

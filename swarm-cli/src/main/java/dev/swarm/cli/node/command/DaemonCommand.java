@@ -14,7 +14,6 @@ import dev.swarm.cli.node.log.JavaLoggingBridge;
 import dev.swarm.cli.node.log.ProgramLog;
 import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.options.DaemonOptionsParser;
-import dev.swarm.cli.node.options.DashboardOptions;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.port.Reason;
@@ -25,7 +24,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Model.CommandSpec;
@@ -109,13 +107,8 @@ public final class DaemonCommand {
 
   /** Only warns, because a script may validate the configuration before it installs the files. */
   private static void warnOfTlsFiles(DaemonOptions options) {
-    List<TlsCertificateFiles> all =
-        Stream.concat(
-                options.listen().tcp().stream().flatMap(address -> address.tls().stream()),
-                options.dashboard().map(DashboardOptions::tls).stream())
-            .toList();
     try {
-      for (TlsCertificateFiles files : all) {
+      for (TlsCertificateFiles files : options.tlsFiles()) {
         var _ = files.open();
       }
     } catch (IOException e) {

@@ -13,6 +13,7 @@ import dev.swarm.worker.runtime.EnginePlugin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,11 +35,15 @@ public final class Daemon implements AutoCloseable {
               LOG.error("internal error in a scheduled background job of the swarm daemon", fault));
   private final SwarmNode node;
   private final ApiServers servers;
-
+  private final ServerCertificates certificates;
   private final Optional<MetricsServer> metrics;
 
-  private Daemon(SwarmNode node, ApiServers servers, Optional<MetricsServer> metrics) {
-
+  private Daemon(
+      SwarmNode node,
+      ApiServers servers,
+      ServerCertificates certificates,
+      Optional<MetricsServer> metrics) {
+    this.certificates = certificates;
     this.node = node;
     this.servers = servers;
     this.metrics = metrics;
@@ -54,7 +59,8 @@ public final class Daemon implements AutoCloseable {
       throws IOException {
     SwarmNode.Builder builder = SwarmNodeBuilderFactory.builder(options, handedIn);
     options.bootstrap().ifPresent(builder::bootstrap);
-    SwarmNode node = builder.open();
+    ServerCertificates certificates = new ServerCertificates(options);
+    SwarmNode node = builder.conditions(() -> certificates.conditions(Instant.now())).open();
     @Nullable ApiServers servers = null;
     Optional<MetricsServer> metrics = Optional.empty();
     boolean started = false;
@@ -78,7 +84,7 @@ public final class Daemon implements AutoCloseable {
       }
     }
     options.engine().ifPresent(Daemon::warnOfMissing);
-    Daemon daemon = new Daemon(node, servers, metrics);
+    Daemon daemon = new Daemon(node, servers, certificates, metrics);
     CertificateTestHooks.rotateCertificates(node, daemon.timers);
     Runtime.getRuntime().addShutdownHook(new Thread(daemon::shutDown, "swarm-shutdown"));
     LOG.info("version {}, commit {}", Build.VERSION, Build.commit());
@@ -214,6 +220,7 @@ public final class Daemon implements AutoCloseable {
    */
   public void reload(DaemonOptions options) throws IOException {
     servers.reloadCertificates();
+    certificates.reread();
     node.setDefaultAddresses(options.listenAddr(), options.defaultAdvertiseAddr());
   }
 

@@ -1,14 +1,17 @@
 package dev.swarm.cli.node.options;
 
 import dev.swarm.cli.node.engineapi.EngineApiServer.ListenAddresses;
+import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.cli.node.metrics.NodeMetrics;
 import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.node.bootstrap.Bootstrap;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,5 +75,13 @@ public record DaemonOptions(
   /** Returns the API socket that tasks get in place of the Docker socket, if enabled. */
   public Optional<TaskApiSocketFile> taskSocket() {
     return engine.filter(_ -> servesTasks).map(socket -> TaskApiSocketFile.of(dataDir, socket));
+  }
+
+  /** Returns the TLS files of the API and the dashboard. */
+  public List<TlsCertificateFiles> tlsFiles() {
+    return Stream.concat(
+            listen().tcp().stream().flatMap(address -> address.tls().stream()),
+            dashboard().map(DashboardOptions::tls).stream())
+        .toList();
   }
 }

@@ -44,6 +44,7 @@ public final class Host {
   private @Nullable Process power;
   private long firstProcess;
   private Runnable endDelay = () -> {};
+  private @Nullable Path memoryGroup;
 
   Host(TestEnvironment testEnvironment, int number, String name) {
     this.testEnvironment = testEnvironment;
@@ -82,6 +83,19 @@ public final class Host {
   /** Returns a cgroup name that is unique to this host. */
   String group() {
     return testEnvironment.directory().getFileName() + "-" + number;
+  }
+
+  /**
+   * Limits the memory of the programs that start from now on, and of their containers, together.
+   *
+   * @return the cgroup
+   */
+  public Path limitMemory(long bytes) throws IOException {
+    boolean v1 = Files.isDirectory(Path.of("/sys/fs/cgroup/memory"));
+    Path group = Files.createDirectory(Path.of("/sys/fs/cgroup", v1 ? "memory" : "", group()));
+    Files.writeString(group.resolve(v1 ? "memory.limit_in_bytes" : "memory.max"), "" + bytes);
+    memoryGroup = Files.createDirectory(group.resolve("system"));
+    return group;
   }
 
   public ContainerEngineProcess engine() {
@@ -236,6 +250,10 @@ public final class Host {
 
   public List<String> inside(List<String> command) {
     List<String> words = new ArrayList<>();
+    if (memoryGroup != null) {
+      words.addAll(
+          List.of("sh", "-c", "echo $$ >$0/cgroup.procs && exec \"$@\"", "" + memoryGroup));
+    }
     words.addAll(
         List.of("nsenter", "-t", Long.toString(firstProcess), "--mount", "--uts", "--net"));
     words.addAll(List.of("--ipc", "--pid", "--"));

@@ -23,7 +23,7 @@ public final class RealImages {
       mkdir -p "$root/bin" "$root/etc"
       mkdir -m 1777 "$root/tmp"
       cp /bin/busybox "$root/bin/"
-      for applet in sh cat sleep; do ln -s busybox "$root/bin/$applet"; done
+      for applet in sh cat mv sleep; do ln -s busybox "$root/bin/$applet"; done
       printf 'root:x:0:0::/:/bin/sh\\napp:x:999:999::/tmp:/bin/sh\\n' >"$root/etc/passwd"
       printf 'root:x:0:\\napp:x:999:\\n' >"$root/etc/group"
       add_with_libraries() {
@@ -46,6 +46,7 @@ public final class RealImages {
       mkdir -p "$root/etc/nginx/conf.d" "$root/var/lib/nginx" "$html"
       echo "$2" >"$html/index.html"
       echo other >"$html/other.html"
+      echo 'server { root /usr/share/nginx/html; }' >"$root/etc/nginx/conf.d/default.conf"
       cat >"$root/etc/nginx/nginx.conf" <<'END'
       daemon off;
       user app;
@@ -60,10 +61,10 @@ public final class RealImages {
       """
       home=$2
       add_with_libraries "$home"/bin/postgres "$home"/bin/initdb "$home"/bin/psql \\
-        "$home"/bin/pg_isready "$home"/lib/plpgsql.so "$home"/lib/dict_snowball.so
+        "$home"/bin/pg_isready "$home"/bin/pg_dump "$home"/lib/plpgsql.so "$home"/lib/dict_snowball.so
       mkdir -p "$root/usr/share"
       cp -a /usr/share/postgresql /usr/share/zoneinfo "$root/usr/share/"
-      install -d -o 999 -g 999 -m 700 "$root/var/lib/postgresql/data"
+      install -d -o 999 -g 999 -m 700 "$root/var/lib/postgresql/data" "$root/backups"
       install -d -o 999 -g 999 "$root/var/run/postgresql"
       cat >"$root/bin/start-postgres" <<'END'
       #!/bin/sh -e

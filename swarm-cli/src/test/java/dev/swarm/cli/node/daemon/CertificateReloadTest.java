@@ -2,6 +2,7 @@ package dev.swarm.cli.node.daemon;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.config.DaemonConfigSources;
 import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
@@ -17,10 +18,13 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import javax.net.ssl.SSLSocket;
@@ -110,5 +114,20 @@ class CertificateReloadTest {
       servers.reloadCertificates();
       assertEquals(second, servedAt(api, client()));
     }
+  }
+
+  @Test
+  void certificateIsReportedFromTwoWeeksBeforeItsEndUntilItsSuccessorIsLoaded() throws Exception {
+    writeFiles("api");
+    ServerCertificates certificates = new ServerCertificates(options("127.0.0.1:1"));
+    assertEquals(List.of(), certificates.conditions(Instant.now().plus(Duration.ofDays(75))));
+    Instant late = Instant.now().plus(Duration.ofDays(77));
+    // The CA's certificate lasts for 20 years.
+    Files.copy(
+        folder.resolve("api.ca"), folder.resolve("api.crt"), StandardCopyOption.REPLACE_EXISTING);
+    assertTrue(
+        certificates.conditions(late).getFirst().detail().contains("api.crt is valid until"));
+    certificates.reread();
+    assertEquals(List.of(), certificates.conditions(late));
   }
 }

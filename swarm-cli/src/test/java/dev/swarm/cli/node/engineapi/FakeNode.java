@@ -11,6 +11,7 @@ import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
 import dev.swarm.node.RestoreRequest;
 import dev.swarm.node.adopt.Adoption;
+import dev.swarm.v1.Problem;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.JoinRequest;
@@ -151,5 +152,10 @@ final class FakeNode implements LocalSwarmOperations {
   @Override
   public void unlock(String key) {
     throw ApiErrorException.conflict("swarm is not locked");
+  }
+
+  @Override
+  public List<Problem> advice() {
+    return List.of();
   }
 }

@@ -61,6 +61,7 @@ final class ContainerStateWatcher implements AutoCloseable {
             FILTERS,
             () -> {
               presence.answered();
+              containers.engineReconnected();
               waiters.forEach(this::checkSoon);
             },
             presence::unanswered,

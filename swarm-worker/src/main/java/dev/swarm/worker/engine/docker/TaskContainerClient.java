@@ -25,23 +25,33 @@ final class TaskContainerClient {
   private final EngineApi api;
   private final HostPortAllocator freePorts = new HostPortAllocator();
   private final TaskDnsConfigurer dns;
+  private final TaskLogLimiter logs;
 
   TaskContainerClient(EngineApi api) {
     this.api = api;
     this.dns = new TaskDnsConfigurer(api, DnsDefaults.ofThisHost());
+    this.logs = new TaskLogLimiter(api);
+  }
+
+  void engineReconnected() {
+    logs.engineReconnected();
   }
 
   /** Creates the task's container, connects it to its networks and returns its ID. */
   String create(Task task, List<FileMount> files, List<ContainerNetwork> places) {
     String id =
-        api.post(
-                "/containers/create?name=" + EngineApi.escape(ContainerCreateRequest.name(task)),
-                ContainerCreateRequest.of(
-                    dns.withDefaultOptions(freePorts.assign(task), places),
-                    files,
-                    TaskDnsConfigurer.ingressLast(task, places)))
-            .path("Id")
-            .asText();
+        logs.create(
+            task,
+            limited ->
+                api.post(
+                        "/containers/create?name="
+                            + EngineApi.escape(ContainerCreateRequest.name(task)),
+                        ContainerCreateRequest.of(
+                            dns.withDefaultOptions(freePorts.assign(limited), places),
+                            files,
+                            TaskDnsConfigurer.ingressLast(task, places)))
+                    .path("Id")
+                    .asText());
     connect(task, id, places);
     return id;
   }

@@ -15,6 +15,7 @@ import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPageFormatter;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.AdviceLabels;
 import dev.swarm.core.spec.ImagePrunePolicy.Setting;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
@@ -51,6 +52,8 @@ public final class SwarmUpdateCommand {
             "advertise-addr",
             "string",
             "New address to advertise to other nodes (<ip|interface>[:port])"),
+        Flag.list(
+            "dismiss-advice", "kind", "Hide a kind of advice in 'swarm health', such as NoBackup"),
         Flag.value(
             "feature-level",
             "number",
@@ -69,8 +72,8 @@ public final class SwarmUpdateCommand {
         Flag.value(
             Setting.THRESHOLD.flag(),
             "percent",
-            "Remove unused images that Swarm pulled when a node's disk is this full (\"85\", or"
-                + " \"off\", the default)"),
+            "Remove unused images that Swarm pulled when a node's disk is this full (\"85\" in a"
+                + " new swarm, or \"off\")"),
         Flag.value(
             "listen-addr",
             "address",
@@ -79,7 +82,13 @@ public final class SwarmUpdateCommand {
             "reschedule-after",
             "duration",
             "How long a task with a local volume waits for its node, unless its service sets"
-                + " --reschedule-after (\"10m\", \"never\", or \"default\" for 5m)"));
+                + " --reschedule-after (\"10m\", \"never\", or \"default\" for 5m)"),
+        Flag.list("restore-advice", "kind", "Show a dismissed kind of advice again"),
+        Flag.value(
+            Setting.LOG_LIMIT.flag(),
+            "size",
+            "Limit the logs of each new task, unless its service or engine has log settings"
+                + " (\"100m\" in a new swarm, or \"off\")"));
   }
 
   private static int move(CommandContext commandContext, ParsedFlags parsedFlags)
@@ -127,6 +136,13 @@ public final class SwarmUpdateCommand {
     return values;
   }
 
+  private static String advice(String kind) {
+    if (!AdviceLabels.KINDS.contains(kind)) {
+      throw new InvalidValueException("one of " + String.join(", ", AdviceLabels.KINDS), kind);
+    }
+    return kind;
+  }
+
   private static String checked(Setting setting, String text) {
     if (!text.equals("off") && !setting.accepts(text)) {
       throw new InvalidValueException(setting.expected() + ", or off", text);
@@ -170,8 +186,10 @@ public final class SwarmUpdateCommand {
     }
     Map<Setting, String> pruning = imagePruning(parsedFlags);
     if (!pruning.values().stream().allMatch("off"::equals)) {
-      commandContext.requireFeatureLevel(FeatureLevel.IMAGE_PRUNING, "turn on image clean-up");
+      commandContext.requireFeatureLevel(FeatureLevel.IMAGE_PRUNING, "limit images or logs");
     }
+    List<String> dismissed = parsedFlags.values("dismiss-advice", SwarmUpdateCommand::advice);
+    List<String> restored = parsedFlags.values("restore-advice", SwarmUpdateCommand::advice);
     JsonNode swarm = commandContext.swarm();
     String root = CaCommand.trustRoot(swarm);
     boolean locked = ApiObjects.isAutolocked(swarm);
@@ -182,6 +200,8 @@ public final class SwarmUpdateCommand {
           SwarmSpecFlags.apply(parsedFlags, spec, root);
           ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec.getAnnotationsBuilder());
           pruning.forEach((setting, value) -> setting.apply(value, spec.getAnnotationsBuilder()));
+          dismissed.forEach(kind -> AdviceLabels.dismiss(kind, true, spec.getAnnotationsBuilder()));
+          restored.forEach(kind -> AdviceLabels.dismiss(kind, false, spec.getAnnotationsBuilder()));
         },
         target ->
             parsedFlags

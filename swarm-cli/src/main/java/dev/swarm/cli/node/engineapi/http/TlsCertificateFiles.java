@@ -124,6 +124,11 @@ public record TlsCertificateFiles(Optional<Path> ca, Path cert, Path key) {
     return own::matches;
   }
 
+  /** Reads the server certificate and its intermediates. */
+  public List<X509Certificate> chain() throws IOException {
+    return certificates(cert).stream().map(X509Certificate.class::cast).toList();
+  }
+
   private static KeyStore trusted(Path ca) throws GeneralSecurityException, IOException {
     KeyStore trusted = empty();
     List<? extends Certificate> roots = certificates(ca);

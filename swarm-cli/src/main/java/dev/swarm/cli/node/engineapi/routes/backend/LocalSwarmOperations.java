@@ -7,6 +7,7 @@ import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
 import dev.swarm.node.RestoreRequest;
 import dev.swarm.node.adopt.Adoption;
+import dev.swarm.v1.Problem;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.JoinRequest;
@@ -23,6 +24,9 @@ public interface LocalSwarmOperations extends LocalSwarmStatus {
    * manager.
    */
   Diagnosis health();
+
+  /** Returns the advice that accompanies {@link #health}. */
+  List<Problem> advice();
 
   /** Returns the users of this node's manager; empty unless one is running. Never blocks. */
   default Optional<ManagerUsers> users() {

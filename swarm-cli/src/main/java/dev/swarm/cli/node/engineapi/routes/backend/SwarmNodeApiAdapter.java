@@ -10,6 +10,7 @@ import dev.swarm.node.InitRequest;
 import dev.swarm.node.RestoreRequest;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.adopt.Adoption;
+import dev.swarm.v1.Problem;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.JoinRequest;
@@ -120,6 +121,11 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
   @Override
   public Diagnosis health() {
     return call(node::diagnose);
+  }
+
+  @Override
+  public List<Problem> advice() {
+    return call(node::advice);
   }
 
   @Override

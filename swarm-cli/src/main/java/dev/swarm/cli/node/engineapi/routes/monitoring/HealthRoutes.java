@@ -42,6 +42,15 @@ public final class HealthRoutes {
 
   public void report(ApiExchange apiExchange) throws IOException {
     ObjectNode report = json(node.health());
+    ArrayNode advice = report.putArray("Advice");
+    node.advice()
+        .forEach(
+            one ->
+                advice
+                    .addObject()
+                    .put("Kind", one.getKind())
+                    .put("Summary", one.getSummary())
+                    .put("Remedy", one.getRemedy()));
     apiExchange.reply(200, apiExchange.caller().role() == Role.ADMIN ? report : forViewer(report));
   }
 

@@ -1,0 +1,55 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import docker.swarmkit.v1.Task;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Applies the swarm's log limit, unless the engine has its own log settings. An engine shows those
+ * only in the containers that it creates. Thread-safe.
+ */
+final class TaskLogLimiter {
+  private static final String DRIVER = "json-file";
+  private static final int FILES = 5;
+
+  /** Less than a fifth, because a file grows past its size by one message. */
+  private static final int FILE_PERCENT = 19;
+
+  private final EngineApi api;
+  private volatile Optional<Boolean> engineHasSettings = Optional.empty();
+
+  TaskLogLimiter(EngineApi api) {
+    this.api = api;
+  }
+
+  /** The settings change only when the engine restarts. */
+  void engineReconnected() {
+    engineHasSettings = Optional.empty();
+  }
+
+  /** Returns the ID of the task's new container. May call {@code create} twice. */
+  String create(Task task, Function<Task, String> create) {
+    Optional<Boolean> known = engineHasSettings;
+    if (task.getLogLimitBytes() <= 0 || task.hasLogDriver() || known.orElse(false)) {
+      return create.apply(task);
+    }
+    if (known.isEmpty()) {
+      String id = create.apply(task);
+      JsonNode log = api.get("/containers/" + id + "/json").at("/HostConfig/LogConfig");
+      boolean own = !log.path("Type").asText().equals(DRIVER) || !log.path("Config").isEmpty();
+      engineHasSettings = Optional.of(own);
+      if (own) {
+        return id;
+      }
+      api.delete("/containers/" + id + "?v=1");
+    }
+    Task.Builder limited = task.toBuilder();
+    limited
+        .getLogDriverBuilder()
+        .setName(DRIVER)
+        .putOptions("max-size", Long.toString(task.getLogLimitBytes() / 100 * FILE_PERCENT))
+        .putOptions("max-file", Integer.toString(FILES));
+    return create.apply(limited.build());
+  }
+}
