@@ -18,6 +18,7 @@ final class DiskReserve {
   private static final long FREE_BYTES_MIN = 8L * FILES * FILE_BYTES;
 
   private final Path directory;
+  private boolean closed;
 
   DiskReserve(Path directory) {
     this.directory = directory;
@@ -29,7 +30,7 @@ final class DiskReserve {
     byte[] noise = new byte[FILE_BYTES];
     random.nextBytes(noise);
     try {
-      for (int i = 0; i < FILES; i++) {
+      for (int i = 0; i < FILES && !closed; i++) {
         if (file(i).toFile().length() < FILE_BYTES) {
           if (Files.getFileStore(directory).getUsableSpace() < FREE_BYTES_MIN) {
             return false;
@@ -54,6 +55,11 @@ final class DiskReserve {
     } catch (IOException e) {
       LOG.debug("cannot release the manager's reserve of disk space", e);
     }
+  }
+
+  /** Ends all writes, so that the directory can be deleted. Keeps the reserve. */
+  synchronized void close() {
+    closed = true;
   }
 
   private Path file(int number) {

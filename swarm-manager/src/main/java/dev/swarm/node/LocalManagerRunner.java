@@ -298,6 +298,10 @@ final class LocalManagerRunner implements ManagerRole {
   public void close() {
     certificate.close();
     componentSupervisor.close();
+    reserve.close();
+    synchronized (this) {
+      reserveTimer.cancel();
+    }
   }
 
   private final class ManagerComponent implements ComponentSupervisor.Component<Manager> {

@@ -625,6 +625,7 @@ public final class SwarmNode implements AutoCloseable {
     /** Adds problems that the node reports about itself. Polled every 20 s; must not block. */
     @PublicApi.Excluded
     public Builder conditions(Supplier<List<NodeCondition>> conditions) {
+      Arguments.notNull("conditions", conditions);
       config.setConditions(conditions);
       return this;
     }

@@ -235,7 +235,8 @@ public final class ToWire {
       wire.addAssignedGenericResources(claim(claim));
     }
     Driver logDriver = task.template().spec().getLogDriver();
-    if (!logDriver.getName().isEmpty()) {
+    // Options without a name are for the engine's default driver.
+    if (!logDriver.equals(Driver.getDefaultInstance())) {
       wire.setLogDriver(logDriver);
     }
     return wire;

@@ -14,6 +14,7 @@ import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.testing.ComposeFixture;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @FullSuiteOnly
 final class DiskUseIT {
   @Test
-  void newSwarmKeeps100MbOfLogsUnlessTheServiceOrEngineHasSettings() {
+  void newSwarmKeeps100MbOfLogsUnlessTheServiceOrEngineHasSettings() throws IOException {
     try (TestEnvironment lab = TestEnvironment.open("log-limit")) {
       Host manager = lab.host("manager");
       Host old = lab.host("old");
@@ -88,6 +89,16 @@ final class DiskUseIT {
               "sleep",
               "1000")
           .ok();
+      Path stack =
+          Files.writeString(
+              manager.disk().resolve("stack.yml"),
+              """
+              services:
+                options: {image: busybox, command: sleep 1000, logging: {options: {max-size: 3m}}, deploy: {mode: global}}
+              """);
+      manager.swarm("stack", "deploy", "-c", stack.toString(), "only").ok();
+      swarm.awaitReplicas("only_options", 2);
+      assertEquals("map[max-size:3m]", logOptions(manager, "only_options"));
       swarm.awaitReplicas("plain", 2);
       swarm.awaitReplicas("own", 2);
       assertEquals("map[max-size:1g]", logOptions(old, "plain"));

@@ -2,6 +2,7 @@ package dev.swarm.cli.node.engineapi;
 
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.node.engineapi.http.HostFacts;
+import dev.swarm.core.alert.AlertDelivery;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.model.NodeId;
@@ -41,6 +42,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -124,7 +126,9 @@ final class InProcessLeader implements AutoCloseable {
                 new AlertsService(
                     control,
                     CompletableFuture::new,
-                    (_, _) -> CompletableFuture.completedStage(""),
+                    (_, _, _) ->
+                        CompletableFuture.completedStage(
+                            AlertDelivery.Response.of(200, Duration.ZERO)),
                     clock))
             .addService(new DrainService(control, whatIf, move -> move, clock, Runnable::run))
             .addService(
