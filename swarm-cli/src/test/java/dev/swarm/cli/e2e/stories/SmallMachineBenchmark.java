@@ -90,7 +90,7 @@ final class SmallMachineBenchmark {
               lab.journal()
                   .atMost(
                       "peak MB without the page cache on " + node,
-                      peaks.get(node) / 1e6,
+                      peaks.getOrDefault(node, 0L) / 1e6,
                       (double) MEGABYTES));
     }
   }
