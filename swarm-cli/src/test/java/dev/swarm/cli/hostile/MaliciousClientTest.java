@@ -28,7 +28,12 @@ class MaliciousClientTest {
   private static final String ISSUE = "/docker.swarmkit.v1.NodeCA/IssueNodeCertificate";
   private static final String PUBLISH = "/docker.swarmkit.v1.LogBroker/PublishLogs";
   private static final byte[] CANCEL = ByteBuffer.allocate(4).putInt(8).array();
-  private static final int LINES_MAX = 12;
+
+  /**
+   * Two lines from the start, and five from each rate limit: the daemon's for the client, and a
+   * library's with and without the client's address. Timing decides whether Netty knows it.
+   */
+  private static final int LINES_MAX = 2 + 3 * 5;
 
   private @TempDir Path directory = Path.of("");
   private LogCapture capturedLog = new LogCapture();
