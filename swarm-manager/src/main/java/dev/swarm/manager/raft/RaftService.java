@@ -20,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -38,6 +39,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   private final Supplier<Optional<RaftServer>> server;
   private final Supplier<Optional<Snapshots>> snapshots;
   private final CatchUpTracker catchUpTracker;
+  private final CrossingPreVotes preVotes;
   private final SnapshotNotices snapshotNotices = new SnapshotNotices();
   private CompletableFuture<?> lastAppend = CompletableFuture.completedFuture(null);
   private @Nullable RaftServer lastServer;
@@ -51,7 +53,9 @@ final class RaftService extends RaftGrpc.RaftImplBase {
       RaftExecutors executors,
       Supplier<Optional<RaftServer>> server,
       Supplier<Optional<Snapshots>> snapshots,
-      CatchUpTracker catchUpTracker) {
+      CatchUpTracker catchUpTracker,
+      CrossingPreVotes preVotes) {
+    this.preVotes = preVotes;
     this.options = options;
     this.executors = executors;
     this.server = server;
@@ -64,7 +68,11 @@ final class RaftService extends RaftGrpc.RaftImplBase {
     reply(
         executors.control(),
         observer,
-        raft -> done(raft.requestVote(RequestVoteRequestProto.parseFrom(payload(request)))));
+        raft -> {
+          RequestVoteRequestProto vote = RequestVoteRequestProto.parseFrom(payload(request));
+          Optional<RequestVoteReplyProto> rejection = preVotes.rejection(vote);
+          return done(rejection.isPresent() ? rejection.get() : raft.requestVote(vote));
+        });
   }
 
   @Override

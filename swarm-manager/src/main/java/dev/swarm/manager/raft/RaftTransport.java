@@ -65,6 +65,7 @@ final class RaftTransport implements RaftServerRpc {
   private final LeadershipConfirmations confirmations;
   private final Runnable candidate;
   private final Runnable removed;
+  private final CrossingPreVotes preVotes = new CrossingPreVotes();
   private final Map<String, Timestamp> answeredAt = new ConcurrentHashMap<>();
   private final Map<String, Integer> electionTimeouts = new ConcurrentHashMap<>();
 
@@ -92,6 +93,10 @@ final class RaftTransport implements RaftServerRpc {
     this.confirmations = confirmations;
     this.candidate = candidate;
     this.removed = removed;
+  }
+
+  CrossingPreVotes preVotes() {
+    return preVotes;
   }
 
   LeadershipConfirmations confirmations() {
@@ -184,12 +189,14 @@ final class RaftTransport implements RaftServerRpc {
   }
 
   CompletableFuture<RequestVoteReplyProto> vote(RequestVoteRequestProto request) {
+    Runnable ended = preVotes.sending(request);
     return call(
-        request.getServerRequest().getReplyId().toStringUtf8(),
-        TrafficClass.CONTROL,
-        request,
-        (stub, message) -> stub.withExecutor(callbacks).requestVote(message),
-        RequestVoteReplyProto::parseFrom);
+            request.getServerRequest().getReplyId().toStringUtf8(),
+            TrafficClass.CONTROL,
+            request,
+            (stub, message) -> stub.withExecutor(callbacks).requestVote(message),
+            RequestVoteReplyProto::parseFrom)
+        .whenComplete((reply, failure) -> ended.run());
   }
 
   /**

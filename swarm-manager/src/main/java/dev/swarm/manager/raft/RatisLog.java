@@ -78,7 +78,8 @@ public final class RatisLog implements ReplicatedLog {
             executors,
             () -> replica.map(RaftReplica::server),
             () -> directory.map(RaftLogDirectory::snapshots),
-            catchUpTracker);
+            catchUpTracker,
+            transport.preVotes());
   }
 
   /** Returns whether {@code directory} contains a log to restart from. */

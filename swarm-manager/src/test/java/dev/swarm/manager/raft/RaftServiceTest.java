@@ -42,7 +42,8 @@ class RaftServiceTest {
               executors,
               () -> Optional.of(slowServer),
               Optional::empty,
-              new CatchUpTracker());
+              new CatchUpTracker(),
+              new CrossingPreVotes());
       CompletableFuture<Status.Code> first = sendNotice(service);
       assertTrue(entered.tryAcquire(1, TimeUnit.MINUTES));
       assertEquals(Status.Code.UNAVAILABLE, sendNotice(service).get(1, TimeUnit.MINUTES));
