@@ -28,12 +28,9 @@ class MaliciousClientTest {
   private static final String ISSUE = "/docker.swarmkit.v1.NodeCA/IssueNodeCertificate";
   private static final String PUBLISH = "/docker.swarmkit.v1.LogBroker/PublishLogs";
   private static final byte[] CANCEL = ByteBuffer.allocate(4).putInt(8).array();
+  private static final int LINES_MAX = 12;
 
-  /**
-   * Two lines from the start, and five from each rate limit: the daemon's for the client, and a
-   * library's with and without the client's address. Timing decides whether Netty knows it.
-   */
-  private static final int LINES_MAX = 2 + 3 * 5;
+  private int linesMax = LINES_MAX;
 
   private @TempDir Path directory = Path.of("");
   private LogCapture capturedLog = new LogCapture();
@@ -52,7 +49,7 @@ class MaliciousClientTest {
       // Read first: the health check makes a change, which is audited.
       List<String> lines = capturedLog.lines();
       fixture.assertHealthy();
-      assertTrue(lines.size() <= LINES_MAX, () -> String.join("\n", lines));
+      assertTrue(lines.size() <= linesMax, () -> String.join("\n", lines));
       assertTrue(lines.stream().noneMatch(line -> line.stripLeading().startsWith("at ")));
     } finally {
       fixture.close();
@@ -161,6 +158,8 @@ class MaliciousClientTest {
   /** Uses one connection per message, which may exceed the per-address connection rate limit. */
   @Test
   void malformedMessageOrLengthEndsCall() throws IOException {
+    // Timing decides whether Netty's message has the client's address, and so a second rate limit.
+    linesMax = LINES_MAX + 5;
     byte[] noise = {(byte) 0xff, (byte) 0xff, (byte) 0xff, 0x07, 0x12};
     int answered = 0;
     for (int i = 0; i < 100; i++) {
