@@ -10,6 +10,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.Problem;
 import docker.swarmkit.v1.ClusterSpec;
+import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.NodeRole;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ public final class Advice {
     }
     if (state.featureLevel() >= FeatureLevel.IMAGE_PRUNING) {
       if (ImagePrunePolicy.logLimit(spec.getAnnotations()).isEmpty()
-          && spec.getTaskDefaults().getLogDriver().getName().isEmpty()) {
+          && spec.getTaskDefaults().getLogDriver().equals(Driver.getDefaultInstance())) {
         advice.add(
             advice(
                 ProblemKind.LOGS_UNLIMITED,

@@ -130,4 +130,17 @@ class AdviceTest {
       assertEquals(expected, kinds());
     }
   }
+
+  @Test
+  void logOptionsOfTheSwarmCountWithoutADriver() {
+    cluster.cluster(7, 5);
+    edit(
+        swarm ->
+            swarm
+                .getSpecBuilder()
+                .getTaskDefaultsBuilder()
+                .getLogDriverBuilder()
+                .putOptions("max-size", "1m"));
+    assertEquals("ImagePruningOff", kinds());
+  }
 }

@@ -147,7 +147,7 @@ final class SentAssignmentsTracker {
             .map(cluster -> cluster.object().getSpec())
             .orElse(ClusterSpec.getDefaultInstance());
     Driver usual = swarm.getTaskDefaults().getLogDriver();
-    return usual.getName().isEmpty()
+    return usual.equals(Driver.getDefaultInstance())
         ? ImagePrunePolicy.logLimit(swarm.getAnnotations())
             .map(limit -> wire.toBuilder().setLogLimitBytes(limit).build())
             .orElse(wire)
