@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What the managers that answer have stored of the pushed images.
@@ -17,16 +18,18 @@ import java.util.TreeSet;
 public record ImageCopies(Map<NodeId, StoredImages> byManager) {
   public static final ImageCopies NONE = new ImageCopies(Map.of());
 
-  /** Returns how many managers have the image. */
-  public int count(String digest) {
-    return (int)
-        byManager.values().stream().filter(own -> own.getDigestsList().contains(digest)).count();
+  /** Returns, by digest, how many managers have each image. */
+  public Map<String, Integer> counts() {
+    return byManager.values().stream()
+        .flatMap(own -> own.getDigestsList().stream())
+        .collect(Collectors.toMap(digest -> digest, unused -> 1, Integer::sum));
   }
 
   public List<PushedImage> lost(Snapshot state) {
+    Set<String> stored = counts().keySet();
     return byManager.isEmpty()
         ? List.of()
-        : PushControl.all(state).filter(image -> count(image.digest()) == 0).toList();
+        : PushControl.all(state).filter(image -> !stored.contains(image.digest())).toList();
   }
 
   /**
@@ -35,10 +38,11 @@ public record ImageCopies(Map<NodeId, StoredImages> byManager) {
    */
   public List<NodeId> awaitedBy(NodeId leaving) {
     Set<NodeId> awaited = new TreeSet<>();
+    Map<String, Integer> counts = counts();
     int others = byManager.size() - 1;
     for (String digest :
         byManager.getOrDefault(leaving, StoredImages.getDefaultInstance()).getDigestsList()) {
-      int copies = count(digest) - 1;
+      int copies = counts.getOrDefault(digest, 0) - 1;
       byManager.forEach(
           (manager, own) -> {
             if (copies <= others / 2

@@ -178,8 +178,12 @@ public final class PushControl {
     };
   }
 
-  /** Lists a stack's images, or all if {@code stack} is empty. */
-  public static PushedImageList list(Snapshot state, String stack, ImageCopies copies) {
+  /**
+   * Lists a stack's images, or all if {@code stack} is empty.
+   *
+   * @param copies by digest, how many managers have the image
+   */
+  public static PushedImageList list(Snapshot state, String stack, Map<String, Integer> copies) {
     Map<String, String> needed = NeededImages.ofCluster(state);
     PushedImageList.Builder list = PushedImageList.newBuilder();
     all(state)
@@ -190,7 +194,7 @@ public final class PushControl {
                 list.addImages(
                     describe(image)
                         .setKeptFor(needed.getOrDefault(image.digest(), ""))
-                        .setCopies(copies.count(image.digest()))));
+                        .setCopies(copies.getOrDefault(image.digest(), 0))));
     return list.build();
   }
 

@@ -83,6 +83,10 @@ final class PushSession implements Closeable {
     stored = image.toBuilder().setSourceId(request.getSourceId()).build();
   }
 
+  synchronized boolean isUnchanged() {
+    return stored != null;
+  }
+
   synchronized void write(WriteLayerRequest chunk) throws IOException {
     String digest = chunk.getDigest();
     if (closed || !config.layers().contains(digest)) {

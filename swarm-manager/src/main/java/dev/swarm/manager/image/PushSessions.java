@@ -129,7 +129,7 @@ final class PushSessions {
     }
     for (String blob : ImageReplica.digests(same.get().content()).toList()) {
       if (store.find(blob).isEmpty()) {
-        return quorum.copies().count(same.get().digest()) > 0
+        return quorum.copies().counts().containsKey(same.get().digest())
             ? same.map(PushedImage::content)
             : Optional.empty();
       }
@@ -182,7 +182,9 @@ final class PushSessions {
     PushSession push = find(request.getStack(), request.getPushId());
     ImageContent image;
     try {
-      image = push.finish(this::replicate).get(POLL.toMillis(), TimeUnit.MILLISECONDS);
+      image =
+          push.finish(content -> replicate(content, push.isUnchanged()))
+              .get(POLL.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       return FinishPushResponse.getDefaultInstance();
     } catch (ExecutionException e) {
@@ -213,7 +215,7 @@ final class PushSessions {
     }
   }
 
-  private Future<ImageContent> replicate(ImageContent image) {
+  private Future<ImageContent> replicate(ImageContent image, boolean unchanged) {
     FutureTask<ImageContent> copied =
         new FutureTask<>(
             () -> {
@@ -221,9 +223,10 @@ final class PushSessions {
                 quorum.replicate(image);
               } catch (IOException e) {
                 // The managers keep trying to copy an image that an earlier push stored.
-                if (PushControl.all(requests.snapshot())
-                    .noneMatch(
-                        stored -> stored.content().getManifest().equals(image.getManifest()))) {
+                if (!unchanged
+                    || PushControl.all(requests.snapshot())
+                        .noneMatch(
+                            stored -> stored.content().getManifest().equals(image.getManifest()))) {
                   throw e;
                 }
               }

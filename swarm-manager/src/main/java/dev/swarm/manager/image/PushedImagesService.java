@@ -1,7 +1,6 @@
 package dev.swarm.manager.image;
 
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.image.PushControl;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Requests;
@@ -20,6 +19,7 @@ import dev.swarm.v1.RemovePushedImageRequest;
 import dev.swarm.v1.WriteLayerRequest;
 import dev.swarm.v1.WriteLayerResponse;
 import io.grpc.stub.StreamObserver;
+import java.util.Map;
 
 /** Serves the clients' requests about pushed images, and the nodes' downloads. */
 public final class PushedImagesService extends PushedImagesGrpc.PushedImagesImplBase {
@@ -74,8 +74,8 @@ public final class PushedImagesService extends PushedImagesGrpc.PushedImagesImpl
                                 state,
                                 request.getStack(),
                                 storage.hasImages()
-                                    ? storage.open().quorum().copies()
-                                    : ImageCopies.NONE))),
+                                    ? storage.open().quorum().copies().counts()
+                                    : Map.of()))),
         observer);
   }
 
