@@ -1,5 +1,8 @@
 package dev.swarm.manager.raft;
 
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import java.nio.channels.ClosedByInterruptException;
+import dev.swarm.host.DurableFiles;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,11 +47,52 @@ record GuardedRatisStorage(RaftStorage ratis, Consumer<Throwable> failed)
 
   @Override
   public void persist(RaftStorageMetadata metadata) throws IOException {
-    // Ratis interrupts its threads when the role changes, which would abort the write.
-    boolean interrupted = Thread.interrupted();
+    save(
+        () ->
+            RaftLogFileInspector.writeVote(
+                current(), metadata.getTerm(), metadata.getVotedFor().toString()));
+  }
+
+  /**
+   * Call after Ratis has tried to save a voter list, which must stay in the log until it is saved.
+   * Ratis's write also fails on a healthy disk, if a snapshot notice saves a list at the same time.
+   */
+  synchronized void saveVoters(long term, long index, RaftConfigurationProto voters) {
+    Path file = current().resolve(RaftLogFileInspector.VOTERS);
+    if (savedIndex(file) >= index) {
+      return;
+    }
+    LogEntryProto entry =
+        LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(voters).build();
     try {
-      RaftLogFileInspector.writeVote(
-          current(), metadata.getTerm(), metadata.getVotedFor().toString());
+      save(() -> DurableFiles.replace(file, entry.toByteArray()));
+    } catch (IOException e) {
+      LOG.debug("cannot save the Raft voters", e);
+    }
+  }
+
+  private static long savedIndex(Path file) {
+    try (InputStream in = new FileInputStream(file.toFile())) {
+      LogEntryProto saved = LogEntryProto.parseFrom(in);
+      return saved.hasConfigurationEntry() ? saved.getIndex() : -1;
+    } catch (IOException e) {
+      return -1;
+    }
+  }
+
+  /** Repeats an interrupted write, because Ratis interrupts its threads when the role changes. */
+  private void save(Write write) throws IOException {
+    boolean interrupted = false;
+    try {
+      while (true) {
+        interrupted |= Thread.interrupted();
+        try {
+          write.run();
+          return;
+        } catch (ClosedByInterruptException e) {
+          interrupted = true;
+        }
+      }
     } catch (IOException e) {
       failed.accept(e);
       throw e;
@@ -59,19 +103,8 @@ record GuardedRatisStorage(RaftStorage ratis, Consumer<Throwable> failed)
     }
   }
 
-  /**
-   * Call after Ratis has applied a voter list. The entry must stay in the log until it is saved.
-   */
-  void requireVotersSaved(long index) {
-    Path file = current().resolve(RaftLogFileInspector.VOTERS);
-    try (InputStream in = new FileInputStream(file.toFile())) {
-      LogEntryProto saved = LogEntryProto.parseFrom(in);
-      if (!saved.hasConfigurationEntry() || saved.getIndex() != index) {
-        throw new IOException("cannot save the Raft voters in " + file + ": check the disk");
-      }
-    } catch (IOException e) {
-      failed.accept(e);
-    }
+  private interface Write {
+    void run() throws IOException;
   }
 
   private Path current() {

@@ -266,7 +266,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
 
   @Override
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto voters) {
-    storage.ifPresent(files -> files.requireVotersSaved(index));
+    storage.ifPresent(files -> files.saveVoters(term, index, voters));
     votersTerm = term;
     loop.execute(
         () -> {

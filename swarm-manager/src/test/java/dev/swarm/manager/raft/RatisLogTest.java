@@ -249,18 +249,21 @@ class RatisLogTest {
 
   /** A directory in place of the temporary file makes the write fail. */
   @ParameterizedTest
-  @ValueSource(strings = {"raft-meta~", "raft-meta.conf.tmp"})
+  @ValueSource(strings = {"raft-meta~", "raft-meta.conf~"})
   void logStopsIfItCannotSaveItsVoteOrVotersAndRestartsLater(String temporary) throws IOException {
     raftTestCluster.bootstrap("one").propose("kept");
     raftTestCluster.stop("one");
+    Files.createDirectories(ratisFile("raft-meta.conf.tmp").resolve("x"));
     Path obstacle = Files.createDirectories(ratisFile(temporary).resolve("x"));
     RaftTestCluster.failure(raftTestCluster.start("one", Start.RESTART).log().ended());
     raftTestCluster.stop("one");
     Files.delete(obstacle);
     Files.delete(obstacle.getParent());
+    // Ratis's own write of the voters still fails, which must not stop the log.
     Manager again = raftTestCluster.start("one", Start.RESTART);
     again.stateMachine().awaitLeading();
-    assertEquals(List.of("kept"), again.stateMachine().entries());
+    again.propose("new");
+    assertEquals(List.of("kept", "new"), again.stateMachine().entries());
   }
 
   @Test
