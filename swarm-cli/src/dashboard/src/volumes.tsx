@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { get } from "./api";
+import { Backups } from "./backups";
 import { useFetched } from "./fetched";
 import { Empty, Link, State } from "./parts";
 import { mayAct, swarm } from "./swarm";
@@ -84,10 +85,7 @@ export function Volumes() {
       ) : (
         <p class="loading">Loading…</p>
       )}
-      <p class="dim archives">
-        To back up a volume, run <code>swarm volume export --node NODE -o FILE VOLUME</code>. To
-        restore it, run <code>swarm volume import --node NODE VOLUME FILE</code>.
-      </p>
+      <Backups />
     </>
   );
 }

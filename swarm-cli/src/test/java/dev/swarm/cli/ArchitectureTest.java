@@ -198,6 +198,8 @@ class ArchitectureTest {
               "health",
               Set.of(
                   "allocator",
+                  "backup",
+                  "text",
                   "codec",
                   "image",
                   "model",
@@ -303,7 +305,22 @@ class ArchitectureTest {
                   "store",
                   "text",
                   "wire")),
-          Map.entry("backup", Set.of()),
+          Map.entry(
+              "backup",
+              Set.of(
+                  "constraint",
+                  "control",
+                  "docker",
+                  "model",
+                  "move",
+                  "placement",
+                  "plan",
+                  "port",
+                  "spec",
+                  "store",
+                  "text",
+                  "volume",
+                  "wire")),
           Map.entry("bootstrap", Set.of()),
           Map.entry("template", Set.of()),
           Map.entry("docker", Set.of()),
@@ -712,6 +729,7 @@ class ArchitectureTest {
                         "dev.swarm.host.tar",
                         "dev.swarm.host.yaml"))
                 .or(type(DurableFiles.class))
+                .or(type(DurableFiles.Readers.class))
                 .or(type(TextFileReader.class))
                 .or(type(dev.swarm.host.tls.UserCredential.class)))
         .because("its class path has nothing else, and every command waits for what it loads")

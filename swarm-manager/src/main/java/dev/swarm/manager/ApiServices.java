@@ -25,6 +25,8 @@ import dev.swarm.manager.api.TaskMovesService;
 import dev.swarm.manager.api.UpdatesService;
 import dev.swarm.manager.api.WatchService;
 import dev.swarm.manager.api.WhatIfService;
+import dev.swarm.manager.backup.BackupRunner;
+import dev.swarm.manager.backup.BackupsService;
 import dev.swarm.manager.backup.RecoveryService;
 import dev.swarm.manager.ca.InvitationsService;
 import dev.swarm.manager.dispatcher.Dispatcher;
@@ -72,6 +74,8 @@ record ApiServices(
     ExecBroker execs,
     TransferBroker transfers,
     MoveRunner volumeMoves,
+    RecoveryService recovery,
+    BackupRunner backups,
     ClusterImages images,
     ImageStorage pushedImages,
     Checkup checkup,
@@ -158,10 +162,7 @@ record ApiServices(
             // A client polls AdvanceMaintenance throughout a run.
             .allow(ADMIN, "AdvanceMaintenance")
             .allowAudited(ADMIN, "StartMaintenance", "ResumeMaintenance", "AbortMaintenance"),
-        GrpcService.of(
-                new RecoveryService(control, log.log(), dispatcher::returned, clock),
-                MANAGER,
-                OF_NODES)
+        GrpcService.of(recovery, MANAGER, OF_NODES)
             .allow(ADMIN, "ReadIndex", "RecordBackup", "DescribeRestore")
             .allowAudited(ADMIN, "FinishRestore", "ReadmitNode"),
         GrpcService.of(
@@ -170,6 +171,16 @@ record ApiServices(
             .allow(ADMIN, "ListReceivers")
             .allowAudited(
                 ADMIN, "AddReceiver", "RemoveReceiver", "TestReceiver", "SilenceReceivers"),
+        GrpcService.of(
+                new BackupsService(control, backups::withProgress, ids, random), MANAGER, OF_PEOPLE)
+            .allow(VIEWER, "GetBackups", "GetBackupOperation")
+            .allowAudited(
+                ADMIN,
+                "EnableBackups",
+                "DisableBackups",
+                "RunBackup",
+                "RestoreVolume",
+                "ContinueRestore"),
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES)
             .allow(ADMIN, "ListInvitations")
             .allowAudited(ADMIN, "CreateInvitation", "RemoveInvitation"),

@@ -40,6 +40,9 @@ import dev.swarm.manager.api.HealthService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.ResourceService;
 import dev.swarm.manager.api.WatchService;
+import dev.swarm.manager.backup.BackupRunner;
+import dev.swarm.manager.backup.ManagerBackupHost;
+import dev.swarm.manager.backup.RecoveryService;
 import dev.swarm.manager.ca.CaService;
 import dev.swarm.manager.ca.CertificateIssuer;
 import dev.swarm.manager.ca.Cfssl;
@@ -173,6 +176,8 @@ public final class Manager implements AutoCloseable {
   private final ExecBroker execs;
   private final TransferBroker transfers;
   private final MoveRunner volumeMoves;
+  private final RecoveryService recovery;
+  private final BackupRunner backups;
   private final ClusterImages images;
   private final ImagePruner imagePruner;
   private final ImageStorage pushedImages;
@@ -293,6 +298,22 @@ public final class Manager implements AutoCloseable {
     control.listen(volumeMoves);
     control.listen(new LastWriteProbe(control, transfers));
     images = new ClusterImages(control, dispatcher.requests(), clock, blocking);
+    recovery = new RecoveryService(control, log.log(), dispatcher::returned, clock);
+    backups =
+        new BackupRunner(
+            control,
+            new ManagerBackupHost(
+                new NodeId(self),
+                dispatcher.requests(),
+                pushedImages,
+                recovery,
+                options.directory().map(directory -> directory.resolve("backup")),
+                clock,
+                random,
+                blocking),
+            logEvents,
+            clock);
+    control.listen(backups);
     imagePruner = new ImagePruner(images, control::snapshot, memberEvents, blocking);
     control.listen(imagePruner);
     watch = new WatchService(blocking);
@@ -458,6 +479,8 @@ public final class Manager implements AutoCloseable {
                 execs,
                 transfers,
                 volumeMoves,
+                recovery,
+                backups,
                 images,
                 pushedImages,
                 checkup,
@@ -866,6 +889,7 @@ public final class Manager implements AutoCloseable {
     execs.close();
     transferLeadership();
     volumeMoves.leading(false);
+    backups.leading(false);
     imagePruner.leading(false);
     pushedImages.close();
     transfers.close();

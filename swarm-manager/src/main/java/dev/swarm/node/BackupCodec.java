@@ -72,8 +72,17 @@ final class BackupCodec {
   /** A wrong key or a damaged file causes an {@link InvalidRequestException}. */
   RestoredCluster open(InputStream backup, String keyText) {
     BackupKey key = key(keyText);
+    return open(() -> BackupFile.read(backup, key, random));
+  }
+
+  /** Reads a backup's state. */
+  interface Source {
+    Snapshot read() throws IOException;
+  }
+
+  RestoredCluster open(Source source) {
     try {
-      Snapshot kept = BackupFile.read(backup, key, random);
+      Snapshot kept = source.read();
       Instant now = clock.now();
       RestoredCluster restored = RestoredCluster.of(kept, new RandomIds(random), random, now);
       // Lets the generation's second pass, so that even an immediate next restore gets a higher

@@ -20,6 +20,7 @@ import dev.swarm.worker.lifecycle.NodeLifecycle;
 import dev.swarm.worker.lifecycle.Startup;
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Makes a node the only manager of a cluster, for init, restore, adopt and force-new-cluster. */
@@ -79,6 +80,15 @@ final class ClusterInitializer {
   }
 
   String restore(RestoreRequest request) {
+    return restore(
+        request.listenAddr(),
+        request.advertiseAddr(),
+        request.dataPathAddr(),
+        () -> backupCodec.open(request.backup(), request.key()));
+  }
+
+  String restore(
+      String listen, String advertise, String dataPath, Supplier<RestoredCluster> backup) {
     return lifecycle.exclusively(
         () -> {
           if (lifecycle.phase() != NodePhase.INACTIVE) {
@@ -86,11 +96,8 @@ final class ClusterInitializer {
                 "Cannot restore on a node that is already part of a swarm. Use \"docker swarm"
                     + " leave\" first, which stops its tasks, or restore on another machine.");
           }
-          NodeDirectory.State addresses =
-              lifecycle
-                  .defaults()
-                  .resolve(request.listenAddr(), request.advertiseAddr(), request.dataPathAddr());
-          RestoredCluster restored = backupCodec.open(request.backup(), request.key());
+          NodeDirectory.State addresses = lifecycle.defaults().resolve(listen, advertise, dataPath);
+          RestoredCluster restored = backup.get();
           return bootstrap(
               restored.identity(),
               addresses,

@@ -3,6 +3,8 @@ package dev.swarm.node;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
@@ -21,7 +23,9 @@ import dev.swarm.node.adopt.AdoptionWorkflow;
 import dev.swarm.node.bootstrap.AutomaticSwarmBootstrapper;
 import dev.swarm.node.bootstrap.Bootstrap;
 import dev.swarm.node.client.SwarmClient;
+import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.Problem;
+import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.EngineFactory;
@@ -53,6 +57,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -89,6 +94,7 @@ public final class SwarmNode implements AutoCloseable {
   private final NodeLifecycle lifecycle;
   private final ClusterInitializer initializer;
   private final BackupCodec backupCodec;
+  private final RepositoryStateReader repositories;
   private final AdoptionWorkflow adoption;
   private final Optional<Bootstrap> bootstrap;
   private final Path dataDir;
@@ -104,6 +110,9 @@ public final class SwarmNode implements AutoCloseable {
             builder.measures, builder.certificateValidity, clock, random);
     lifecycle = new NodeLifecycle(builder.config, settings.factory(UnaryOperator.identity()));
     backupCodec = new BackupCodec(clock, random);
+    EngineHost engine = EngineHost.of(builder.docker, NodeThreads::start);
+    repositories =
+        new RepositoryStateReader(engine.socket(), dataDir.resolve("restoring"), clock, random);
     initializer = new ClusterInitializer(lifecycle, settings, backupCodec, clock, random);
     var host =
         new AdoptionWorkflow.Host(
@@ -111,7 +120,7 @@ public final class SwarmNode implements AutoCloseable {
             lifecycle,
             this::manager,
             initializer::adopt,
-            EngineHost.of(builder.docker, NodeThreads::start),
+            engine,
             List.copyOf(builder.engines),
             builder.adoptionCheckpoint);
     adoption = new AdoptionWorkflow(host, clock, random, NodeThreads.factory("swarm-adopt"));
@@ -359,6 +368,60 @@ public final class SwarmNode implements AutoCloseable {
   public String restore(RestoreRequest request) {
     Arguments.notNull("request", request);
     return initializer.restore(request);
+  }
+
+  /**
+   * Restores the state of the last backup in a repository, with this node as the only manager. Then
+   * call {@code client().backups().continueRestore}, and join the other nodes. A repetition changes
+   * nothing.
+   *
+   * @param recoveryFile the text of the recovery file
+   * @return the node's ID
+   * @throws InvalidRequestException if the file is damaged, or the repository cannot be read
+   * @throws NodeStateException if the node is already in a swarm
+   */
+  public String restoreFrom(String recoveryFile, String advertiseAddr) {
+    return restoreFrom(recoveryFile, Instant.MAX, "", advertiseAddr, "");
+  }
+
+  /**
+   * Like {@link #restoreFrom(String, String)}, for the last backup up to {@code at}. The addresses
+   * are as in {@link InitRequest}.
+   */
+  public String restoreFrom(
+      String recoveryFile,
+      Instant at,
+      String listenAddr,
+      String advertiseAddr,
+      String dataPathAddr) {
+    Arguments.notNull(
+        "recoveryFile",
+        recoveryFile,
+        "at",
+        at,
+        "listenAddr",
+        listenAddr,
+        "advertiseAddr",
+        advertiseAddr,
+        "dataPathAddr",
+        dataPathAddr);
+    RecoveryKeys keys = RepositoryStateReader.keys(recoveryFile);
+    localManager().ifPresent(LocalManagerRunner::awaitFirstLeader);
+    if (manager()
+        .filter(running -> SwarmRecovery.isAttemptOf(running.requests().snapshot(), keys))
+        .isPresent()) {
+      return status().nodeId();
+    }
+    return initializer.restore(
+        listenAddr,
+        advertiseAddr,
+        dataPathAddr,
+        () -> backupCodec.open(() -> repositories.read(keys, at)));
+  }
+
+  /** The backups in the swarm's repository. Requires a running manager, but no leader. */
+  public BackupStatus backupStatus() {
+    return BackupReport.status(requireManager().requests().snapshot(), "");
   }
 
   /** Takes over this machine's node in a Docker swarm, or reverts or finishes that. */

@@ -110,6 +110,7 @@ class GrpcAuthorizationTest {
           Revisions/ListRevisions Deploys/GetDeploy Deploys/GetServiceProgress
           Drains/GetDrainStatus TaskMoves/ListMoves Jobs/ListRuns Users/GetCaller
           Alerts/ListProblems PushedImages/ListPushedImages
+          Backups/GetBackups Backups/GetBackupOperation
           """);
 
   private static final Set<String> FOR_DEPLOYERS =
@@ -138,7 +139,8 @@ class GrpcAuthorizationTest {
           Recovery/FinishRestore Recovery/ReadmitNode Invitations/CreateInvitation
           Invitations/ListInvitations Invitations/RemoveInvitation Drains/DrainNode
           Alerts/AddReceiver Alerts/ListReceivers Alerts/RemoveReceiver Alerts/TestReceiver
-          Alerts/SilenceReceivers Recovery/RecordBackup
+          Alerts/SilenceReceivers Recovery/RecordBackup Backups/EnableBackups
+          Backups/DisableBackups Backups/RunBackup Backups/RestoreVolume Backups/ContinueRestore
           TaskMoves/Rebalance Users/GetUserAccess Users/SetUserAccess Users/CreateUser
           Users/ListUsers Users/UpdateUser Users/RenewUser Users/RemoveUser
           """);

@@ -166,6 +166,7 @@ public final class Worker implements AutoCloseable {
             b.marks.or(() -> VolumeHandler.marksOf(given, b.random)),
             requests,
             b.volumeThreads,
+            b.clock,
             inventory -> loop.execute(() -> reporter.report(inventory)));
     Engine plain =
         new TemplatingEngine(

@@ -108,12 +108,16 @@ public record ScalarJsonConverter(
   public static final ScalarJsonConverter DURATION_OR_ABSENT =
       new ScalarJsonConverter(DURATION.reader, DURATION.writer, v -> false);
 
-  /** An RFC 3339 time. Output only, because clients cannot set timestamps. */
+  /** An RFC 3339 time. Output only, because clients cannot set an object's timestamps. */
   public static final ScalarJsonConverter TIMESTAMP =
       new ScalarJsonConverter(
           ScalarJsonConverter::timestamp,
           v -> TextNode.valueOf(ApiTimeFormatter.rfc3339((Timestamp) v)),
           v -> ((Timestamp) v).equals(Timestamp.getDefaultInstance()));
+
+  /** A time that a client chooses. */
+  static final ScalarJsonConverter REQUESTED_TIME =
+      new ScalarJsonConverter(ScalarJsonConverter::time, TIMESTAMP.writer(), TIMESTAMP.emptiness());
 
   public static final ScalarJsonConverter BOOL_VALUE =
       new ScalarJsonConverter(
@@ -186,6 +190,10 @@ public record ScalarJsonConverter(
     if (!in.reading().isResponse()) {
       throw in.bad("timestamps cannot be set in a request, because the managers assign them");
     }
+    return time(in);
+  }
+
+  private static Object time(JsonValueWithPath in) {
     try {
       return Durations.toWire(Instant.parse((String) string(in)));
     } catch (DateTimeParseException e) {

@@ -81,4 +81,17 @@ public final class SwarmBodies {
       return name().equalsIgnoreCase(text);
     }
   }
+
+  /** The body of {@code POST /swarm/restore/from}. {@code at} is in seconds since 1970. */
+  public record RestoreFrom(
+      String recoveryFile,
+      Optional<String> at,
+      String listenAddr,
+      String advertiseAddr,
+      String dataPathAddr) {
+    @Override
+    public String toString() {
+      return "RestoreFrom[advertiseAddr=" + advertiseAddr + "]";
+    }
+  }
 }

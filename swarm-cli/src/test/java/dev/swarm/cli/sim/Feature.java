@@ -37,6 +37,7 @@ enum Feature {
   SLOW_STARTS,
   BAD_VERSIONS,
   PUSHED_IMAGES,
+  BACKUPS,
 
   // The cluster.
   OLD_LEVEL,
@@ -100,7 +101,10 @@ enum Feature {
     if (SimRandom.of(seed).percent(10)) {
       enabled.add(ALERTS);
     }
-    for (Feature feature : EnumSet.complementOf(EnumSet.of(ALERTS))) {
+    if (SimRandom.of(seed + 1).split().percent(25)) {
+      enabled.add(BACKUPS);
+    }
+    for (Feature feature : EnumSet.complementOf(EnumSet.of(ALERTS, BACKUPS))) {
       int percent =
           switch (feature) {
             case OLD_LEVEL, DRILL, CLIENTS -> 12;

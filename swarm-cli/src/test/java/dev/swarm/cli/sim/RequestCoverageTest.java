@@ -39,6 +39,8 @@ class RequestCoverageTest {
           "PushedImages/BeginPush PushedImages/WriteLayer ImageReplicas",
           "Changes the state only as ImportVolume does, and otherwise only files",
           "Volumes/SyncVolume",
+          "Replaces every machine and its node ID, which the outcome checks cannot follow",
+          "Backups/ContinueRestore",
           "Always answered with UNIMPLEMENTED",
           "Control/CreateExtension Control/RemoveExtension Control/CreateResource"
               + " Control/UpdateResource Control/RemoveResource Control/CreateVolume"
@@ -77,6 +79,7 @@ class RequestCoverageTest {
   private static Set<Feature> featuresFor(String method) {
     return switch (method.replaceAll(".*\\.|/.*", "")) {
       case "Alerts" -> Set.of(Feature.ALERTS);
+      case "Backups" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.BACKUPS);
       case "Maintenance" -> Set.of(Feature.MAINTENANCE);
       case "Volumes" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.VOLUME_COMMANDS);
       case "PushedImages" -> Set.of(Feature.STACKS, Feature.PUSHED_IMAGES);

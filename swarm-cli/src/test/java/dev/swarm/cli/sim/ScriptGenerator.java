@@ -20,6 +20,7 @@ final class ScriptGenerator {
   private final OperatorGenerator operator;
   private final FaultGenerator faults;
   private final ImageGenerator images;
+  private final BackupGenerator backups;
   private final Optional<AlertGenerator> alerts;
   private final List<Feature> requestKinds = new ArrayList<>();
   private final List<Feature> faultKinds;
@@ -41,6 +42,7 @@ final class ScriptGenerator {
     operator = new OperatorGenerator(choose);
     faults = new FaultGenerator(choose);
     images = new ImageGenerator(SimRandom.of(~seed).split().split());
+    backups = new BackupGenerator(new Choices(SimRandom.of(seed + 2), features, choose.setup()));
     alerts =
         Optional.of(
                 new AlertGenerator(
@@ -122,6 +124,9 @@ final class ScriptGenerator {
     }
     if (choose.has(Feature.PUSHED_IMAGES)) {
       text.insert(0, images.before(text.toString()));
+    }
+    if (choose.has(Feature.BACKUPS) && !state.services().isEmpty()) {
+      text.insert(0, backups.before(state));
     }
     for (Feature kind : faultKinds) {
       if (choose.random().percent(faultKinds.size() < 3 ? 35 : 12)) {

@@ -21,6 +21,8 @@ import dev.swarm.manager.api.RevisionsService;
 import dev.swarm.manager.api.TaskMovesService;
 import dev.swarm.manager.api.UpdatesService;
 import dev.swarm.manager.api.WhatIfService;
+import dev.swarm.manager.backup.BackupRunner;
+import dev.swarm.manager.backup.BackupsService;
 import dev.swarm.manager.backup.RecoveryService;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.maintenance.MaintenanceService;
@@ -32,6 +34,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +54,12 @@ final class SimApi {
   private final Clock clock;
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
 
-  SimApi(Simulation simulation, SimManager.Process process, ReplicatedLog log, Clock clock) {
+  SimApi(
+      Simulation simulation,
+      SimManager.Process process,
+      ReplicatedLog log,
+      BackupRunner backups,
+      Clock clock) {
     this.simulation = simulation;
     this.process = process;
     this.clock = clock;
@@ -85,6 +93,8 @@ final class SimApi {
                 new SimWebhooks(simulation),
                 clock),
             new SimPushedImagesService(control),
+            new BackupsService(
+                control, backups::withProgress, simulation.ids(), new SecureRandom()),
             new JobsService(control, direct),
             new TaskMovesService(control, clock, direct),
             new MaintenanceService(control, Facts::new, clock, simulation.ids(), direct),

@@ -61,6 +61,9 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
     if (line.isFault()) {
       return sleep(simulation.faults().inject(line)).thenApply(_ -> Result.ACCEPTED);
     }
+    if (BackupCommands.handles(line)) {
+      return new BackupCommands(this).run();
+    }
     String[] words = line.name().split(" ");
     return switch (words[Math.min(1, words.length - 1)]) {
       case "service", "task", "rebalance" -> new ServiceCommands(this).run();

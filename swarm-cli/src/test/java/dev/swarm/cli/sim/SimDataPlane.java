@@ -40,7 +40,7 @@ final class SimDataPlane implements DataPlane {
   @Override
   public CompletionStage<Void> want(NetworkView view) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    if (view.index() < wanted.index()) {
+    if (view.index() < wanted.index() && !simulation.history().wasRewound()) {
       simulation.reportViolation(
           "the networks of %s went back from index %d to %d"
               .formatted(host, wanted.index(), view.index()));

@@ -10,6 +10,7 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.alert.AlertMonitor;
 import dev.swarm.manager.alert.QuorumAlertStore;
+import dev.swarm.manager.backup.BackupRunner;
 import dev.swarm.manager.ca.RootKeeper;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.loop.CommitListener;
@@ -242,7 +243,10 @@ final class SimManager {
           new RootKeeper(simulation.rotationRequests(control), loop(), simulation.roots());
       control.listen(roots);
       keepers.add(roots);
-      api = new SimApi(simulation, this, log, clock);
+      SimBackupHost backupHost = new SimBackupHost(simulation, control, simulation.repository());
+      BackupRunner backups = new BackupRunner(backupHost.requests(), backupHost, port, clock);
+      control.listen(backups);
+      api = new SimApi(simulation, this, log, backups, clock);
       control.listen(
           new AlertMonitor(
               control,

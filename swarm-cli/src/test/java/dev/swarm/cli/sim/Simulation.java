@@ -46,6 +46,7 @@ final class Simulation {
   private final SimulationTrace simulationTrace = new SimulationTrace();
   private final RunHistory history = new RunHistory();
   private final AcknowledgedWrites acknowledged = new AcknowledgedWrites(this);
+  private SimBackupHost.@Nullable Repository repository;
   private final FakeCertificateAuthority fakeCertificateAuthority = new FakeCertificateAuthority();
   private final List<SimManager> managers = new ArrayList<>();
   private final List<SimWorkerHost> hosts = new ArrayList<>();
@@ -136,6 +137,13 @@ final class Simulation {
 
   FaultInjector faults() {
     return faultInjector;
+  }
+
+  SimBackupHost.Repository repository() {
+    if (repository == null) {
+      repository = new SimBackupHost.Repository(setup().seed());
+    }
+    return repository;
   }
 
   FakeCertificateAuthority roots() {

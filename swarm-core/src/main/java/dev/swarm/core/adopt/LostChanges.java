@@ -216,6 +216,9 @@ public final class LostChanges {
     if (!current.table(StoredKinds.ALERT_RECEIVERS).isEmpty()) {
       add(Kind.CLUSTER, "alert receivers", "will be deleted");
     }
+    if (!current.table(StoredKinds.BACKUPS).isEmpty()) {
+      add(Kind.CLUSTER, "backup settings", "will be deleted, so that no more backups are taken");
+    }
     if (!current.stackRevisions().isEmpty()) {
       add(Kind.CLUSTER, "stack revisions", "will be deleted");
     }

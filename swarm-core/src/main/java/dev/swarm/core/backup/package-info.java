@@ -1,4 +1,4 @@
-/** The parts of the backup format that need no key: the text header and the checksum. */
+/** The decisions about backups and restores, and the parts of the backup file that need no key. */
 @NullMarked
 package dev.swarm.core.backup;
 

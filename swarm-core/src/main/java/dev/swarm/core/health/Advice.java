@@ -36,8 +36,11 @@ public final class Advice {
             advice(
                 ProblemKind.NO_BACKUP,
                 "the swarm has no backup",
-                "to take one, run 'swarm backup --to DIRECTORY --key-file FILE', and schedule that"
-                    + " command"));
+                state.featureLevel() >= FeatureLevel.BACKUPS
+                    ? "to back up its state and data every night, run 'swarm backup enable"
+                        + " REPOSITORY --recovery-file FILE'"
+                    : "to take one, run 'swarm backup --to DIRECTORY --key-file FILE', and schedule"
+                        + " that command"));
       }
       if (state.table(StoredKinds.ALERT_RECEIVERS).stream().allMatch(AlertReceiver::isHeartbeat)) {
         advice.add(

@@ -8,6 +8,7 @@ import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.text.DurationAndSizeFormatter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

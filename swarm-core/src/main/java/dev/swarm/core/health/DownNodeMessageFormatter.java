@@ -2,6 +2,7 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.orchestrator.NodeWaits.Wait;
+import dev.swarm.core.text.DurationAndSizeFormatter;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -13,7 +14,7 @@ final class DownNodeMessageFormatter {
    * Describes why tasks wait for a Down node. {@code node} is its name or ID for suggested
    * commands.
    */
-  static void describe(Wait wait, String node, Instant now, ProblemList problems) {
+  static void describe(Wait wait, String node, String restore, Instant now, ProblemList problems) {
     String drain =
         "to reschedule now, without the node's local volumes, run 'swarm node update --availability drain %s'"
             .formatted(node);
@@ -35,7 +36,9 @@ final class DownNodeMessageFormatter {
                 wait.nodeName(),
                 outlook),
         wait.kind() == NodeWaits.Kind.NO_OTHER_NODE
-            ? "bring the node back, or add a suitable node"
-            : "bring the node back; " + drain);
+            ? restore.isEmpty()
+                ? "bring the node back, or add a suitable node"
+                : "bring the node back; " + restore + "the service also needs a suitable node"
+            : "bring the node back; " + restore + drain);
   }
 }

@@ -1,13 +1,17 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
 import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.core.volume.Volumes;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -39,13 +43,13 @@ public final class HealthRules {
     if (!changes) {
       judgeQuorum(facts, quorum, problems);
     }
-    judgePauses(facts, problems);
+    judgePauses(facts, state, problems);
     DateHealthRules.judge(facts, problems);
     DateHealthRules.judgeJoinTokens(state, facts.at(), problems);
     facts
         .managers()
         .forEach(manager -> ManagerHealthRules.judge(manager, facts, changes, problems));
-    judgeNodes(facts, problems);
+    judgeNodes(facts, state, problems);
     facts
         .setAside()
         .forEach(
@@ -57,7 +61,7 @@ public final class HealthRules {
                     "the leader skips it and retries automatically; other objects are not affected."
                         + " Please report this with the leader's daemon log"));
     judgeServices(facts, problems);
-    VolumeHealthRules.judge(facts.missingData(), problems);
+    VolumeHealthRules.judge(facts.missingData(), state, problems);
     facts.pending().forEach(tasks -> PendingTaskHealthRules.judge(tasks, facts.at(), problems));
     facts.networks().forEach(network -> NetworkHealthRules.judge(network, problems));
     VolumeHealthRules.judgeReaders(state, problems);
@@ -66,6 +70,7 @@ public final class HealthRules {
     NextStartHealthRules.judge(facts, state, images.lost(state), problems);
     ManagerHealthRules.judgeImageSpace(images, state, problems);
     LastBackup.judge(state, facts.at(), problems);
+    BackupHealthRules.judge(state, problems);
     judgeReceivers(state, problems);
 
     Status status =
@@ -78,7 +83,7 @@ public final class HealthRules {
         LastBackup.of(state));
   }
 
-  private static void judgePauses(HealthFacts facts, ProblemList problems) {
+  private static void judgePauses(HealthFacts facts, Snapshot state, ProblemList problems) {
     if (facts.adopting()) {
       problems.add(
           ProblemKind.ORCHESTRATION_PAUSED,
@@ -94,8 +99,10 @@ public final class HealthRules {
           "the swarm was restored from a backup and orchestration is paused: no task is started,"
               + " stopped or replaced",
           "; ",
-          "when all surviving nodes have reconnected, finish the restore: run 'swarm restore"
-              + " --finish'");
+          SwarmRecovery.isUnfinished(state)
+              ? "to see or continue the restore, repeat 'swarm restore --from'"
+              : "when all surviving nodes have reconnected, finish the restore: run 'swarm restore"
+                  + " --finish'");
     }
     if (facts.at().isBefore(facts.tasksStayUntil())) {
       problems.add(
@@ -108,14 +115,20 @@ public final class HealthRules {
     }
   }
 
-  private static void judgeNodes(HealthFacts facts, ProblemList problems) {
+  private static void judgeNodes(HealthFacts facts, Snapshot state, ProblemList problems) {
     for (NodeHealth node : facts.nodes()) {
       NodeHealthRules.judge(node, problems.nameOf(node.id(), node.name()), facts.at(), problems);
     }
     judgeUnreached(facts, problems);
     for (NodeWaits.Wait wait : facts.waits()) {
+      String restore =
+          BackupHealthRules.restoreRemedy(
+              state,
+              Volumes.on(state, wait.node()).stream()
+                  .filter(copy -> copy.isLatest() && copy.services().contains(wait.serviceName()))
+                  .map(NodeVolume::name));
       DownNodeMessageFormatter.describe(
-          wait, problems.nameOf(wait.node(), wait.nodeName()), facts.at(), problems);
+          wait, problems.nameOf(wait.node(), wait.nodeName()), restore, facts.at(), problems);
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupTargets;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Decision;
@@ -7,6 +9,9 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupSettings;
 import dev.swarm.v1.RecordBackupResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,13 +22,33 @@ public final class LastBackup {
   /** Allows weekly backups. */
   static final Duration AGE_MAX = Duration.ofDays(8);
 
+  private static final Duration RUN_MARGIN = Duration.ofHours(1);
+
   private LastBackup() {}
 
   static Optional<Instant> of(Snapshot state) {
+    if (BackupCatalog.plan(state).getEnabled()) {
+      return BackupCatalog.latest(state).map(backup -> Durations.toJava(backup.getTakenAt()));
+    }
     return state
         .cluster()
         .filter(cluster -> cluster.object().hasLastBackupAt())
         .map(cluster -> Durations.toJava(cluster.object().getLastBackupAt()));
+  }
+
+  /**
+   * Returns when the last backup is too old: for a repository, at the second run that is missing.
+   */
+  static Optional<Instant> overdueAt(Snapshot state) {
+    BackupPlan plan = BackupCatalog.plan(state);
+    BackupSettings settings = plan.getTarget().getSettings();
+    return of(state)
+        .map(
+            at ->
+                plan.getEnabled()
+                    ? BackupTargets.next(settings, BackupTargets.next(settings, at))
+                        .plus(RUN_MARGIN)
+                    : at.plus(AGE_MAX));
   }
 
   public static Decision<RecordBackupResponse> record() {
@@ -44,8 +69,8 @@ public final class LastBackup {
 
   static void judge(Snapshot state, Instant now, ProblemList problems) {
     of(state)
+        .filter(at -> overdueAt(state).filter(now::isAfter).isPresent())
         .map(at -> Duration.between(at, now))
-        .filter(age -> age.compareTo(AGE_MAX) > 0)
         .ifPresent(
             age ->
                 problems.add(
@@ -54,7 +79,9 @@ public final class LastBackup {
                     "the last backup of the swarm is "
                         + DurationAndSizeFormatter.time(age)
                         + " old",
-                    "to take a new one, run 'swarm backup'; if backups are scheduled, check their"
-                        + " job"));
+                    BackupCatalog.plan(state).getEnabled()
+                        ? "check 'swarm backup ls', and run 'swarm backup run'"
+                        : "to take a new one, run 'swarm backup'; if backups are scheduled, check"
+                            + " their job"));
   }
 }

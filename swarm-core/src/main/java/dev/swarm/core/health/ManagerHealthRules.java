@@ -6,6 +6,7 @@ import dev.swarm.core.health.ManagerHealth.Trial;
 import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.text.DurationAndSizeFormatter;
 import java.time.Duration;
 
 /**

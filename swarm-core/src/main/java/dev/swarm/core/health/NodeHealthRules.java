@@ -2,6 +2,7 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
+import dev.swarm.core.text.DurationAndSizeFormatter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -52,6 +52,9 @@ public enum ProblemKind {
   IMAGE_STORAGE_FULL("ImageStorageFull", "node", Severity.WARNING, 300),
   JOIN_TOKEN_EXPIRING("JoinTokenExpiring", "join-token", Severity.WARNING, 300),
   SERVER_CERTIFICATE_EXPIRING("ServerCertificateExpiring", "node", Severity.WARNING, 300),
+  BACKUP_FAILED("BackupFailed", "swarm", Severity.WARNING, 0),
+  BACKUP_DAMAGED("BackupDamaged", "swarm", Severity.CRITICAL, 0),
+  VOLUME_BACKUP_FAILED("VolumeBackupFailed", "volume", Severity.WARNING, 0),
   NO_BACKUP("NoBackup", "swarm", Severity.INFO, 0),
   NO_ALERT_RECEIVER("NoAlertReceiver", "swarm", Severity.INFO, 0),
   LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0);

@@ -115,7 +115,7 @@ final class ProblemOrigins {
                       Durations.toJava(run.hasEndedAt() ? run.getEndedAt() : run.getScheduledAt()));
       case UPDATE_PAUSED ->
           state.serviceNamed(name).stream().map(service -> service.meta().updatedAt());
-      case BACKUP_OLD -> LastBackup.of(state).map(at -> at.plus(LastBackup.AGE_MAX)).stream();
+      case BACKUP_OLD -> LastBackup.overdueAt(state).stream();
       default -> Stream.empty();
     };
   }

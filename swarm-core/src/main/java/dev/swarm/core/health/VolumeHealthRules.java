@@ -15,19 +15,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reports the volumes that need the operator, with one message of each kind per name. */
 final class VolumeHealthRules {
   private VolumeHealthRules() {}
 
-  static void judge(List<MissingData> missing, ProblemList problems) {
+  static void judge(List<MissingData> missing, Snapshot state, ProblemList problems) {
     missing.stream()
         .collect(Collectors.groupingBy(MissingData::volume, TreeMap::new, Collectors.toList()))
         .values()
-        .forEach(copies -> judge(copies.getFirst(), copies.size() - 1, problems));
+        .forEach(copies -> judge(copies.getFirst(), copies.size() - 1, state, problems));
   }
 
-  private static void judge(MissingData copy, int others, ProblemList problems) {
+  private static void judge(MissingData copy, int others, Snapshot state, ProblemList problems) {
     boolean known = !copy.dataLeftOn().isEmpty();
     problems.add(
         ProblemKind.VOLUME_DATA_MISSING,
@@ -43,12 +44,13 @@ final class VolumeHealthRules {
                     ? ""
                     : " (likewise on %d more; see 'swarm volume ls')".formatted(others)),
         "; ",
-        "to accept that, run 'swarm volume resolve %s'%s"
-            .formatted(
-                copy.volume(),
-                copy.recoverable()
-                    ? "; to return to that data, add '--keep %s'".formatted(copy.dataLeftOn())
-                    : ""));
+        BackupHealthRules.restoreRemedy(state, Stream.of(copy.volume()))
+            + "to accept that, run 'swarm volume resolve %s'%s"
+                .formatted(
+                    copy.volume(),
+                    copy.recoverable()
+                        ? "; to return to that data, add '--keep %s'".formatted(copy.dataLeftOn())
+                        : ""));
   }
 
   static void judgeConflicts(Snapshot state, ProblemList problems) {

@@ -101,7 +101,10 @@ public final class FeatureLevel {
   /** The format version that adds alert receivers and the time of the last backup. */
   public static final int ALERTS = 8;
 
-  private static final int KNOWN = REVERSIBLE_FAILOVER;
+  /** The format version that adds backups in a restic repository. */
+  public static final int BACKUPS = 9;
+
+  private static final int KNOWN = BACKUPS;
 
   private FeatureLevel() {}
 

@@ -62,7 +62,7 @@ public record VolumeControl(String name, NodeId node) {
   }
 
   /** Returns why a transfer of the volumes has to wait for others. */
-  static Optional<String> busy(Snapshot snapshot, List<String> volumes, NodeId... nodes) {
+  public static Optional<String> busy(Snapshot snapshot, List<String> volumes, NodeId... nodes) {
     if (VolumeOperations.all(snapshot).filter(VolumeOperation::isTransferring).count()
         >= TRANSFERS_MAX) {
       return Optional.of(TRANSFERS_MAX + " moves or exports are running; wait for one to end");
@@ -78,7 +78,7 @@ public record VolumeControl(String name, NodeId node) {
         .map(
             one ->
                 "volume %s is being %s; wait for that, or cancel it"
-                    .formatted(name, one.isExport() ? "exported" : "moved"));
+                    .formatted(name, one.isExport() ? "exported or restored" : "moved"));
   }
 
   /**

@@ -45,7 +45,7 @@ import java.util.stream.Stream;
  * Volumes on one node that must move together, because a replica or a {@code --with} rule ties
  * them.
  */
-final class VolumeGroup {
+public final class VolumeGroup {
   private static final Slot FIRST = new Slot.Replica(1);
 
   private final Snapshot snapshot;
@@ -60,7 +60,7 @@ final class VolumeGroup {
     }
   }
 
-  VolumeGroup(Snapshot snapshot, List<String> first, NodeId source) {
+  public VolumeGroup(Snapshot snapshot, List<String> first, NodeId source) {
     this.snapshot = snapshot;
     this.source = source;
     List<NodeVolume> written = written(snapshot, source);
@@ -171,7 +171,7 @@ final class VolumeGroup {
         .isPresent();
   }
 
-  List<String> volumes() {
+  public List<String> volumes() {
     return List.copyOf(volumes);
   }
 
@@ -224,18 +224,34 @@ final class VolumeGroup {
   }
 
   /** Returns why the node can neither send nor receive a volume. */
-  static Optional<String> nodeObstacle(Snapshot snapshot, NodeId id) {
+  public static Optional<String> nodeObstacle(Snapshot snapshot, NodeId id) {
     Node node = snapshot.nodes().get(id);
     String name = snapshot.nodeName(id);
     if (node == null || node.isDown()) {
       return Optional.of("node %s %s".formatted(name, node == null ? "was removed" : "is Down"));
     }
-    return node.description().getEngine().getPluginsList().stream()
-            .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN))
+    return runsDaemon(node)
         ? Optional.empty()
         : Optional.of(
             "node %s runs Docker Engine without the Swarm daemon, so it cannot transfer volumes"
                 .formatted(name));
+  }
+
+  public static boolean runsDaemon(Node node) {
+    return node.description().getEngine().getPluginsList().stream()
+        .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN));
+  }
+
+  /** Returns another node for the volumes: one that can run their tasks, or else any active one. */
+  public Optional<NodeId> refuge(Instant now) {
+    List<Node> usable =
+        candidates(now).stream()
+            .flatMap(id -> snapshot.nodes().find(id).stream())
+            .filter(node -> node.isActive() && node.isReady() && runsDaemon(node))
+            .toList();
+    return Stream.concat(usable.stream().filter(node -> misfit(node).isEmpty()), usable.stream())
+        .map(Node::id)
+        .findFirst();
   }
 
   private Optional<String> volumeObstacle(String name) {
@@ -286,7 +302,7 @@ final class VolumeGroup {
   }
 
   /** Places the replicas on the node one by one, in any order that their rules allow. */
-  private Optional<String> misfit(Node node) {
+  public Optional<String> misfit(Node node) {
     Snapshot trial = snapshot;
     Deque<Replica> left = new ArrayDeque<>(wanted());
     for (int refused = 0; !left.isEmpty(); ) {

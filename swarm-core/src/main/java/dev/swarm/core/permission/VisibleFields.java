@@ -143,6 +143,14 @@ final class VisibleFields {
             move kind;
           VolumeMove: id name source_node_id source_node_name destination_node_id
             destination_node_name state ended message sent_bytes total_bytes started_at;
+          BackupStatus: settings next_at backups volumes not_covered operation;
+          BackupSettings: repository schedule time_zone keep_daily keep_weekly keep_monthly
+            pause_limit image;
+          BackupSummary: taken_at volumes failed_volumes size_bytes added_bytes;
+          VolumeBackup: name node_id node_name mode snapshot taken_at paused error
+            lacks_earlier_data;
+          ResticSnapshot: id files directories size_bytes disk_bytes added_bytes;
+          BackupOperation: id kind phase started_at ended_at message notes;
           GetCallerResponse: user engine_api grpc; UserSpec: name role stacks networks secrets configs volumes settings;
           """);
 

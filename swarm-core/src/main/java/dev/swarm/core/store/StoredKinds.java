@@ -1,6 +1,7 @@
 package dev.swarm.core.store;
 
 import dev.swarm.core.model.AlertReceiver;
+import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
@@ -22,6 +23,7 @@ import dev.swarm.core.store.KindCodec.Field;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.log.v1.AlertReceiverRecord;
+import dev.swarm.log.v1.BackupRecord;
 import dev.swarm.log.v1.Change;
 import dev.swarm.log.v1.Change.KindCase;
 import dev.swarm.log.v1.DeployPartRecord;
@@ -377,6 +379,23 @@ public final class StoredKinds {
                   Change.Builder::setRemoveAlertReceiver),
               ImageHeader::getAlertReceivers,
               ImageHeader.Builder::setAlertReceivers));
+
+  public static final StoredKind<BackupObject> BACKUPS =
+      define(
+          BackupObject.class,
+          FeatureLevel.BACKUPS,
+          BackupObject::id,
+          BackupObject::meta,
+          BackupObject::withMeta,
+          new KindCodec<>(
+              BackupRecord.parser(),
+              BackupObjectCodec::encode,
+              BackupObjectCodec::decode,
+              new Field<>(KindCase.PUT_BACKUP, Change::getPutBackup, Change.Builder::setPutBackup),
+              new Field<>(
+                  KindCase.REMOVE_BACKUP, Change::getRemoveBackup, Change.Builder::setRemoveBackup),
+              ImageHeader::getBackups,
+              ImageHeader.Builder::setBackups));
 
   private StoredKinds() {}
 

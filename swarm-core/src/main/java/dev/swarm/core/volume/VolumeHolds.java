@@ -31,7 +31,7 @@ final class VolumeHolds {
 
   private static Optional<String> of(Snapshot snapshot, Task task, String name, Node node) {
     if (Volumes.isFrozen(snapshot, name, node.id())) {
-      return Optional.of("whose volume %s is being moved or exported".formatted(name));
+      return Optional.of("whose volume %s is being moved, exported or restored".formatted(name));
     }
     State state =
         Volumes.find(snapshot, name, node.id()).map(NodeVolume::state).orElse(State.CURRENT);
@@ -42,7 +42,7 @@ final class VolumeHolds {
     }
     return state == State.MISSING && !task.attempt().hasRun()
         ? Optional.of(
-            "whose copy of volume %1$s is gone or superseded: bring back the node or disk with the latest data, or start without it with 'swarm volume resolve --keep %2$s %1$s'"
+            "whose copy of volume %1$s is gone or superseded: bring back the node or disk with the latest data, restore a backup with 'swarm volume restore %1$s', or start without it with 'swarm volume resolve --keep %2$s %1$s'"
                 .formatted(name, node.name()))
         : Optional.empty();
   }

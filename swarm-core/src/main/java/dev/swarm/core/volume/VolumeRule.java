@@ -66,11 +66,15 @@ public final class VolumeRule {
     }
     boolean released = !task.attempt().hasRun() && !task.attempt().volumeLeftOn().isNone();
     return hold(snapshot, task, node).isPresent()
-        || (!released
-            && VolumeNames.written(task.template()).stream()
-                .flatMap(mount -> writer(snapshot, task, mount).stream())
-                .anyMatch(writer -> writer.redirected() && !writer.node().equals(node.id())))
+        || (!released && isRedirected(snapshot, task, node.id()))
         || new VolumeRule(snapshot).missedByReader(task).anyMatch(NodeVolume::gathers);
+  }
+
+  /** Whether data that the task writes has been moved or restored to another node. */
+  private static boolean isRedirected(Snapshot snapshot, Task task, NodeId node) {
+    return VolumeNames.written(task.template()).stream()
+        .flatMap(mount -> writer(snapshot, task, mount).stream())
+        .anyMatch(writer -> writer.redirected() && !writer.node().equals(node));
   }
 
   /**
@@ -395,6 +399,7 @@ public final class VolumeRule {
   private Optional<NodeId> starting(Task task, Mount mount) {
     return snapshot.tasksIn(task.serviceId(), task.slot()).reversed().stream()
         .filter(other -> other.occupiesNode() && !other.isHeld())
+        .filter(other -> !(other.attempt().hasRun() && isRedirected(snapshot, other, other.node())))
         .filter(
             other ->
                 VolumeNames.written(other.template()).stream()

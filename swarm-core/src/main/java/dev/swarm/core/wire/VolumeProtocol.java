@@ -1,5 +1,7 @@
 package dev.swarm.core.wire;
 
+import dev.swarm.v1.BackupJob;
+import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeAnswer;
@@ -20,6 +22,9 @@ public final class VolumeProtocol {
 
   public static final AgentMethod<VolumeInvitation, VolumeAnswer> INVITE =
       new AgentMethod<>("volume-transfer", VolumeInvitation.parser(), VolumeAnswer.parser());
+
+  public static final AgentMethod<BackupJob, BackupJobStatus> BACKUP =
+      new AgentMethod<>("backup-job", BackupJob.parser(), BackupJobStatus.parser());
 
   /** The most unacknowledged frames in each direction. */
   public static final int WINDOW = 16;

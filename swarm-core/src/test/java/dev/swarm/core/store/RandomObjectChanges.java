@@ -2,6 +2,7 @@ package dev.swarm.core.store;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.AlertReceiver;
+import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
@@ -19,6 +20,8 @@ import dev.swarm.core.model.UserAccess;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.model.VolumeWriter;
+import dev.swarm.v1.BackupData;
+import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DataVersion;
 import dev.swarm.v1.DeployStep;
@@ -143,6 +146,15 @@ final class RandomObjectChanges {
                             .setSpec(ReceiverSpec.newBuilder().setName(id))
                             .build()))
                 : new Change.Remove(StoredKinds.ALERT_RECEIVERS, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.BACKUPS,
+                    new BackupObject(
+                        Meta.NONE,
+                        BackupData.newBuilder()
+                            .setOperation(BackupOperation.newBuilder().setId(id))
+                            .build()))
+                : new Change.Remove(StoredKinds.BACKUPS, BackupObject.operationId(id)),
             new Change.SetDataVersion(
                 dice.nextBoolean() ? DataKind.DATA_KIND_SECRET : DataKind.DATA_KIND_CONFIG,
                 id,

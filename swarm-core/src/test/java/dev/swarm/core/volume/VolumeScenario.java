@@ -48,7 +48,11 @@ abstract class VolumeScenario {
   }
 
   static ServiceSpec reading(ServiceSpec spec, String name) {
-    return lastMount(volume(spec, name), mount -> mount.setReadonly(true).setTarget("/" + name));
+    return lastMount(writing(spec, name), mount -> mount.setReadonly(true));
+  }
+
+  static ServiceSpec writing(ServiceSpec spec, String name) {
+    return lastMount(volume(spec, name), mount -> mount.setTarget("/" + name));
   }
 
   static ServiceSpec ofKind(ServiceSpec spec, String kind) {
@@ -56,7 +60,7 @@ abstract class VolumeScenario {
         spec, mount -> mount.getVolumeOptionsBuilder().putLabels(VolumeKind.LABEL, kind));
   }
 
-  private static ServiceSpec lastMount(ServiceSpec spec, Consumer<Mount.Builder> edit) {
+  static ServiceSpec lastMount(ServiceSpec spec, Consumer<Mount.Builder> edit) {
     return with(
         spec,
         all ->

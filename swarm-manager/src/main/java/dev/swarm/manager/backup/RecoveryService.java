@@ -1,6 +1,7 @@
 package dev.swarm.manager.backup;
 
 import dev.swarm.core.adopt.DockerImport;
+import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.control.node.Readmission;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.node.Returned;
@@ -76,17 +77,20 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   @Override
   public void finishRestore(
       FinishRestoreRequest request, StreamObserver<FinishRestoreResponse> observer) {
+    Replies.answer(
+        resume().thenApply(done -> FinishRestoreResponse.getDefaultInstance()), observer);
+  }
+
+  CompletionStage<?> resume() {
     // An adoption imports the final state, so the nodes' tasks need no comparison with it.
-    CompletionStage<?> resumed =
-        OrchestrationPause.isAdoption(requests.snapshot())
-            ? requests.submit(DockerImport.resume())
-            : returned.get().thenCompose(this::finish);
-    Replies.answer(resumed.thenApply(done -> FinishRestoreResponse.getDefaultInstance()), observer);
+    return OrchestrationPause.isAdoption(requests.snapshot())
+        ? requests.submit(DockerImport.resume())
+        : returned.get().thenCompose(this::finish);
   }
 
   private CompletionStage<Boolean> finish(List<Returned> nodes) {
     return requests
-        .submit(Restoration.finish(nodes))
+        .submit(SwarmRecovery.finishing(Restoration.finish(nodes)))
         .thenCompose(all -> all ? CompletableFuture.completedFuture(true) : finish(nodes));
   }
 

@@ -13,6 +13,7 @@ import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.ImageBlob;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -20,6 +21,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -162,6 +164,30 @@ final class BlobStore {
     if (find(digest).isEmpty()) {
       try (Upload upload = new Upload(digest)) {
         upload.append(content);
+        upload.commit();
+      }
+    }
+  }
+
+  /** Gives a blob another name in a directory on the same file system, unless it has one. */
+  void link(String digest, Path other) throws IOException {
+    Path link = other.resolve(file(digest).getFileName());
+    if (!Files.exists(link)) {
+      Files.createLink(link, file(digest));
+    }
+  }
+
+  /** Copies and verifies a blob that this store lacks, if the other directory has it. */
+  void take(String digest, Path other) throws IOException {
+    Path source = other.resolve(file(digest).getFileName());
+    if (Files.isRegularFile(source, LinkOption.NOFOLLOW_LINKS) && find(digest).isEmpty()) {
+      try (Upload upload = new Upload(digest);
+          InputStream in = Files.newInputStream(source)) {
+        for (byte[] chunk = in.readNBytes(PushProtocol.CHUNK_BYTES_MAX);
+            chunk.length > 0;
+            chunk = in.readNBytes(PushProtocol.CHUNK_BYTES_MAX)) {
+          upload.append(UnsafeByteOperations.unsafeWrap(chunk));
+        }
         upload.commit();
       }
     }

@@ -139,6 +139,40 @@ public final class ImageStorage implements CommitListener {
     }
   }
 
+  /**
+   * Links the blobs of the state's images into a directory, and returns the images that no manager
+   * has. Blocks.
+   */
+  public List<String> linkInto(Path directory, Snapshot state) throws IOException {
+    List<String> lost = new ArrayList<>();
+    for (PushedImage image : PushControl.all(state).toList()) {
+      Parts all = open();
+      try {
+        all.replica().copy(image.content());
+      } catch (IOException e) {
+        // An image that was removed meanwhile is needed by nothing.
+        if (host.requests().snapshot().table(StoredKinds.PUSHED_IMAGES).contains(image.id())) {
+          lost.add(image.name());
+        }
+        continue;
+      }
+      Files.createDirectories(directory);
+      for (String digest : ImageReplica.digests(image.content()).toList()) {
+        all.store().link(digest, directory);
+      }
+    }
+    return lost;
+  }
+
+  /** Takes the blobs that this manager lacks from a directory of {@link #linkInto}. Blocks. */
+  public void takeFrom(Path directory) throws IOException {
+    for (PushedImage image : PushControl.all(host.requests().snapshot()).toList()) {
+      for (String digest : ImageReplica.digests(image.content()).toList()) {
+        open().store().take(digest, directory);
+      }
+    }
+  }
+
   /** Work that blocks. An {@link IOException} has a message for the user. */
   interface Work<R> {
     R run() throws IOException, RejectedException;

@@ -1,16 +1,16 @@
 package dev.swarm.manager.raft;
 
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import java.nio.channels.ClosedByInterruptException;
 import dev.swarm.host.DurableFiles;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InaccessibleObjectException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -63,7 +63,11 @@ record GuardedRatisStorage(RaftStorage ratis, Consumer<Throwable> failed)
       return;
     }
     LogEntryProto entry =
-        LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(voters).build();
+        LogEntryProto.newBuilder()
+            .setTerm(term)
+            .setIndex(index)
+            .setConfigurationEntry(voters)
+            .build();
     try {
       save(() -> DurableFiles.replace(file, entry.toByteArray()));
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package dev.swarm.manager.raft;
 
 import dev.swarm.core.port.StateMachine;
 import dev.swarm.host.DurableFiles;
+import dev.swarm.host.FileTrees;
 import dev.swarm.manager.raft.RaftLogFileInspector.LastEntry;
 import dev.swarm.manager.raft.RaftOptions.Start;
 import dev.swarm.manager.raft.snapshot.Snapshots;
@@ -19,11 +20,9 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,21 +92,10 @@ final class RaftLogDirectory implements AutoCloseable {
   /** Deletes the directory. It is renamed first, so that a crash leaves no partial log. */
   static void delete(Path directory) throws IOException {
     Path left = directory.resolveSibling(directory.getFileName() + ".left");
-    deleteTree(left);
+    FileTrees.delete(left);
     if (Files.exists(directory)) {
       Files.move(directory, left, StandardCopyOption.ATOMIC_MOVE);
-      deleteTree(left);
-    }
-  }
-
-  private static void deleteTree(Path top) throws IOException {
-    if (!Files.exists(top)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(top)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
+      FileTrees.delete(left);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.manager.volume;
 
+import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.move.MoveSteps;
@@ -119,7 +120,9 @@ public final class MoveRunner implements CommitListener {
       return;
     }
     for (VolumeOperation operation : snapshot.table(StoredKinds.VOLUME_OPERATIONS).values()) {
-      if (operation.isTransferring() && !running.containsKey(operation.id())) {
+      if (operation.isTransferring()
+          && !running.containsKey(operation.id())
+          && !VolumeRestores.owns(snapshot, operation)) {
         Transfer transfer = broker.open();
         running.put(operation.id(), transfer);
         threads.execute(() -> run(operation, transfer));

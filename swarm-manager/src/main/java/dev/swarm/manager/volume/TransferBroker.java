@@ -136,7 +136,7 @@ public final class TransferBroker implements CommitListener {
   }
 
   /** Explains why a request to an agent failed, without naming its node. */
-  static String explain(Throwable failure) {
+  public static String explain(Throwable failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     String why = Reason.of(failure);
     if (!(cause instanceof AgentRequestException known)) {

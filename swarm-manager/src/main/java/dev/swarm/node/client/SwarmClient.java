@@ -200,6 +200,11 @@ public final class SwarmClient implements AutoCloseable {
     return new Volumes(retryingManagerConnection, "");
   }
 
+  /** Returns the operations on the backups in a repository. */
+  public Backups backups() {
+    return new Backups(retryingManagerConnection);
+  }
+
   /** Returns the operations on the container images of all nodes. */
   public Images images() {
     return new Images(this, retryingManagerConnection, "");

@@ -1,22 +1,23 @@
 package dev.swarm.manager.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import org.apache.ratis.protocol.RaftPeerId;
-import java.util.List;
-import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.concurrent.locks.LockSupport;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class GuardedRatisStorageTest {
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
@@ -68,6 +69,7 @@ class GuardedRatisStorageTest {
     storage.saveVoters(1, 2, RaftConfigurationProto.getDefaultInstance());
     assertEquals(List.of(), failures);
     assertEquals(
-        4, LogEntryProto.parseFrom(Files.readAllBytes(current.resolve("raft-meta.conf"))).getIndex());
+        4,
+        LogEntryProto.parseFrom(Files.readAllBytes(current.resolve("raft-meta.conf"))).getIndex());
   }
 }

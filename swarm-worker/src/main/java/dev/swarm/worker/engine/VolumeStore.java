@@ -43,6 +43,16 @@ public interface VolumeStore {
     return List.of();
   }
 
+  /**
+   * Returns empty if the engine's volumes cannot be backed up.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  default Optional<BackupTools> backupTools() {
+    return Optional.empty();
+  }
+
   /** Creates an empty volume with a directory, or returns the volume that has the name. */
   Volume create(String name, Map<String, String> labels);
 

@@ -3,6 +3,7 @@ package dev.swarm.worker.volume;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.volume.VolumeMarks;
+import dev.swarm.host.DurableFiles;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeCopy;
@@ -167,6 +168,23 @@ final class NodeVolumes {
     }
   }
 
+  /** Returns an empty directory with room for {@code bytes}, whatever data the volume has. */
+  Staging reserve(String name, long bytes) throws IOException {
+    removeLeftovers();
+    Staging staging = new Staging(name);
+    try {
+      staging.create(bytes);
+      return staging;
+    } catch (IOException | RuntimeException e) {
+      staging.close();
+      throw e;
+    }
+  }
+
+  Optional<Volume> find(String name) {
+    return store.find(name);
+  }
+
   static boolean isStaging(Volume volume) {
     return volume.name().startsWith(STAGING_PREFIX) && volume.labels().containsKey(STAGING_LABEL);
   }
@@ -238,6 +256,24 @@ final class NodeVolumes {
 
     Path scratch() {
       return root;
+    }
+
+    /** Moves the files that the volume has now, if any, to a new volume. */
+    void keepExisting(String keptName, Map<String, String> labels) throws IOException {
+      Optional<MarkFile> existing = store.find(target).map(MarkFile::new);
+      requireUnused(target, unused -> true);
+      if (existing.isEmpty() || !existing.get().hasFiles()) {
+        return;
+      }
+      Path from = directory(existing.get().volume());
+      Path to = directory(store.create(keptName, labels));
+      synchronized (marks) {
+        // The kernel replaces a directory only if it is empty.
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        createEmpty(from);
+        existing.get().delete();
+      }
+      DurableFiles.force(parent(to));
     }
 
     /** Gives the data, which must be on disk, the volume's name. */

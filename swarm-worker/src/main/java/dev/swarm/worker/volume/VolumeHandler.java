@@ -1,6 +1,7 @@
 package dev.swarm.worker.volume;
 
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.StreamReceiver;
@@ -13,6 +14,7 @@ import dev.swarm.v1.VolumeAnswer;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeInvitation;
+import dev.swarm.worker.engine.BackupTools;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.VolumeStore;
@@ -45,18 +47,34 @@ public final class VolumeHandler {
   private final Optional<VolumeStore> store;
   private final Optional<NodeMarks> marks;
   private final Optional<InventoryScanner> scanner;
+  private final Optional<BackupJobs> backups;
 
   public VolumeHandler(
       Engine engine,
       Optional<NodeMarks> marks,
       RequestHandlers requests,
       Executor threads,
+      Clock clock,
       Consumer<VolumeInventory> report) {
     this.threads = threads;
     this.marks = marks;
     store = engine.volumes();
     volumes = store.map(present -> new NodeVolumes(present, marks.orElseThrow()));
     scanner = marks.map(present -> new InventoryScanner(present, threads, report));
+    backups =
+        store
+            .flatMap(VolumeStore::backupTools)
+            .map(tools -> new BackupJobs(volumes(), tools, clock, threads, this::scan));
+    requests.register(
+        VolumeProtocol.BACKUP,
+        job ->
+            async(
+                () ->
+                    backups
+                        .orElseThrow(
+                            () ->
+                                new EngineException("the node has no Docker Engine to run restic"))
+                        .ask(job)));
     requests.register(VolumeProtocol.LIST, request -> async(() -> volumes().list(request)));
     requests.register(VolumeProtocol.REMOVE, volume -> async(() -> remove(volume.getName())));
     requests.registerWithLink(VolumeProtocol.INVITE, this::accept);
@@ -91,11 +109,22 @@ public final class VolumeHandler {
    */
   public void start() {
     store.ifPresent(present -> present.whenChanged(this::scan));
-    volumes.ifPresent(present -> threads.execute(present::removeLeftovers));
+    volumes.ifPresent(present -> threads.execute(() -> removeLeftovers(present)));
+  }
+
+  private void removeLeftovers(NodeVolumes present) {
+    try {
+      store.flatMap(VolumeStore::backupTools).ifPresent(BackupTools::removeLeftovers);
+    } catch (RuntimeException e) {
+      LOG.debug(
+          "cannot remove an earlier backup's containers until the next one: {}", Reason.of(e));
+    }
+    present.removeLeftovers();
   }
 
   /** Ends all transfers. */
   public void close() {
+    backups.ifPresent(BackupJobs::close);
     calls.forEach(call -> call.closed("the node's daemon is stopping"));
   }
 

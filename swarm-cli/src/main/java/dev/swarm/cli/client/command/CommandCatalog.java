@@ -2,6 +2,8 @@ package dev.swarm.cli.client.command;
 
 import dev.swarm.cli.client.command.adopt.AdoptCommand;
 import dev.swarm.cli.client.command.backup.BackupCommand;
+import dev.swarm.cli.client.command.backup.BackupEnableCommand;
+import dev.swarm.cli.client.command.backup.RepositoryBackupCommands;
 import dev.swarm.cli.client.command.backup.RestoreCommand;
 import dev.swarm.cli.client.command.cluster.CaCommand;
 import dev.swarm.cli.client.command.cluster.InitCommand;
@@ -117,6 +119,10 @@ final class CommandCatalog {
           "whatif",
           "doctor",
           "backup",
+          "backup enable",
+          "backup run",
+          "backup ls",
+          "backup disable",
           "restore",
           "update",
           "rebalance",
@@ -185,6 +191,7 @@ final class CommandCatalog {
           "volume move",
           "volume export",
           "volume import",
+          "volume restore",
           "volume resolve",
           "volume rm",
           "image push",
@@ -289,6 +296,11 @@ final class CommandCatalog {
           case "whatif" -> WhatIfCommand.command();
           case "doctor" -> DoctorCommand.command();
           case "backup" -> BackupCommand.command();
+          case "backup enable" -> BackupEnableCommand.command();
+          case "backup run" -> RepositoryBackupCommands.run();
+          case "backup ls" -> RepositoryBackupCommands.ls();
+          case "backup disable" -> RepositoryBackupCommands.disable();
+          case "volume restore" -> RepositoryBackupCommands.restoreVolume();
           case "restore" -> RestoreCommand.command();
           case "update" -> SwarmUpdateCommand.command();
           case "ca" -> CaCommand.command();

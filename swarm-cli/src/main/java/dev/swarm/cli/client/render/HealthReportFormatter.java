@@ -50,6 +50,7 @@ public final class HealthReportFormatter {
                     cells(text(tasks, "Service"), text(tasks, "Tasks"), text(tasks, "Reason"))));
     table(terminalTextBuilder, report.path("Networks"), "NETWORK\tSTATUS\tNODES\tADDRESSES IN USE");
     report.path("Networks").forEach(network -> terminalTextBuilder.line(network(network)));
+    BackupFormatter.addCoverage(terminalTextBuilder, report.path("Backups"), now);
     table(
         terminalTextBuilder,
         report.path("Advice"),

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Builds images from the Traefik, nginx and Postgres installed on this machine, so that no registry
- * is needed. Each image is configured like the official one, as far as the example stack needs.
+ * Builds images from the Traefik, nginx, Postgres and restic installed on this machine, so that no
+ * registry is needed. Each image is configured like the official one, as far as the example stack
+ * needs.
  */
 public final class RealImages {
   /** Starts a script that fills the directory $root, with a shell in it. */
@@ -78,7 +79,24 @@ public final class RealImages {
       chmod +x "$root/bin/start-postgres"
       """;
 
+  private static final String RESTIC =
+      """
+      add_with_libraries /bin/true "$(command -v ssh)" "$(command -v curl)"
+      cp "$(command -v restic)" "$root/bin/"
+      """;
+
   private RealImages() {}
+
+  /** Gets the name of the default image for backups. */
+  public static void restic(List<Host> hosts) {
+    build(
+        "restic/restic:0.18.1",
+        hosts,
+        RESTIC,
+        "",
+        "ENV PATH=/bin:/usr/bin",
+        "ENTRYPOINT [\"restic\"]");
+  }
 
   /** The server of the newest installed Debian package. The file is missing if there is none. */
   public static Path postgresServer() {

@@ -4,6 +4,14 @@ import java.util.List;
 
 final class RealProgramsCondition extends HostsCondition {
   RealProgramsCondition() {
-    super(List.of("traefik", "nginx", "curl", RealImages.postgresServer().toString()));
+    super(
+        List.of(
+            "traefik",
+            "restic",
+            "rclone",
+            "ssh",
+            "nginx",
+            "curl",
+            RealImages.postgresServer().toString()));
   }
 }

@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.e2e.lab.BackupStore;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.Host;
@@ -57,6 +58,7 @@ final class SmallMachineBenchmark {
       first.swarm("node", "promote", "node2", "node3").ok();
       RealImages.nginx("nginx:1.28", "", nodes);
       RealImages.postgres("postgres:15", nodes);
+      RealImages.restic(nodes);
       String yaml = Files.readString(Path.of("../docs/tutorial.md")).split("```(yaml)?\n", -1)[1];
       Path shop =
           ComposeFixture.write(
@@ -68,7 +70,7 @@ final class SmallMachineBenchmark {
       sql(
           first,
           "CREATE TABLE orders AS SELECT md5(n::text) FROM generate_series(1, " + ROWS + ") n");
-      swarm(first, "service", "run", "--wait", "shop_backup");
+      BackupStore.start(lab).enableS3(first).ok();
 
       lab.journal().step("move the volume");
       Files.writeString(shop.resolve("compose.yaml"), yaml.replace("node3", "node2"));

@@ -83,6 +83,13 @@ class ApiAuthorizationTest {
           POST /swarm/backup
           GET /swarm/restore
           POST /swarm/restore/finish
+          POST /swarm/restore/continue
+          GET /swarm/backups
+          POST /swarm/backups/enable
+          POST /swarm/backups/disable
+          POST /swarm/backups/run
+          GET /swarm/backups/operations/{id}
+          POST /swarm/volumes/{name}/restore
           POST /swarm/exec
           POST /swarm/update
           GET /nodes
@@ -152,6 +159,7 @@ class ApiAuthorizationTest {
           POST /swarm/address
           POST /swarm/rejoin
           POST /swarm/restore
+          POST /swarm/restore/from
           POST /swarm/adopt/check
           POST /swarm/adopt
           GET /swarm/adopt

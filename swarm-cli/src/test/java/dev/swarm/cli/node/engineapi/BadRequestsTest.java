@@ -82,6 +82,14 @@ class BadRequestsTest {
       DELETE /swarm/join-tokens/{id} | /swarm/join-tokens/nope | | 404 | join token nope not found
       POST /swarm/backup | /swarm/backup | {"Key":["k"]} | 400 | Key: expected a string
       POST /swarm/restore | /swarm/restore?listenAddr=a%20b | no backup | 400 | listenAddr
+      POST /swarm/restore/from | /swarm/restore/from | {"RecoveryFile":"x","ListenAddr":"a b"} | 400 | ListenAddr
+      POST /swarm/restore/continue | /swarm/restore/continue | {"Nodes":"all"} | 400 | Nodes
+      GET /swarm/backups | /v1.9/swarm/backups | | 400 | client version 1.9 is too old
+      POST /swarm/backups/enable | /swarm/backups/enable | {"Settings":{"Repository":"/srv"}} | 400 | the repository must be like
+      POST /swarm/backups/disable | /v1.9/swarm/backups/disable | | 400 | client version 1.9 is too old
+      POST /swarm/backups/run | /swarm/backups/run | {} | 400 | backups are not enabled
+      GET /swarm/backups/operations/{id} | /swarm/backups/operations/nope | | 404 | backup operation nope not found
+      POST /swarm/volumes/{name}/restore | /swarm/volumes/data/restore | {"At":"noon"} | 400 | At
       GET /swarm/restore | /v1.9/swarm/restore | | 400 | client version 1.9 is too old
       POST /swarm/restore/finish | /v1.9/swarm/restore/finish | | 400 | client version 1.9 is too old
       POST /swarm/adopt/check | /swarm/adopt/check | {"From":"swarm"} | 400 | From: must be an absolute path

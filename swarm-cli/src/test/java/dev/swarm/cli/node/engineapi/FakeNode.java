@@ -11,6 +11,7 @@ import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
 import dev.swarm.node.RestoreRequest;
 import dev.swarm.node.adopt.Adoption;
+import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.Problem;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
@@ -157,5 +158,16 @@ final class FakeNode implements LocalSwarmOperations {
   @Override
   public List<Problem> advice() {
     return List.of();
+  }
+
+  @Override
+  public BackupStatus backups() {
+    return BackupStatus.getDefaultInstance();
+  }
+
+  @Override
+  public String restoreFrom(
+      String recoveryFile, Instant at, String listen, String advertise, String dataPath) {
+    throw new ApiErrorException(400, "the node has no Docker Engine to run restic");
   }
 }

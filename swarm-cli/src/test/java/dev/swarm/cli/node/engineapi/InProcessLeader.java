@@ -25,6 +25,7 @@ import dev.swarm.manager.api.TaskMovesService;
 import dev.swarm.manager.api.UpdatesService;
 import dev.swarm.manager.api.WatchService;
 import dev.swarm.manager.api.WhatIfService;
+import dev.swarm.manager.backup.BackupsService;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.ca.ClusterKeys;
 import dev.swarm.manager.ca.InvitationsService;
@@ -122,6 +123,8 @@ final class InProcessLeader implements AutoCloseable {
                     new RandomIds(new SecureRandom()),
                     Runnable::run))
             .addService(whatIf)
+            .addService(
+                new BackupsService(control, operation -> operation, ids, new SecureRandom()))
             .addService(
                 new AlertsService(
                     control,

@@ -75,6 +75,7 @@ record AlertCheck(RunHistory history, Operation add) {
         || commands().anyMatch(one -> one.is("swarm restore", "swarm init"))
         || switch (alert.kind()) {
           case "Test" -> commands().anyMatch(one -> one.is("swarm alert test"));
+          case "BackupFailed", "VolumeBackupFailed" -> history.hasBackupStoreFailed();
           case "AlertDeliveryFailed" ->
               commands().anyMatch(one -> one.line().toString().endsWith("flaky"));
           case "VolumeDataMissing", "VolumeReaderMisplaced" ->

@@ -71,6 +71,7 @@ public record DataCheck(RunHistory history) {
             excuse ->
                 switch (excuse) {
                   case NAMED -> wasNamed(write, reader);
+                  case RESTORED -> wasRolledBack(write, reader);
                   case WAIT_RAN_OUT ->
                       tookOver(write, reader).anyMatch(next -> outwaited(write, next));
                   case NO_ROOM ->
@@ -313,6 +314,20 @@ public record DataCheck(RunHistory history) {
                     event.is("swarm volume resolve", "swarm volume import")
                         || (event.is("swarm volume rm")
                             && (event.line().has("force") || mayBeUnused(write, event.began()))));
+  }
+
+  /** The backup must lack the write, and the write's task must predate the restore. */
+  private boolean wasRolledBack(Write write, Container reader) {
+    return history
+        .restores()
+        .filter(
+            restore ->
+                restore.volume().equals(write.volume())
+                    && restore.at().compareTo(reader.started()) <= 0)
+        .anyMatch(
+            restore ->
+                !restore.writes().contains(write)
+                    && write.by().created().compareTo(restore.at()) <= 0);
   }
 
   private boolean mayHaveBeenNamed(Write write, Container reader) {

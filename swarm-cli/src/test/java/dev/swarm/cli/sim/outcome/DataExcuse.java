@@ -4,6 +4,8 @@ package dev.swarm.cli.sim.outcome;
 public enum DataExcuse {
   /** The reply to a request named the volume. */
   NAMED,
+  /** The operator restored a backup from before the write. */
+  RESTORED,
   /** The stated wait ran out while the data's node was unavailable, and a replacement took over. */
   WAIT_RAN_OUT,
   /** The service's own wait ran out while the data's node was up, but could not take the task. */

@@ -21,6 +21,8 @@ public final class RunHistory {
   private final List<Container.Write> writes = new ArrayList<>();
 
   private final Map<Container.Write, Set<String>> destinations = new HashMap<>();
+  private final List<Restore> restores = new ArrayList<>();
+  private boolean backupStoreFailed;
   private final Set<Container> withoutDaemon = new HashSet<>();
   private final List<FailedStart> failedStarts = new ArrayList<>();
 
@@ -223,5 +225,29 @@ public final class RunHistory {
 
   Set<String> destinationsOf(Container.Write write) {
     return destinations.getOrDefault(write, Set.of());
+  }
+
+  /** A backup that was installed in a volume. */
+  public record Restore(String volume, Set<Container.Write> writes, Duration at) {}
+
+  public void restored(Restore restore) {
+    restores.add(restore);
+  }
+
+  Stream<Restore> restores() {
+    return restores.stream();
+  }
+
+  /** Whether a forced new cluster has continued from an older state. */
+  public boolean wasRewound() {
+    return !forgetful.isEmpty();
+  }
+
+  public void backupStoreFailed() {
+    backupStoreFailed = true;
+  }
+
+  boolean hasBackupStoreFailed() {
+    return backupStoreFailed;
   }
 }

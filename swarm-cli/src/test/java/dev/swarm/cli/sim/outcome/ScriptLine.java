@@ -51,7 +51,10 @@ public record ScriptLine(List<String> words) {
     if (required.size() == 1 || required.getFirst().equals("sleep")) {
       return 1;
     }
-    return GROUPS.contains(required.get(1)) ? 3 : 2;
+    boolean ofRepository =
+        required.size() > 2
+            && (required.get(1) + " " + required.get(2)).matches("backup (enable|run|disable)");
+    return ofRepository || GROUPS.contains(required.get(1)) ? 3 : 2;
   }
 
   /** Returns the command with its program, such as {@code swarm node drain}. */

@@ -235,7 +235,8 @@ public final class NodeControl {
                         .formatted(node.name(), task.template().service().getName())));
   }
 
-  private static List<Change> removal(Node node, Snapshot draft, Decision.Context context) {
+  /** Returns the changes that remove a node, without any check. */
+  public static List<Change> removal(Node node, Snapshot draft, Decision.Context context) {
     List<Change> changes = new ArrayList<>();
     draft.cluster().ifPresent(cluster -> changes.add(banned(cluster, node, context)));
     // No agent will report on these tasks again. Orphaning them frees their resources.

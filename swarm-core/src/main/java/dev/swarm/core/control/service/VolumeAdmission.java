@@ -13,6 +13,7 @@ import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -100,7 +101,16 @@ final class VolumeAdmission {
     List<Mount> old =
         change.old().map(service -> VolumeNames.local(service.template())).orElse(List.of());
     for (Mount mount : change.spec().getTask().getContainer().getMountsList()) {
-      if (!mount.getVolumeOptions().containsLabels(VolumeKind.LABEL)
+      Map<String, String> labels = mount.getVolumeOptions().getLabelsMap();
+      if (labels.containsKey(VolumeBackupLabel.KEY)
+          && VolumeBackupLabel.of(labels).isEmpty()
+          && !old.contains(mount)) {
+        return Optional.of(
+            Refuse.invalid(
+                "the label %s of volume %s must be pause, live or off"
+                    .formatted(VolumeBackupLabel.KEY, mount.getSource())));
+      }
+      if (!labels.containsKey(VolumeKind.LABEL)
           || VolumeKind.PER_NODE.isChosenBy(mount)
           || old.contains(mount)) {
         continue;

@@ -18,6 +18,7 @@ import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.VolumeMark;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +47,26 @@ public final class VolumeChanges {
   public static List<Change> moved(Snapshot snapshot, String name, NodeId from, NodeId to) {
     NodeVolume source = copy(snapshot, name, from);
     return superseded(snapshot, source, successor(snapshot, source, copy(snapshot, name, to)));
+  }
+
+  /**
+   * Makes a restored copy the successor of {@code old}, whose own record the caller changes.
+   *
+   * @param mark {@link VolumeMarks#NONE} if the data is not there yet, so that its tasks must wait
+   */
+  public static List<Change> restored(
+      Snapshot snapshot, Optional<NodeVolume> old, String name, NodeId node, VolumeMark mark) {
+    NodeVolume place = copy(snapshot, name, node);
+    NodeVolume next =
+        successor(snapshot, old.orElse(place), place)
+            .resolved()
+            .withMark(mark)
+            .withState(mark.getDataId() == 0 ? State.MISSING : State.CURRENT);
+    List<Change> changes = new ArrayList<>(List.of(put(next)));
+    old.filter(copy -> !copy.id().equals(next.id())).stream()
+        .flatMap(copy -> Volumes.writers(snapshot, copy).stream())
+        .forEach(writer -> changes.add(redirect(writer, next)));
+    return changes;
   }
 
   /** Returns {@code next} as the copy that takes over from {@code old}. */

@@ -71,6 +71,7 @@ public final class DockerEngine implements Engine {
   private final Supplier<String> nodeId;
   private final SecretMountPreparer files;
   private final VolumeOptionsMismatchDetector volumes;
+  private final DockerVolumeStore volumeStore;
   private final ProjectMountPreparer projectMounts;
   private final EngineDiskMonitor disk = new EngineDiskMonitor();
   private final ExecutorService executor;
@@ -202,8 +203,10 @@ public final class DockerEngine implements Engine {
     this.engineCallRunner = new EngineCallRunner(executor);
     this.availability = new EngineAvailability(clock);
     this.containers = new TaskContainerClient(api);
-    this.projectMounts =
-        new ProjectMountPreparer(new DockerVolumeStore(api, this::watchVolumes), containers);
+    this.volumeStore =
+        new DockerVolumeStore(
+            api, this::watchVolumes, Optional.of(new DockerBackupTools(api, executor, clock)));
+    this.projectMounts = new ProjectMountPreparer(volumeStore, containers);
     this.spansNodes = addresses.isPresent();
     this.networks =
         new EngineNetworkManager(api, nodeId, addresses.orElse(network -> Optional.empty()));
@@ -558,7 +561,7 @@ public final class DockerEngine implements Engine {
 
   @Override
   public Optional<VolumeStore> volumes() {
-    return Optional.of(new DockerVolumeStore(api, this::watchVolumes));
+    return Optional.of(volumeStore);
   }
 
   private void watchVolumes(Runnable changed) {

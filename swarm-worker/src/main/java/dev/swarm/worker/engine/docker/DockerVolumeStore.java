@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.v1.ComposeContainer;
+import dev.swarm.worker.engine.BackupTools;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.VolumeStore.Use;
 import docker.swarmkit.v1.Volume;
@@ -17,7 +18,9 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Manages volumes through the Docker Engine API. */
-record DockerVolumeStore(EngineApi api, Consumer<Runnable> listeners) implements VolumeStore {
+record DockerVolumeStore(
+    EngineApi api, Consumer<Runnable> listeners, Optional<BackupTools> backupTools)
+    implements VolumeStore {
   /** Selects the events after which a volume may have other data. */
   static final String EVENTS =
       "{\"type\":[\"volume\"],\"event\":[\"unmount\",\"destroy\",\"prune\"]}";

@@ -60,6 +60,10 @@ public final class EngineApi implements AutoCloseable {
     this.callTimeout = callTimeout;
   }
 
+  boolean isClosed() {
+    return callers.isShutdown();
+  }
+
   URI address() {
     return address;
   }

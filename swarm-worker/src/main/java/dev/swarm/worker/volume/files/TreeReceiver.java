@@ -38,10 +38,15 @@ public final class TreeReceiver implements AutoCloseable {
   private TreeWriter.@Nullable Target target;
 
   private TreeReceiver(Path directory, Path scratchDirectory, TreeWriter writer) {
+    this(directory, scratchDirectory, writer, false);
+  }
+
+  /** {@code local} is as for a {@link Manifest}. */
+  TreeReceiver(Path directory, Path scratchDirectory, TreeWriter writer, boolean local) {
     this.directory = directory;
     this.scratchDirectory = scratchDirectory;
     this.writer = writer;
-    manifest = new Manifest(scratchDirectory);
+    manifest = new Manifest(scratchDirectory, local);
   }
 
   /** The scratch directory must exist. Its files never have lasting names. */

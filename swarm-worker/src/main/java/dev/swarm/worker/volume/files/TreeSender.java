@@ -36,9 +36,14 @@ public final class TreeSender implements AutoCloseable {
   private boolean receiverSkips;
 
   TreeSender(Path volume, Path scratchDirectory, InstantSource clock) {
+    this(volume, scratchDirectory, clock, false);
+  }
+
+  /** {@code local} is as for a {@link Manifest}. */
+  TreeSender(Path volume, Path scratchDirectory, InstantSource clock, boolean local) {
     this.volume = volume;
     this.scratchDirectory = scratchDirectory;
-    manifest = new Manifest(scratchDirectory);
+    manifest = new Manifest(scratchDirectory, local);
     stamps = new FileStamps(scratchDirectory, clock);
   }
 

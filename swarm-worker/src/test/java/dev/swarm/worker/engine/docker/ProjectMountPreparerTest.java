@@ -36,7 +36,8 @@ class ProjectMountPreparerTest {
     api = new EngineApi(docker.address());
     preparer =
         new ProjectMountPreparer(
-            new DockerVolumeStore(api, unused -> {}), new TaskContainerClient(api));
+            new DockerVolumeStore(api, unused -> {}, Optional.empty()),
+            new TaskContainerClient(api));
     Files.createDirectories(data(ANONYMOUS));
     Files.createDirectories(data("kept"));
     task.getServiceAnnotationsBuilder().setName("web").putLabels(ProjectLabels.PROJECT, "shop");

@@ -37,7 +37,7 @@ public final class RestoreCommand {
   public static Command command() {
     return Command.of(
         "restore",
-        "FILE",
+        "[FILE]",
         0,
         1,
         "Restore the swarm from a backup, with this node as its only manager",
@@ -46,12 +46,18 @@ public final class RestoreCommand {
                 "advertise-addr",
                 "string",
                 "Address to advertise to other nodes (<ip|interface>[:port])"),
+            RepositoryBackupCommands.AT,
             Flag.value(
                 "data-path-addr", "string", "Address or interface for overlay network traffic"),
             Flag.toggle(
                 "finish",
                 "Resume orchestration after a restore and reschedule the tasks of missing nodes"),
             Flag.toggle("force", "With --finish: do not prompt for confirmation").withLetter('f'),
+            Flag.value(
+                    "from",
+                    "file",
+                    "Recovery file of a repository; restores the state, pushed images and volumes")
+                .notEmpty(),
             Flag.value(
                     "key-file",
                     "file",
@@ -61,13 +67,27 @@ public final class RestoreCommand {
                 "listen-addr",
                 "address",
                 "Address to listen on as a manager (<ip|interface>[:port]) (default"
-                    + " 0.0.0.0:2377)")),
+                    + " 0.0.0.0:2377)"),
+            Flag.list("map", "old=new", "With --from: the new node for an old one, by host name"),
+            Flag.value(
+                "nodes",
+                "number",
+                "With --from: nodes to wait for (default: as many as the backup has)")),
         RestoreCommand::run);
   }
 
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
+    if (parsedFlags.has("from")) {
+      if (!operands.isEmpty() || parsedFlags.hasAny("finish", "force", "key-file")) {
+        throw UsageError.conflict("--from takes no backup file, --key-file, --finish or --force");
+      }
+      return RepositoryRestore.run(commandContext, parsedFlags);
+    }
+    if (parsedFlags.hasAny("at", "map", "nodes")) {
+      throw UsageError.conflict("--at, --map and --nodes require --from");
+    }
     if (parsedFlags.on("finish")) {
       if (!operands.isEmpty()
           || parsedFlags.hasAny("advertise-addr", "data-path-addr", "key-file", "listen-addr")) {
@@ -124,6 +144,10 @@ public final class RestoreCommand {
    * Lists the users who can connect again once the restore is finished. Empty if there are none.
    */
   private static String users(CommandContext commandContext) throws IOException {
+    return users(commandContext, "Finishing the restore lets these users connect,");
+  }
+
+  static String users(CommandContext commandContext, String heading) throws IOException {
     JsonNode users;
     try {
       users = commandContext.api().get(RequestTarget.of("swarm", "users"));
@@ -135,8 +159,8 @@ public final class RestoreCommand {
     }
     return users.isEmpty()
         ? ""
-        : "Finishing the restore lets these users connect, with the keys and grants in the"
-            + " backup:\n"
+        : heading
+            + " with the keys and grants in the backup:\n"
             + UserTableFormatter.render(
                 users, "", commandContext.clientEnvironment().clock().instant())
             + "Repeat later revocations with 'swarm user rm', 'swarm user update' or 'swarm user"

@@ -23,7 +23,8 @@ public final class JoinInstructionsPrinter {
    *
    * @param role {@code worker} or {@code manager}
    */
-  static void print(CommandContext commandContext, String nodeId, String role) throws IOException {
+  public static void print(CommandContext commandContext, String nodeId, String role)
+      throws IOException {
     print(commandContext, nodeId, role, token(commandContext, role));
   }
 

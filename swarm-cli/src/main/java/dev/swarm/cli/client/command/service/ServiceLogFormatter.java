@@ -26,7 +26,7 @@ import java.util.TreeMap;
  * Prefixes each service log line with the name of the task that wrote it. The task's ID comes from
  * the log details that the daemon sends with the line.
  */
-final class ServiceLogFormatter {
+public final class ServiceLogFormatter {
   private static final String NODE = "com.docker.swarm.node.id";
   private static final String SERVICE = "com.docker.swarm.service.id";
   private static final String TASK = "com.docker.swarm.task.id";
@@ -150,7 +150,7 @@ final class ServiceLogFormatter {
    *
    * @param text a timestamp, a date, a Unix time, or a duration before {@code now}
    */
-  static String since(String text, Instant now) {
+  public static String since(String text, Instant now) {
     if (text.matches("\\d{1,12}(\\.\\d{1,9})?")) {
       return text;
     }

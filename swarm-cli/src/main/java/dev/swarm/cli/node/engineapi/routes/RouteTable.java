@@ -12,6 +12,7 @@ import dev.swarm.cli.node.engineapi.routes.backend.LocalSwarmOperations;
 import dev.swarm.cli.node.engineapi.routes.cluster.AdoptionRoutes;
 import dev.swarm.cli.node.engineapi.routes.cluster.BackupRestoreRoutes;
 import dev.swarm.cli.node.engineapi.routes.cluster.JoinTokenRoutes;
+import dev.swarm.cli.node.engineapi.routes.cluster.RepositoryBackupRoutes;
 import dev.swarm.cli.node.engineapi.routes.cluster.SwarmRoutes;
 import dev.swarm.cli.node.engineapi.routes.cluster.SystemRoutes;
 import dev.swarm.cli.node.engineapi.routes.cluster.UserRoutes;
@@ -97,6 +98,7 @@ public final class RouteTable {
     UserRoutes users = new UserRoutes(client, userPort);
     NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client));
     DrainRoutes drains = new DrainRoutes(client);
+    RepositoryBackupRoutes backups = new RepositoryBackupRoutes(node, client);
     VolumeRoutes volumes = new VolumeRoutes(client);
     ImageRoutes images = new ImageRoutes(client);
     PushedImageRoutes pushed = new PushedImageRoutes(client);
@@ -168,6 +170,18 @@ public final class RouteTable {
             "POST", "/swarm/restore", ADMIN, local(watched(recovery::restore, swarmEventWatcher))),
         Route.extension("GET", "/swarm/restore", ADMIN, recovery::describe),
         Route.extension("POST", "/swarm/restore/finish", ADMIN, recovery::finish),
+        Route.extension(
+            "POST",
+            "/swarm/restore/from",
+            ADMIN,
+            local(watched(backups::restoreFrom, swarmEventWatcher))),
+        Route.extension("POST", "/swarm/restore/continue", ADMIN, backups::continueRestore),
+        Route.extension("GET", "/swarm/backups", VIEWER, backups::status),
+        Route.extension("POST", "/swarm/backups/enable", ADMIN, backups::enable),
+        Route.extension("POST", "/swarm/backups/disable", ADMIN, backups::disable),
+        Route.extension("POST", "/swarm/backups/run", ADMIN, backups::run),
+        Route.extension("GET", "/swarm/backups/operations/{id}", VIEWER, backups::operation),
+        Route.extension("POST", "/swarm/volumes/{name}/restore", ADMIN, backups::restoreVolume),
         Route.extension("POST", "/swarm/adopt/check", ADMIN, adoption::check),
         Route.extension(
             "POST", "/swarm/adopt", ADMIN, local(watched(adoption::adopt, swarmEventWatcher))),

@@ -7,10 +7,12 @@ import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
 import dev.swarm.node.RestoreRequest;
 import dev.swarm.node.adopt.Adoption;
+import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.Problem;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.JoinRequest;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,6 +56,17 @@ public interface LocalSwarmOperations extends LocalSwarmStatus {
    * @return the node's id
    */
   String restore(RestoreRequest request);
+
+  /**
+   * Restores a swarm's state from the last backup up to {@code at} in a repository.
+   *
+   * @return the node's id
+   */
+  String restoreFrom(
+      String recoveryFile, Instant at, String listen, String advertise, String dataPath);
+
+  /** Returns the backups that accompany {@link #health}. */
+  BackupStatus backups();
 
   /** Returns the operations that take over a Docker swarm. They work in any state of the node. */
   Adoption adoption();

@@ -10,6 +10,7 @@ import dev.swarm.node.InitRequest;
 import dev.swarm.node.RestoreRequest;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.adopt.Adoption;
+import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.Problem;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
@@ -19,6 +20,7 @@ import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.SwarmException;
 import io.grpc.Channel;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -126,6 +128,17 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
   @Override
   public List<Problem> advice() {
     return call(node::advice);
+  }
+
+  @Override
+  public BackupStatus backups() {
+    return call(node::backupStatus);
+  }
+
+  @Override
+  public String restoreFrom(
+      String recoveryFile, Instant at, String listen, String advertise, String dataPath) {
+    return call(() -> node.restoreFrom(recoveryFile, at, listen, advertise, dataPath));
   }
 
   @Override

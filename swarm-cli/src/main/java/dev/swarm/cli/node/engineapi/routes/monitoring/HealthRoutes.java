@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.swarm.cli.json.AlertJsonMappings;
 import dev.swarm.cli.json.ApiViews;
+import dev.swarm.cli.json.BackupJsonMappings;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.routes.backend.LocalSwarmOperations;
@@ -22,6 +23,7 @@ import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.permission.ResponseFilter;
 import dev.swarm.core.permission.VisibleErrors;
+import dev.swarm.v1.BackupStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,6 +44,13 @@ public final class HealthRoutes {
 
   public void report(ApiExchange apiExchange) throws IOException {
     ObjectNode report = json(node.health());
+    BackupStatus backups = node.backups();
+    if (backups.hasSettings()) {
+      report.set(
+          "Backups",
+          BackupJsonMappings.STATUS.write(
+              backups.toBuilder().clearSettings().clearBackups().clearOperation().build()));
+    }
     ArrayNode advice = report.putArray("Advice");
     node.advice()
         .forEach(

@@ -1,16 +1,16 @@
-package dev.swarm.core.health;
+package dev.swarm.core.text;
 
 import java.time.Duration;
 import java.util.Locale;
 
 /** Formats durations and byte counts for people, such as "5 minutes" or "1.2 GB". */
-final class DurationAndSizeFormatter {
+public final class DurationAndSizeFormatter {
   private static final String[] SIZES = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
   private static final int STEP = 1000;
 
   private DurationAndSizeFormatter() {}
 
-  static String time(Duration time) {
+  public static String time(Duration time) {
     if (time.toDays() > 1) {
       return time.toDays() + " days";
     }
@@ -25,7 +25,7 @@ final class DurationAndSizeFormatter {
         : String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
   }
 
-  static String bytes(long bytes) {
+  public static String bytes(long bytes) {
     int unit = 0;
     double left = bytes;
     while (left >= STEP) {

@@ -1,0 +1,70 @@
+package dev.swarm.cli.client.command.backup;
+
+import dev.swarm.cli.client.command.cluster.JoinInstructionsPrinter;
+import dev.swarm.cli.client.command.cluster.SwarmSpecFlags;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.BackupJsonMappings;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.RestoreFrom;
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.TextSplitter;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupOperation.Phase;
+import dev.swarm.v1.ContinueRestoreRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Implements {@code swarm restore --from}. Each of its requests may be repeated. */
+final class RepositoryRestore {
+  private RepositoryRestore() {}
+
+  static int run(CommandContext context, ParsedFlags flags) throws IOException {
+    ContinueRestoreRequest.Builder nodes = ContinueRestoreRequest.newBuilder();
+    flags.value("nodes", BackupEnableCommand::count).ifPresent(nodes::setNodes);
+    flags
+        .values("map", RepositoryRestore::pair)
+        .forEach(pair -> nodes.putNodeMap(pair.key(), pair.value()));
+    RestoreFrom request =
+        new RestoreFrom(
+            BackupEnableCommand.read(Path.of(flags.text("from"))),
+            RepositoryBackupCommands.at(context, flags),
+            SwarmSpecFlags.listenAddress(flags),
+            flags.text("advertise-addr"),
+            flags.text("data-path-addr"));
+    context.line("Reading the swarm's state from the repository.");
+    String id =
+        context
+            .api()
+            .postWithoutTimeout(
+                RequestTarget.of("swarm", "restore", "from"), RecordJson.write(request))
+            .asText();
+    OperationFollower follower = new OperationFollower(context);
+    BackupOperation started =
+        OperationFollower.parse(
+            context
+                .api()
+                .post(
+                    RequestTarget.of("swarm", "restore", "continue"),
+                    BackupJsonMappings.CONTINUE_RESTORE.write(nodes.build())));
+    if (started.getPhase() != Phase.DONE) {
+      context.line(
+          "This node is the swarm's manager. Join the other machines now, or repeat the command"
+              + " with --nodes to use fewer.\n");
+      JoinInstructionsPrinter.print(context, id, "manager");
+      JoinInstructionsPrinter.print(context, id, "worker");
+    }
+    context.line(follower.await(started));
+    context.print(RestoreCommand.users(context, "These users can connect again,"));
+    return 0;
+  }
+
+  private static TextSplitter.Pair pair(String text) {
+    TextSplitter.Pair pair = TextSplitter.pair(text);
+    if (pair.key().isEmpty() || pair.value().isEmpty()) {
+      throw new InvalidValueException("OLD=NEW, with two host names", text);
+    }
+    return pair;
+  }
+}

@@ -1,0 +1,127 @@
+package dev.swarm.cli.client.render;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/** Formats the backups in a repository. Reads JSON, so that {@code swarm health} starts quickly. */
+public final class BackupFormatter {
+  private BackupFormatter() {}
+
+  public static String render(JsonNode status, Instant now) {
+    TerminalTextBuilder text = new TerminalTextBuilder();
+    JsonNode settings = status.path("Settings");
+    if (settings.isMissingNode()) {
+      text.line("Backups are not enabled. To enable them, run 'swarm backup enable'.");
+    } else {
+      text.line("Repository: " + settings.path("Repository").asText())
+          .line(
+              "Schedule: %s (%s), next at %s"
+                  .formatted(
+                      settings.path("Schedule").asText(),
+                      settings.path("TimeZone").asText(),
+                      time(status.path("NextAt"))))
+          .line(
+              "Keeps: %d daily, %d weekly, %d monthly"
+                  .formatted(
+                      settings.path("KeepDaily").asInt(),
+                      settings.path("KeepWeekly").asInt(),
+                      settings.path("KeepMonthly").asInt()));
+    }
+    JsonNode operation = status.path("Operation");
+    if (operation.has("Message") && !operation.path("Phase").asText().equals("done")) {
+      text.line(
+          (operation.has("EndedAt") ? "Failed: " : "Running: ") + cell(operation.path("Message")));
+    }
+    if (!status.path("Backups").isEmpty()) {
+      text.line("").line("TAKEN\tVOLUMES\tSIZE\tUPLOADED\tSTATUS");
+    }
+    for (JsonNode backup : status.path("Backups")) {
+      int failed = backup.path("FailedVolumes").asInt();
+      text.line(
+          String.join(
+              "\t",
+              time(backup.path("TakenAt")),
+              Integer.toString(backup.path("Volumes").asInt()),
+              bytes(backup.path("SizeBytes")),
+              bytes(backup.path("AddedBytes")),
+              failed == 0
+                  ? "Complete"
+                  : "Lacks %d %s".formatted(failed, failed == 1 ? "volume" : "volumes")));
+    }
+    addCoverage(text, status, now);
+    return ColumnAligner.align(text.toString());
+  }
+
+  /** Adds each volume's last backup, and the data that backups leave out. */
+  static void addCoverage(TerminalTextBuilder text, JsonNode status, Instant now) {
+    if (!status.path("Volumes").isEmpty()) {
+      text.line("").line("VOLUME\tNODE\tLAST BACKUP\tSIZE\tNOTE");
+    }
+    for (JsonNode volume : status.path("Volumes")) {
+      String age =
+          volume.has("TakenAt")
+              ? TableValueFormatter.ago(TableValueFormatter.time(volume.path("TakenAt")), now)
+              : "Never";
+      text.line(
+          String.join(
+              "\t",
+              cell(volume.path("Name")),
+              cell(volume.path("NodeName")),
+              age,
+              bytes(volume.at("/Snapshot/SizeBytes")),
+              note(volume)));
+    }
+    if (!status.path("NotCovered").isEmpty()) {
+      text.line("").line("Not backed up:");
+    }
+    status.path("NotCovered").forEach(what -> text.line("- " + cell(what)));
+  }
+
+  /** Formats one volume's backups. */
+  public static String ofVolume(JsonNode status) {
+    TerminalTextBuilder text = new TerminalTextBuilder().line("TAKEN\tNODE\tSNAPSHOT\tSIZE\tNOTE");
+    for (JsonNode volume : status.path("Volumes")) {
+      text.line(
+          String.join(
+              "\t",
+              time(volume.path("TakenAt")),
+              cell(volume.path("NodeName")),
+              cell(volume.at("/Snapshot/ID")),
+              bytes(volume.at("/Snapshot/SizeBytes")),
+              note(volume)));
+    }
+    return ColumnAligner.align(text.toString());
+  }
+
+  private static String note(JsonNode volume) {
+    if (volume.has("Error")) {
+      return "the last attempt failed";
+    }
+    if (!volume.has("NodeName")) {
+      return "the volume no longer exists";
+    }
+    if (volume.path("LacksEarlierData").asBoolean()) {
+      return "without its earlier data";
+    }
+    long pausedMillis = Duration.ofNanos(volume.path("Paused").asLong()).toMillis();
+    return volume.path("Mode").asText().equals("live")
+        ? "live"
+        : pausedMillis == 0 ? "" : "writers paused for " + pausedMillis + " ms";
+  }
+
+  private static String cell(JsonNode value) {
+    return value.isMissingNode() ? "-" : value.asText().replace('\t', ' ');
+  }
+
+  private static String bytes(JsonNode count) {
+    return count.isMissingNode() ? "-" : HumanReadableUnitFormatter.bytes(count.asLong());
+  }
+
+  private static String time(JsonNode time) {
+    return time.isMissingNode()
+        ? "-"
+        : TableValueFormatter.time(time).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+}

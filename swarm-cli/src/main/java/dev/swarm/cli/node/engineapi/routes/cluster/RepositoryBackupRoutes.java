@@ -1,0 +1,97 @@
+package dev.swarm.cli.node.engineapi.routes.cluster;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import dev.swarm.cli.json.BackupJsonMappings;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.RestoreFrom;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.http.UnixTimestampCodec;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderRoutes;
+import dev.swarm.cli.node.engineapi.routes.backend.LocalSwarmOperations;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupOperationId;
+import dev.swarm.v1.BackupsGrpc;
+import dev.swarm.v1.BackupsGrpc.BackupsBlockingStub;
+import dev.swarm.v1.ContinueRestoreRequest;
+import dev.swarm.v1.DisableBackupsRequest;
+import dev.swarm.v1.EnableBackupsRequest;
+import dev.swarm.v1.GetBackupsRequest;
+import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.worker.address.AddressRules;
+import java.io.IOException;
+import java.time.Instant;
+
+/** Serves {@code /swarm/backups}, and the restores from its repository. */
+public final class RepositoryBackupRoutes extends LeaderRoutes<BackupsBlockingStub> {
+  private final LocalSwarmOperations node;
+
+  public RepositoryBackupRoutes(LocalSwarmOperations node, LeaderGrpcClient swarm) {
+    super(swarm, BackupsGrpc::newBlockingStub);
+    this.node = node;
+  }
+
+  public void status(ApiExchange exchange) throws IOException {
+    GetBackupsRequest request =
+        GetBackupsRequest.newBuilder().setVolume(exchange.parameter("volume").orElse("")).build();
+    exchange.reply(200, BackupJsonMappings.STATUS.write(leader().getBackups(request)));
+  }
+
+  public void enable(ApiExchange exchange) throws IOException {
+    EnableBackupsRequest request =
+        exchange.body(BackupJsonMappings.ENABLE, EnableBackupsRequest.class);
+    exchange.reply(200, BackupJsonMappings.ENABLED.write(leader().enableBackups(request)));
+  }
+
+  public void disable(ApiExchange exchange) throws IOException {
+    var _ = leader().disableBackups(DisableBackupsRequest.getDefaultInstance());
+    exchange.reply(204);
+  }
+
+  public void run(ApiExchange exchange) throws IOException {
+    reply(
+        exchange,
+        leader().runBackup(exchange.body(BackupJsonMappings.RUN, RunBackupRequest.class)));
+  }
+
+  public void operation(ApiExchange exchange) throws IOException {
+    reply(
+        exchange,
+        leader()
+            .getBackupOperation(
+                BackupOperationId.newBuilder().setId(exchange.variable("id")).build()));
+  }
+
+  public void restoreVolume(ApiExchange exchange) throws IOException {
+    RestoreVolumeRequest request =
+        exchange.body(BackupJsonMappings.RESTORE_VOLUME, RestoreVolumeRequest.class);
+    reply(
+        exchange,
+        leader().restoreVolume(request.toBuilder().setName(exchange.variable("name")).build()));
+  }
+
+  public void restoreFrom(ApiExchange exchange) throws IOException {
+    RestoreFrom request = RecordJson.read(RestoreFrom.class, exchange.body());
+    String id =
+        node.restoreFrom(
+            request.recoveryFile(),
+            request.at().map(at -> UnixTimestampCodec.parse("At", at)).orElse(Instant.MAX),
+            AddressRules.require("ListenAddr", request.listenAddr()),
+            AddressRules.specific("AdvertiseAddr", "advertise address", request.advertiseAddr()),
+            AddressRules.specific("DataPathAddr", "data path address", request.dataPathAddr()));
+    exchange.reply(200, TextNode.valueOf(id));
+  }
+
+  public void continueRestore(ApiExchange exchange) throws IOException {
+    reply(
+        exchange,
+        leader()
+            .continueRestore(
+                exchange.body(BackupJsonMappings.CONTINUE_RESTORE, ContinueRestoreRequest.class)));
+  }
+
+  private static void reply(ApiExchange exchange, BackupOperation operation) throws IOException {
+    exchange.reply(200, BackupJsonMappings.OPERATION.write(operation));
+  }
+}

@@ -1,0 +1,45 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.VolumeBackup;
+import java.util.Optional;
+
+/** Adds backups and volume restores before a run's other requests. */
+record BackupGenerator(Choices choose) {
+  String before(Snapshot state) {
+    if (choose.random().percent(45)) {
+      return "";
+    }
+    if (!BackupCatalog.plan(state).getEnabled()) {
+      return "swarm backup enable s3:https://store/bucket"
+          + choose.maybe(30, "--schedule='*/2 * * * *'")
+          + "\n";
+    }
+    Optional<String> saved =
+        choose.among(
+            BackupReport.status(state, "").getVolumesList().stream()
+                .filter(VolumeBackup::hasSnapshot)
+                .map(
+                    volume ->
+                        volume.getName()
+                            + (volume.getNodeName().isEmpty()
+                                    || Volumes.isSingle(state, volume.getName())
+                                ? ""
+                                : " --from=" + volume.getNodeName())));
+    String command =
+        saved
+            .filter(_ -> choose.random().percent(60))
+            .map(
+                volume ->
+                    "swarm volume restore "
+                        + volume
+                        + choose.maybe(40, "--node=" + choose.host())
+                        + choose.maybe(10, "--as=copy"))
+            .orElseGet(
+                () -> choose.random().oneIn(12) ? "swarm backup disable" : "swarm backup run");
+    return command + choose.maybe(50, "&") + "\n";
+  }
+}

@@ -1,0 +1,243 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.cli.sim.outcome.Container;
+import dev.swarm.cli.sim.outcome.RunHistory;
+import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.backup.BackupHost;
+import dev.swarm.manager.dispatcher.AgentRequestException;
+import dev.swarm.v1.BackupJob;
+import dev.swarm.v1.BackupJobStatus;
+import dev.swarm.v1.BackupJobStatus.State;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeRestore;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Runs the real BackupRunner's jobs on the simulated engines, with a repository in memory. Any job
+ * can take a while, or fail.
+ */
+record SimBackupHost(Simulation simulation, Requests control, Repository repository)
+    implements BackupHost {
+  /** The snapshots, which outlive every manager. */
+  static final class Repository {
+    private record Saved(String tag, Set<Container.Write> writes) {}
+
+    private final Map<String, Saved> snapshots = new TreeMap<>();
+    private final SimRandom random;
+    private int count;
+
+    Repository(long seed) {
+      random = SimRandom.of(seed + 1);
+    }
+
+    private ResticSnapshot save(String tag, Set<Container.Write> writes) {
+      String id = "%020x".formatted(++count);
+      snapshots.put(id, new Saved(tag, Set.copyOf(writes)));
+      return ResticSnapshot.newBuilder().setId(id).build();
+    }
+  }
+
+  /** Tells the invariants that a restore's step is the operator's decision. */
+  Requests requests() {
+    return new Requests() {
+      @Override
+      public Snapshot snapshot() {
+        return control.snapshot();
+      }
+
+      @Override
+      public <R> CompletionStage<R> submit(Decision<R> step) {
+        return control.submit(
+            (draft, context) -> {
+              BackupCatalog.running(draft).stream()
+                  .filter(operation -> operation.getPhase() == BackupOperation.Phase.INSTALLING)
+                  .flatMap(operation -> operation.getWork().getRestoresList().stream())
+                  .forEach(
+                      restore ->
+                          simulation
+                              .invariants()
+                              .volumes()
+                              .operatorDecides(restore.getName(), draft));
+              return step.decide(draft, context);
+            });
+      }
+    };
+  }
+
+  /** Simulated managers have no engine of their own. */
+  @Override
+  public NodeId self() {
+    return control.snapshot().nodes().stream()
+        .filter(Node::isReady)
+        .map(Node::id)
+        .sorted()
+        .findFirst()
+        .orElse(NodeId.NONE);
+  }
+
+  @Override
+  public CompletionStage<BackupJobStatus> ask(NodeId node, BackupJob job) {
+    CompletableFuture<BackupJobStatus> answer = new CompletableFuture<>();
+    SimRandom random = repository.random;
+    simulation
+        .time()
+        .after(
+            random.millis(1, 300),
+            () -> {
+              Optional<SimWorkerHost> host =
+                  simulation
+                      .host(node)
+                      .filter(
+                          one ->
+                              one.isUp()
+                                  && control
+                                      .snapshot()
+                                      .nodes()
+                                      .find(node)
+                                      .filter(Node::isReady)
+                                      .isPresent());
+              if (host.isEmpty()) {
+                answer.completeExceptionally(
+                    new AgentRequestException(
+                        AgentRequestException.Kind.NOT_CONNECTED, "the node is not connected"));
+              } else if (simulation.faultsAreOn() && random.oneIn(60)) {
+                simulation.history().backupStoreFailed();
+                answer.complete(failed("the store is unreachable").build());
+              } else {
+                answer.complete(
+                    random.oneIn(3)
+                        ? BackupJobStatus.getDefaultInstance()
+                        : run(host.get(), job).build());
+              }
+            });
+    return answer;
+  }
+
+  private static BackupJobStatus.Builder failed(String why) {
+    return BackupJobStatus.newBuilder().setState(State.FAILED).setMessage(why);
+  }
+
+  private BackupJobStatus.Builder run(SimWorkerHost host, BackupJob job) {
+    BackupJobStatus.Builder done = BackupJobStatus.newBuilder().setState(State.DONE);
+    switch (job.getKind()) {
+      case SAVE_VOLUMES -> {
+        for (VolumeBackup volume : job.getVolumesList()) {
+          Set<Container.Write> writes = host.engine().data().get(volume.getName());
+          if (writes == null && volume.getDataId() != 0) {
+            return failed("the data is gone");
+          }
+          done.addVolumes(
+              writes == null
+                  ? volume.toBuilder().setMode(VolumeBackup.Mode.OFF)
+                  : volume.toBuilder()
+                      .setSnapshot(repository.save(job.getTag(), writes))
+                      .setTakenAt(Durations.toWire(simulation.time().now())));
+        }
+      }
+      case SAVE_DIRECTORY -> done.setSnapshot(repository.save(job.getTag(), Set.of()));
+      case LIST ->
+          repository.snapshots.forEach(
+              (id, saved) -> done.putListed(id, saved.tag().equals(job.getTag())));
+      case FORGET -> forget(job);
+      case RESTORE_VOLUMES -> {
+        return restore(host, job, done);
+      }
+      default -> {}
+    }
+    return done;
+  }
+
+  private void forget(BackupJob job) {
+    job.getSnapshotsList().forEach(snapshot -> repository.snapshots.remove(snapshot.getId()));
+    Snapshot state = simulation.invariants().newest();
+    if (BackupCatalog.running(state)
+        .filter(one -> one.getId().equals(job.getOperationId()))
+        .isPresent()) {
+      BackupReport.status(state, "").getVolumesList().stream()
+          .filter(
+              volume ->
+                  volume.hasSnapshot()
+                      && !repository.snapshots.containsKey(volume.getSnapshot().getId()))
+          .forEach(
+              volume ->
+                  simulation.reportViolation(
+                      "the last backup of volume " + volume.getName() + " was deleted"));
+    }
+  }
+
+  private BackupJobStatus.Builder restore(
+      SimWorkerHost host, BackupJob job, BackupJobStatus.Builder done) {
+    SimEngine engine = host.engine();
+    List<VolumeRestore> restores =
+        job.getRestoresList().stream()
+            .filter(
+                one ->
+                    one.hasBackup()
+                        && !one.getMark().equals(engine.marks().marks().get(one.getName())))
+            .toList();
+    if (restores.stream()
+        .anyMatch(
+            one -> !repository.snapshots.containsKey(one.getBackup().getSnapshot().getId()))) {
+      return failed("no such snapshot");
+    }
+    if (!job.getInstall()) {
+      return done.setState(State.DOWNLOADED);
+    }
+    if (restores.stream().anyMatch(one -> engine.isInUse(one.getName()))) {
+      return failed("a container is running with the volume");
+    }
+    for (VolumeRestore restore : restores) {
+      Set<Container.Write> writes =
+          Objects.requireNonNull(
+                  repository.snapshots.get(restore.getBackup().getSnapshot().getId()))
+              .writes();
+      engine.setVolume(restore.getName(), new HashSet<>(writes), restore.getMark());
+      simulation.history().copied(writes, host.toString());
+      simulation
+          .history()
+          .restored(new RunHistory.Restore(restore.getName(), writes, simulation.elapsed()));
+    }
+    return done;
+  }
+
+  @Override
+  public CompletionStage<StateFiles> write(Snapshot state, String key) {
+    return CompletableFuture.completedStage(new StateFiles("", List.of()));
+  }
+
+  @Override
+  public CompletionStage<String> directory() {
+    return CompletableFuture.completedStage("");
+  }
+
+  @Override
+  public CompletionStage<?> read(String directory, String key) {
+    return directory();
+  }
+
+  @Override
+  public void clear() {}
+
+  @Override
+  public CompletionStage<?> resume() {
+    throw new UnsupportedOperationException(
+        "restores of whole swarms from a repository are not simulated");
+  }
+}

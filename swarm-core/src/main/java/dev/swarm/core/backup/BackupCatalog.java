@@ -1,0 +1,133 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Generations;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.BackupData;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupOperation.Phase;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupTarget;
+import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.VolumeBackup;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Looks up and stores the backup plan, the backups and the operations. */
+public final class BackupCatalog {
+  private BackupCatalog() {}
+
+  public static BackupPlan plan(Snapshot state) {
+    return find(state, BackupObject.PLAN_ID)
+        .map(BackupData::getPlan)
+        .orElse(BackupPlan.getDefaultInstance());
+  }
+
+  private static Optional<BackupData> find(Snapshot state, String id) {
+    return state.table(StoredKinds.BACKUPS).find(id).map(BackupObject::data);
+  }
+
+  public static Optional<BackupOperation> operation(Snapshot state, String id) {
+    return find(state, BackupObject.operationId(id)).map(BackupData::getOperation);
+  }
+
+  /** Returns the recent operations, newest first. */
+  static Stream<BackupOperation> operations(Snapshot state) {
+    return plan(state).getOperationIdsList().reversed().stream()
+        .flatMap(id -> operation(state, id).stream());
+  }
+
+  public static Optional<BackupOperation> running(Snapshot state) {
+    return operations(state).findFirst().filter(operation -> !hasEnded(operation));
+  }
+
+  static boolean hasEnded(BackupOperation operation) {
+    return operation.getPhase() == Phase.DONE || operation.getPhase() == Phase.FAILED;
+  }
+
+  /** Returns all backups, newest first. */
+  static List<StoredBackup> backups(Snapshot state) {
+    return state.table(StoredKinds.BACKUPS).stream()
+        .filter(object -> object.data().hasBackup())
+        .map(object -> object.data().getBackup())
+        .sorted(Comparator.comparingLong(StoredBackup::getIndex).reversed())
+        .toList();
+  }
+
+  public static Optional<StoredBackup> latest(Snapshot state) {
+    return backups(state).stream().filter(StoredBackup::hasState).findFirst();
+  }
+
+  /** Returns the snapshots of each volume name, newest first. */
+  static Map<String, List<VolumeBackup>> snapshots(Snapshot state) {
+    Set<String> seen = new HashSet<>();
+    return backups(state).stream()
+        .flatMap(backup -> backup.getVolumesList().stream())
+        .filter(volume -> volume.hasSnapshot() && seen.add(volume.getSnapshot().getId()))
+        .map(volume -> volume.toBuilder().clearError().build())
+        .collect(Collectors.groupingBy(VolumeBackup::getName, TreeMap::new, Collectors.toList()));
+  }
+
+  /** Returns a volume's newest snapshot that has its earlier data, if there is one. */
+  public static Optional<VolumeBackup> lastGood(Snapshot state, String name) {
+    return snapshots(state).getOrDefault(name, List.of()).stream()
+        .filter(volume -> !volume.getLacksEarlierData())
+        .findFirst();
+  }
+
+  /** Returns the newest snapshot of the copy that {@code volume} describes. */
+  static Optional<VolumeBackup> lastOf(
+      VolumeBackup volume, Map<String, List<VolumeBackup>> snapshots) {
+    return snapshots.getOrDefault(volume.getName(), List.of()).stream()
+        .filter(saved -> isSameCopy(saved, volume))
+        .findFirst();
+  }
+
+  /** A data ID follows a copy to other nodes, and tells it from an earlier volume of its name. */
+  static boolean isSameCopy(VolumeBackup one, VolumeBackup other) {
+    return one.getName().equals(other.getName())
+        && ((one.getDataId() != 0 && other.getDataId() != 0)
+            ? one.getDataId() == other.getDataId()
+            : one.getNodeId().equals(other.getNodeId()));
+  }
+
+  /** A restored swarm lacks the records of later snapshots, so it must use another tag. */
+  static String tag(Snapshot state, BackupTarget target) {
+    return target.getSeries() + "-" + Generations.of(state);
+  }
+
+  static Change put(BackupPlan.Builder plan) {
+    return put(BackupData.newBuilder().setPlan(plan));
+  }
+
+  static Change put(BackupOperation.Builder operation) {
+    return put(BackupData.newBuilder().setOperation(operation));
+  }
+
+  static Change put(StoredBackup.Builder backup) {
+    return put(BackupData.newBuilder().setBackup(backup));
+  }
+
+  private static Change put(BackupData.Builder data) {
+    return new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, data.build()));
+  }
+
+  static Change remove(StoredBackup backup) {
+    var object = new BackupObject(Meta.NONE, BackupData.newBuilder().setBackup(backup).build());
+    return new Change.Remove(StoredKinds.BACKUPS, object.id());
+  }
+
+  static Snapshot after(Snapshot state, List<Change> changes) {
+    return state.apply(state.index() + 1, state.at(), changes).snapshot();
+  }
+}

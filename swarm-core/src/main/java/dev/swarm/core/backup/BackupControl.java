@@ -1,0 +1,251 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.OrchestrationPause;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupOperation.Kind;
+import dev.swarm.v1.BackupOperation.Phase;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupStatus;
+import dev.swarm.v1.BackupTarget;
+import dev.swarm.v1.BackupWork;
+import dev.swarm.v1.ContinueRestoreRequest;
+import dev.swarm.v1.EnableBackupsRequest;
+import dev.swarm.v1.EnableBackupsResponse;
+import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.v1.VolumeBackup;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Handles the requests that start a backup operation.
+ *
+ * @param requestId equal for all attempts of a request; empty if its client does not retry
+ */
+public record BackupControl(String requestId) {
+  private static final int OPERATIONS_KEPT = 10;
+  private static final int REQUEST_ID_CHARS_MAX = 64;
+  private static final int RETRIES_MAX = 2;
+  private static final Duration RETRY_AFTER = Duration.ofHours(1);
+
+  /** Describes a new operation, and may change the plan. */
+  interface Starter {
+    void describe(
+        Snapshot draft,
+        Decision.Context context,
+        BackupOperation.Builder operation,
+        BackupPlan.Builder plan)
+        throws RejectedException;
+  }
+
+  /**
+   * Starts the first backup with new settings.
+   *
+   * @param fresh has the keys and the series for a new repository
+   */
+  public Decision<EnableBackupsResponse> enable(EnableBackupsRequest request, BackupTarget fresh) {
+    return start(
+        Kind.ENABLE,
+        (draft, context, operation, plan) -> {
+          Refuse.ifPresent(
+              OrchestrationPause.of(draft)
+                  .map(pause -> Refuse.precondition(pause.refusal("enable backups"))));
+          plan.setCandidate(BackupTargets.resolve(draft, request, fresh));
+        },
+        (state, operation) ->
+            EnableBackupsResponse.newBuilder()
+                .setOperation(BackupReport.shown(operation))
+                .setRecoveryFile(
+                    BackupTargets.recoveryFile(state, BackupSteps.target(state, operation)))
+                .build());
+  }
+
+  public Decision<BackupOperation> run(RunBackupRequest request) {
+    return start(
+        Kind.BACKUP,
+        (draft, context, operation, plan) -> {
+          Refuse.ifPresent(
+              OrchestrationPause.of(draft)
+                  .map(pause -> Refuse.precondition(pause.refusal("take a backup"))));
+          Map<String, List<VolumeBackup>> saved = BackupCatalog.snapshots(draft);
+          Refuse.ifPresent(
+              Checks.each(
+                  request.getForgetVolumesList(),
+                  name ->
+                      saved.containsKey(name)
+                          ? Checks.OK
+                          : Optional.of(VolumeRestores.noBackup(name))));
+          operation.getWorkBuilder().setRun(request);
+        });
+  }
+
+  public Decision<BackupOperation> restoreVolume(RestoreVolumeRequest request) {
+    return start(
+        Kind.RESTORE_VOLUME,
+        (draft, context, operation, plan) ->
+            new VolumeRestores(draft, context).plan(request, operation));
+  }
+
+  /** Answers with the restore that has just finished, if its client was interrupted. */
+  public Decision<BackupOperation> continueRestore(ContinueRestoreRequest request) {
+    Decision<BackupOperation> again =
+        start(
+            Kind.RESTORE_SWARM,
+            (draft, context, operation, plan) -> SwarmRecovery.plan(draft, request, operation));
+    return (draft, context) ->
+        SwarmRecovery.finished(draft)
+            .map(done -> Verdict.accept(List.of(), after -> BackupReport.shown(done)))
+            .orElseGet(() -> again.decide(draft, context));
+  }
+
+  /** Returns when the next backup starts by itself. */
+  public static Optional<Instant> due(Snapshot state) {
+    BackupPlan plan = BackupCatalog.plan(state);
+    if (!plan.getEnabled() || state.holdsStill()) {
+      return Optional.empty();
+    }
+    Instant last = Durations.toJava(plan.getAttemptedAt());
+    Instant scheduled = BackupTargets.next(plan.getTarget().getSettings(), last);
+    Instant retry = last.plus(RETRY_AFTER);
+    boolean retries = plan.getFailures() > 0 && plan.getFailures() <= RETRIES_MAX;
+    return Optional.of(retries && retry.isBefore(scheduled) ? retry : scheduled);
+  }
+
+  public static Decision<BackupOperation> runIfDue() {
+    return (draft, context) ->
+        due(draft).filter(at -> !at.isAfter(context.now())).isPresent()
+            ? new BackupControl("")
+                .run(RunBackupRequest.getDefaultInstance())
+                .decide(draft, context)
+            : Verdict.reject(Rejection.stale());
+  }
+
+  public static Decision<BackupStatus> disable() {
+    return (draft, context) -> {
+      Optional<BackupOperation> running = BackupCatalog.running(draft);
+      if (SwarmRecovery.isUnfinished(draft)
+          || running.filter(one -> one.getPhase() == Phase.INSTALLING).isPresent()) {
+        return Verdict.reject(
+            Refuse.precondition("cannot disable backups during a restore: finish it first"));
+      }
+      List<Change> changes = new ArrayList<>();
+      running.ifPresent(
+          one ->
+              changes.addAll(
+                  BackupSteps.end(
+                      draft,
+                      one.toBuilder(),
+                      Phase.FAILED,
+                      "backups were disabled",
+                      context.now())));
+      BackupPlan old = BackupCatalog.plan(draft);
+      BackupPlan.Builder plan =
+          old.toBuilder().clearEnabled().clearCandidate().clearFailure().clearFailures();
+      plan.setTarget(
+          BackupSteps.withoutSettings(old.getTarget()).toBuilder().clearPassword().clearStateKey());
+      if (!draft.table(StoredKinds.BACKUPS).isEmpty()) {
+        changes.add(BackupCatalog.put(plan));
+      }
+      return Verdict.accept(changes, after -> BackupReport.status(after, ""));
+    };
+  }
+
+  private Decision<BackupOperation> start(Kind kind, Starter starter) {
+    return start(kind, starter, (state, operation) -> BackupReport.shown(operation));
+  }
+
+  private <R> Decision<R> start(
+      Kind kind, Starter starter, BiFunction<Snapshot, BackupOperation, R> reply) {
+    return (draft, context) -> {
+      Optional<BackupOperation> repeated =
+          BackupCatalog.operations(draft)
+              .filter(
+                  one ->
+                      !requestId.isEmpty()
+                          && one.getKind() == kind
+                          && one.getWork().getRequestId().equals(requestId))
+              .findFirst();
+      if (repeated.isPresent()) {
+        return Verdict.accept(List.of(), after -> reply.apply(draft, repeated.get()));
+      }
+      BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
+      BackupOperation.Builder operation =
+          BackupOperation.newBuilder()
+              .setId(context.ids().next())
+              .setKind(kind)
+              .setStartedAt(Durations.toWire(context.now()))
+              .setWork(BackupWork.newBuilder().setRequestId(requestId));
+      try {
+        Refuse.ifPresent(
+            Checks.range(
+                requestId.length(), 0, REQUEST_ID_CHARS_MAX, "the length of the request ID"));
+        Refuse.ifPresent(obstacle(draft, kind).map(Refuse::precondition));
+        starter.describe(draft, context, operation, plan);
+      } catch (RejectedException e) {
+        return Verdict.reject(e.rejection());
+      }
+      List<Change> changes = new ArrayList<>();
+      BackupCatalog.running(draft)
+          .ifPresent(
+              one ->
+                  changes.addAll(
+                      BackupSteps.end(
+                          draft,
+                          one.toBuilder(),
+                          Phase.FAILED,
+                          "a restore has replaced this operation",
+                          context.now())));
+      List<String> ids = new ArrayList<>(plan.getOperationIdsList());
+      if (ids.size() >= OPERATIONS_KEPT) {
+        changes.add(
+            new Change.Remove(StoredKinds.BACKUPS, BackupObject.operationId(ids.removeFirst())));
+      }
+      changes.add(
+          BackupCatalog.put(
+              plan.clearOperationIds().addAllOperationIds(ids).addOperationIds(operation.getId())));
+      changes.add(BackupCatalog.put(operation));
+      R answer = reply.apply(BackupCatalog.after(draft, changes), operation.build());
+      return Verdict.accept(changes, after -> answer);
+    };
+  }
+
+  private static Optional<String> obstacle(Snapshot draft, Kind kind) {
+    if (draft.featureLevel() < FeatureLevel.BACKUPS) {
+      return Optional.of(
+          "backups in a repository need feature level %d, but the swarm is at level %d: upgrade all managers"
+              .formatted(FeatureLevel.BACKUPS, draft.featureLevel()));
+    }
+    if (SwarmRecovery.isUnfinished(draft) != (kind == Kind.RESTORE_SWARM)) {
+      return Optional.of(
+          kind == Kind.RESTORE_SWARM
+              ? "the swarm is not being restored from a repository"
+              : "the swarm is being restored: repeat 'swarm restore --from' first");
+    }
+    if (kind != Kind.ENABLE && !BackupCatalog.plan(draft).getEnabled()) {
+      return Optional.of("backups are not enabled: run 'swarm backup enable' first");
+    }
+    return BackupCatalog.running(draft)
+        .filter(
+            one ->
+                kind != Kind.RESTORE_SWARM
+                    && !(kind == Kind.RESTORE_VOLUME && one.getKind() == Kind.BACKUP))
+        .map(one -> "a backup or a restore is running: wait for it to end; see 'swarm backup ls'");
+  }
+}

@@ -1,0 +1,110 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupStatus;
+import dev.swarm.v1.BackupSummary;
+import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeBackup.Mode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Describes backups for clients, without credentials or keys. */
+public final class BackupReport {
+  private BackupReport() {}
+
+  public static BackupOperation shown(BackupOperation operation) {
+    return operation.toBuilder().clearWork().build();
+  }
+
+  /** If {@code volume} is not empty, lists all its backups instead of each volume's last one. */
+  public static BackupStatus status(Snapshot state, String volume) {
+    BackupStatus.Builder status = BackupStatus.newBuilder();
+    BackupCatalog.operations(state)
+        .findFirst()
+        .map(BackupReport::shown)
+        .ifPresent(status::setOperation);
+    BackupPlan plan = BackupCatalog.plan(state);
+    if (!plan.getEnabled()) {
+      return status.build();
+    }
+    status.setSettings(plan.getTarget().getSettings().toBuilder().clearCredentials());
+    BackupControl.due(state).map(Durations::toWire).ifPresent(status::setNextAt);
+    BackupCatalog.backups(state).stream()
+        .filter(StoredBackup::hasState)
+        .map(BackupReport::summary)
+        .forEach(status::addBackups);
+    Map<String, List<VolumeBackup>> snapshots = BackupCatalog.snapshots(state);
+    return status
+        .addAllVolumes(
+            volume.isEmpty()
+                ? lastOfEach(state, snapshots)
+                : snapshots.getOrDefault(volume, List.of()))
+        .addAllNotCovered(BackupCoverage.gaps(state))
+        .build();
+  }
+
+  /** Returns the existing volumes that the last backup failed to save. */
+  public static List<VolumeBackup> failures(Snapshot state) {
+    return BackupCatalog.latest(state).stream()
+        .flatMap(latest -> latest.getVolumesList().stream())
+        .filter(volume -> !volume.getError().isEmpty())
+        .filter(
+            volume ->
+                Volumes.find(state, volume.getName(), new NodeId(volume.getNodeId())).isPresent())
+        .toList();
+  }
+
+  private static List<VolumeBackup> lastOfEach(
+      Snapshot state, Map<String, List<VolumeBackup>> snapshots) {
+    Map<String, List<VolumeBackup>> attempts =
+        BackupCatalog.latest(state).stream()
+            .flatMap(latest -> latest.getVolumesList().stream())
+            .collect(Collectors.groupingBy(VolumeBackup::getName));
+    List<VolumeBackup> volumes = new ArrayList<>();
+    for (NodeVolume copy : BackupCoverage.covered(state)) {
+      VolumeBackup now = BackupCoverage.describe(state, copy);
+      VolumeBackup last =
+          BackupCatalog.lastOf(now, attempts)
+              .or(() -> BackupCatalog.lastOf(now, snapshots))
+              .orElse(now);
+      if (last.getMode() != Mode.OFF) {
+        volumes.add(
+            last.toBuilder().setNodeId(now.getNodeId()).setNodeName(now.getNodeName()).build());
+      }
+    }
+    snapshots.forEach(
+        (name, saved) -> {
+          if (Volumes.named(state, name).isEmpty()) {
+            volumes.add(saved.getFirst().toBuilder().clearNodeId().clearNodeName().build());
+          }
+        });
+    return volumes;
+  }
+
+  static BackupSummary summary(StoredBackup backup) {
+    List<VolumeBackup> volumes =
+        backup.getVolumesList().stream().filter(volume -> volume.getMode() != Mode.OFF).toList();
+    List<ResticSnapshot> snapshots =
+        Stream.concat(Stream.of(backup.getState()), volumes.stream().map(VolumeBackup::getSnapshot))
+            .toList();
+    return BackupSummary.newBuilder()
+        .setTakenAt(backup.getTakenAt())
+        .setVolumes(volumes.size())
+        .setFailedVolumes(
+            (int) volumes.stream().filter(volume -> !volume.getError().isEmpty()).count())
+        .setSizeBytes(snapshots.stream().mapToLong(ResticSnapshot::getSizeBytes).sum())
+        .setAddedBytes(snapshots.stream().mapToLong(ResticSnapshot::getAddedBytes).sum())
+        .build();
+  }
+}

@@ -1,0 +1,156 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupSettings;
+import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.VolumeBackup;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Decides which backups expire. An expired backup keeps each snapshot that is its volume's last
+ * good one.
+ *
+ * @param listed the repository's snapshots of this swarm, and whether each has its present tag
+ */
+record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
+  /** A backup that is taken just after a mistake must not displace that day's earlier ones. */
+  private static final Duration RECENT = Duration.ofDays(1);
+
+  private static final int RECENT_MAX = 24;
+
+  List<Change> apply(List<String> forgotten, Instant now) {
+    BackupPlan.Builder plan = BackupCatalog.plan(state).toBuilder();
+    List<StoredBackup> stored = BackupCatalog.backups(state);
+    String tag = BackupCatalog.tag(state, plan.getTarget());
+    // The swarm from before a restore may have expired some of its backups since.
+    long missing =
+        stored.stream()
+            .filter(backup -> backup.getTag().equals(tag))
+            .flatMap(BackupRetention::snapshots)
+            .filter(id -> !listed.containsKey(id))
+            .distinct()
+            .count();
+    List<StoredBackup> present = stored.stream().map(this::withoutMissing).toList();
+    Set<String> kept =
+        kept(
+            present.stream().filter(StoredBackup::hasState).toList(),
+            plan.getTarget().getSettings(),
+            now);
+    Map<String, List<VolumeBackup>> newer = new HashMap<>();
+    Set<String> unused = new TreeSet<>(plan.getExpiredSnapshotsList());
+    listed.forEach(
+        (id, own) -> {
+          if (own) {
+            unused.add(id);
+          }
+        });
+    stored.stream().flatMap(BackupRetention::snapshots).forEach(unused::add);
+    List<Change> changes = new ArrayList<>();
+    for (int i = 0; i < stored.size(); i++) {
+      StoredBackup.Builder backup = present.get(i).toBuilder();
+      if (missing == 0 && !kept.contains(backup.getId())) {
+        List<VolumeBackup> last =
+            backup.getVolumesList().stream()
+                .filter(
+                    volume -> !forgotten.contains(volume.getName()) && isLastGood(volume, newer))
+                .toList();
+        backup.clearState().clearVolumes().addAllVolumes(last);
+      }
+      backup.getVolumesList().stream()
+          .filter(VolumeBackup::hasSnapshot)
+          .forEach(
+              volume ->
+                  newer.computeIfAbsent(volume.getName(), name -> new ArrayList<>()).add(volume));
+      snapshots(backup.build()).forEach(unused::remove);
+      if (!backup.hasState() && backup.getVolumesCount() == 0) {
+        changes.add(BackupCatalog.remove(stored.get(i)));
+      } else if (!backup.build().equals(stored.get(i))) {
+        changes.add(BackupCatalog.put(backup));
+      }
+    }
+    if (missing > 0) {
+      plan.setDamage("%d of its snapshots were deleted".formatted(missing));
+    }
+    unused.retainAll(listed.keySet());
+    changes.add(BackupCatalog.put(plan.clearExpiredSnapshots().addAllExpiredSnapshots(unused)));
+    return changes;
+  }
+
+  private static boolean isLastGood(VolumeBackup volume, Map<String, List<VolumeBackup>> newer) {
+    return volume.hasSnapshot()
+        && newer.getOrDefault(volume.getName(), List.of()).stream()
+            .filter(other -> BackupCatalog.isSameCopy(other, volume))
+            .allMatch(other -> other.getLacksEarlierData() && !volume.getLacksEarlierData());
+  }
+
+  private static Stream<String> snapshots(StoredBackup backup) {
+    return Stream.concat(
+            Stream.of(backup.getState()),
+            backup.getVolumesList().stream().map(VolumeBackup::getSnapshot))
+        .map(ResticSnapshot::getId)
+        .filter(id -> !id.isEmpty());
+  }
+
+  private StoredBackup withoutMissing(StoredBackup backup) {
+    StoredBackup.Builder present = backup.toBuilder();
+    if (!listed.containsKey(backup.getState().getId())) {
+      present.clearState();
+    }
+    for (VolumeBackup.Builder volume : present.getVolumesBuilderList()) {
+      if (volume.hasSnapshot() && !listed.containsKey(volume.getSnapshot().getId())) {
+        volume
+            .clearSnapshot()
+            .clearTakenAt()
+            .setError("its snapshot is no longer in the repository");
+      }
+    }
+    return present.build();
+  }
+
+  /**
+   * Counts only the days, weeks and months that have a backup, so that none expires by age alone.
+   */
+  private static Set<String> kept(
+      List<StoredBackup> newestFirst, BackupSettings settings, Instant now) {
+    Set<String> kept = new HashSet<>();
+    ZoneId zone = ZoneId.of(settings.getTimeZone());
+    BiConsumer<Integer, UnaryOperator<LocalDate>> newestOfEach =
+        (count, period) -> {
+          Set<LocalDate> periods = new HashSet<>();
+          newestFirst.stream()
+              .filter(
+                  backup ->
+                      periods.add(
+                          period.apply(
+                              LocalDate.ofInstant(Durations.toJava(backup.getTakenAt()), zone))))
+              .limit(count)
+              .forEach(backup -> kept.add(backup.getId()));
+        };
+    newestOfEach.accept(Math.max(1, settings.getKeepDaily()), day -> day);
+    newestOfEach.accept(settings.getKeepWeekly(), day -> day.with(DayOfWeek.MONDAY));
+    newestOfEach.accept(settings.getKeepMonthly(), day -> day.withDayOfMonth(1));
+    newestFirst.stream()
+        .limit(RECENT_MAX)
+        .filter(backup -> Durations.toJava(backup.getTakenAt()).plus(RECENT).isAfter(now))
+        .forEach(backup -> kept.add(backup.getId()));
+    return kept;
+  }
+}

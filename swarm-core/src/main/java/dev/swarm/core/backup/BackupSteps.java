@@ -1,0 +1,378 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Generations;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.wire.Excerpt;
+import dev.swarm.v1.BackupJob;
+import dev.swarm.v1.BackupJobStatus;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupOperation.Kind;
+import dev.swarm.v1.BackupOperation.Phase;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupSettings;
+import dev.swarm.v1.BackupTarget;
+import dev.swarm.v1.BackupWork;
+import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.VolumeBackup;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The steps that the leader records for an operation. A step is rejected unless the operation is
+ * still in the phase in which the leader found it.
+ */
+public record BackupSteps(String id, Phase phase) {
+  private static final int NOTES_MAX = 100;
+  private static final int MESSAGE_BYTES_MAX = 2000;
+
+  /** Each run verifies about this much data, but at least a thirtieth. */
+  private static final long VERIFIED_BYTES = 1L << 30;
+
+  private static final int PARTS_MAX = 30;
+
+  /** Returns a step's other changes. It may change the operation, which is stored afterwards. */
+  interface Step {
+    List<Change> take(Snapshot draft, Decision.Context context, BackupOperation.Builder operation);
+  }
+
+  public static BackupSteps of(BackupOperation operation) {
+    return new BackupSteps(operation.getId(), operation.getPhase());
+  }
+
+  public Optional<BackupOperation> current(Snapshot state) {
+    return BackupCatalog.operation(state, id).filter(one -> one.getPhase() == phase);
+  }
+
+  /** Whether the operation came with a backup file, so that nothing of its work is certain. */
+  public boolean predatesRestore(Snapshot state) {
+    return state
+        .table(StoredKinds.BACKUPS)
+        .find(BackupObject.operationId(id))
+        .filter(object -> object.meta().version() < Generations.restoredAt(state))
+        .isPresent();
+  }
+
+  public static BackupTarget target(Snapshot state, BackupOperation operation) {
+    BackupPlan plan = BackupCatalog.plan(state);
+    return operation.getKind() == Kind.ENABLE && plan.hasCandidate()
+        ? plan.getCandidate()
+        : plan.getTarget();
+  }
+
+  /** Returns the fields that all jobs of an operation share. */
+  public static BackupJob job(Snapshot state, BackupOperation operation) {
+    BackupTarget target = target(state, operation);
+    return BackupJob.newBuilder()
+        .setOperationId(operation.getId())
+        .setRepository(BackupTargets.repository(state, target))
+        .setTag(BackupCatalog.tag(state, target))
+        .setPauseLimit(target.getSettings().getPauseLimit())
+        .build();
+  }
+
+  Decision<Snapshot> step(Step step) {
+    return (draft, context) -> {
+      BackupOperation.Builder operation =
+          current(draft).map(BackupOperation::toBuilder).orElse(null);
+      if (operation == null) {
+        return Verdict.reject(Refuse.precondition("the operation has ended"));
+      }
+      List<Change> changes = new ArrayList<>(step.take(draft, context, operation));
+      changes.add(BackupCatalog.put(operation));
+      return Verdict.accept(changes, after -> after);
+    };
+  }
+
+  public Decision<Snapshot> advance(Phase next) {
+    return step(
+        (draft, context, operation) -> {
+          operation.setPhase(next);
+          return List.of();
+        });
+  }
+
+  /** Gives each failed volume its last snapshot. A first backup must not have such a volume. */
+  public Decision<Snapshot> volumesSaved(List<VolumeBackup> results) {
+    return step(
+        (draft, context, operation) -> {
+          List<String> failures =
+              results.stream()
+                  .filter(volume -> !volume.getError().isEmpty())
+                  .map(
+                      volume ->
+                          "cannot back up volume %s on node %s: %s"
+                              .formatted(volume.getName(), volume.getNodeName(), volume.getError()))
+                  .toList();
+          String gaps = summary(failures);
+          if (operation.getKind() == Kind.ENABLE && !failures.isEmpty()) {
+            return failure(draft, operation, gaps, context.now());
+          }
+          Map<String, List<VolumeBackup>> older = BackupCatalog.snapshots(draft);
+          BackupWork.Builder work =
+              operation.setPhase(Phase.SAVING_STATE).getWorkBuilder().setGaps(gaps);
+          for (VolumeBackup volume : results) {
+            work.addSaved(
+                BackupCatalog.lastOf(volume, older)
+                    .filter(last -> !volume.getError().isEmpty())
+                    .map(
+                        last ->
+                            volume.toBuilder()
+                                .setSnapshot(last.getSnapshot().toBuilder().clearAddedBytes())
+                                .setTakenAt(last.getTakenAt())
+                                .setLacksEarlierData(last.getLacksEarlierData())
+                                .build())
+                    .orElse(volume));
+          }
+          return List.of();
+        });
+  }
+
+  /** Shortens a list of failures to its first ones. */
+  public static String summary(List<String> failures) {
+    int shown = Math.min(failures.size(), 3);
+    return String.join("; ", failures.subList(0, shown))
+        + (shown < failures.size() ? "; and %d more".formatted(failures.size() - shown) : "");
+  }
+
+  /** Returns the state to save: the one in which this backup is recorded, and has ended. */
+  public Snapshot stateToSave(Snapshot state, Instant at) {
+    BackupOperation.Builder operation = current(state).orElseThrow().toBuilder();
+    List<Change> changes =
+        new ArrayList<>(recorded(state, operation, at, ResticSnapshot.getDefaultInstance()));
+    changes.addAll(end(state, operation, Phase.DONE, "", at));
+    return BackupCatalog.after(state, changes);
+  }
+
+  /** Returns why a backup must not count, if the repository lacks one of its new snapshots. */
+  public static Optional<String> unlisted(
+      BackupOperation operation, ResticSnapshot state, Set<String> listed) {
+    return Stream.concat(
+            Stream.of(state),
+            operation.getWork().getSavedList().stream()
+                .filter(volume -> volume.hasSnapshot() && volume.getError().isEmpty())
+                .map(VolumeBackup::getSnapshot))
+        .filter(snapshot -> !listed.contains(snapshot.getId()))
+        .findFirst()
+        .map(snapshot -> "the repository does not list the new snapshot " + snapshot.getId());
+  }
+
+  /**
+   * Records the backup.
+   *
+   * @param lostImages the pushed images that no manager has
+   */
+  public Decision<Snapshot> stateSaved(Instant at, ResticSnapshot saved, List<String> lostImages) {
+    return step(
+        (draft, context, operation) -> {
+          List<Change> changes = new ArrayList<>(recorded(draft, operation, at, saved));
+          lostImages.forEach(
+              image ->
+                  note(
+                      operation,
+                      "The backup lacks image %s, which no reachable manager has."
+                          .formatted(image)));
+          if (operation.getKind() == Kind.ENABLE) {
+            return concat(
+                changes,
+                end(
+                    draft,
+                    operation,
+                    Phase.DONE,
+                    "Backups are enabled: the first backup and its trial restore succeeded.",
+                    context.now()));
+          }
+          BackupWork.Builder work =
+              operation.setPhase(Phase.VERIFYING).getWorkBuilder().clearSaved();
+          if (!lostImages.isEmpty() && work.getGaps().isEmpty()) {
+            work.setGaps("it lacks a pushed image");
+          }
+          return changes;
+        });
+  }
+
+  private static List<Change> recorded(
+      Snapshot draft, BackupOperation.Builder operation, Instant at, ResticSnapshot saved) {
+    BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
+    BackupTarget target = target(draft, operation.build());
+    List<Change> changes = new ArrayList<>();
+    if (operation.getKind() == Kind.ENABLE) {
+      if (!BackupTargets.isFor(plan.getTarget(), target.getSettings())) {
+        BackupCatalog.backups(draft).forEach(old -> changes.add(BackupCatalog.remove(old)));
+        plan.clearDamage().clearExpiredSnapshots();
+      }
+      plan.setEnabled(true).setTarget(target).clearCandidate().clearFailures();
+    }
+    changes.add(BackupCatalog.put(plan.clearFailure().setAttemptedAt(Durations.toWire(at))));
+    changes.add(
+        BackupCatalog.put(
+            StoredBackup.newBuilder()
+                .setId(operation.getId())
+                .setIndex(draft.index())
+                .setTakenAt(Durations.toWire(at))
+                .setState(saved)
+                .setTag(BackupCatalog.tag(draft, target))
+                .addAllVolumes(operation.getWork().getSavedList())));
+    return changes;
+  }
+
+  /** Returns the part of the data to verify, such as "2/7". Only all data can disprove damage. */
+  public static String partToVerify(Snapshot state, BackupOperation operation) {
+    BackupPlan plan = BackupCatalog.plan(state);
+    long bytes =
+        BackupCatalog.latest(state)
+            .map(latest -> BackupReport.summary(latest).getSizeBytes())
+            .orElse(0L);
+    int parts =
+        operation.getWork().getRun().getVerifyAll() || !plan.getDamage().isEmpty()
+            ? 1
+            : Math.clamp(bytes / VERIFIED_BYTES, 1, PARTS_MAX);
+    return (Math.floorMod(plan.getVerifications(), parts) + 1) + "/" + parts;
+  }
+
+  /** No backup expires while the repository is damaged. */
+  public Decision<Snapshot> verified(BackupJobStatus result) {
+    return step(
+        (draft, context, operation) -> {
+          BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
+          if (!result.getLocked()) {
+            plan.setDamage(result.getDamage()).setVerifications(plan.getVerifications() + 1);
+          }
+          if (result.getLocked() || !result.getDamage().isEmpty()) {
+            return finish(draft, operation, plan, result.getLocked(), context.now());
+          }
+          operation.setPhase(Phase.EXPIRING);
+          return List.of(BackupCatalog.put(plan));
+        });
+  }
+
+  /**
+   * Applies the retention, and stores the snapshots to forget in the plan.
+   *
+   * @param listed as in {@link BackupJobStatus}
+   */
+  public Decision<Snapshot> expire(Map<String, Boolean> listed) {
+    return step(
+        (draft, context, operation) ->
+            new BackupRetention(draft, listed)
+                .apply(operation.getWork().getRun().getForgetVolumesList(), context.now()));
+  }
+
+  public Decision<Snapshot> expired(boolean locked) {
+    return step(
+        (draft, context, operation) -> {
+          BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
+          return finish(
+              draft,
+              operation,
+              locked ? plan : plan.clearExpiredSnapshots(),
+              locked,
+              context.now());
+        });
+  }
+
+  private static List<Change> finish(
+      Snapshot draft,
+      BackupOperation.Builder operation,
+      BackupPlan.Builder plan,
+      boolean locked,
+      Instant now) {
+    if (locked) {
+      note(
+          operation,
+          "Another restic process has locked the repository, so the next backup verifies it and"
+              + " removes old backups.");
+    }
+    String gaps = operation.getWork().getGaps();
+    String flaw =
+        !plan.getDamage().isEmpty()
+            ? "the repository is damaged: " + plan.getDamage()
+            : gaps.isEmpty() ? "" : "the backup is incomplete: " + gaps;
+    plan.setAttemptedAt(Durations.toWire(now))
+        .setFailures(flaw.isEmpty() ? 0 : plan.getFailures() + 1);
+    return concat(
+        List.of(BackupCatalog.put(plan)),
+        flaw.isEmpty()
+            ? end(draft, operation, Phase.DONE, "The backup is complete.", now)
+            : end(draft, operation, Phase.FAILED, flaw, now));
+  }
+
+  public Decision<Snapshot> fail(String why) {
+    return step((draft, context, operation) -> failure(draft, operation, why, context.now()));
+  }
+
+  static List<Change> failure(
+      Snapshot draft, BackupOperation.Builder operation, String cause, Instant now) {
+    String why = Excerpt.of(cause, MESSAGE_BYTES_MAX);
+    BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
+    String message =
+        switch (operation.getKind()) {
+          case BACKUP -> {
+            plan.setAttemptedAt(Durations.toWire(now)).setFailures(plan.getFailures() + 1);
+            boolean saved =
+                operation.getPhase() == Phase.VERIFYING || operation.getPhase() == Phase.EXPIRING;
+            yield plan.setFailure(
+                    (saved
+                            ? "the backup was saved, but the repository's upkeep failed: "
+                            : "the backup failed: ")
+                        + why)
+                .getFailure();
+          }
+          case ENABLE -> {
+            plan.setCandidate(withoutSettings(plan.getCandidate()));
+            yield "the backup settings are unchanged: " + why;
+          }
+          case RESTORE_VOLUME, UNRECOGNIZED -> "the restore failed: " + why;
+          case RESTORE_SWARM ->
+              "the restore is unfinished, and orchestration is still paused: " + why;
+        };
+    return concat(
+        List.of(BackupCatalog.put(plan)), end(draft, operation, Phase.FAILED, message, now));
+  }
+
+  static BackupTarget withoutSettings(BackupTarget target) {
+    return target.toBuilder()
+        .setSettings(
+            BackupSettings.newBuilder().setRepository(target.getSettings().getRepository()))
+        .build();
+  }
+
+  /** Ends an operation, and lets the tasks start that it has stopped. */
+  static List<Change> end(
+      Snapshot draft,
+      BackupOperation.Builder operation,
+      Phase outcome,
+      String message,
+      Instant now) {
+    operation
+        .setPhase(outcome)
+        .setMessage(message)
+        .setEndedAt(Durations.toWire(now))
+        .getWorkBuilder()
+        .clearSaved();
+    return concat(
+        VolumeRestores.release(draft, operation.getId()), List.of(BackupCatalog.put(operation)));
+  }
+
+  static void note(BackupOperation.Builder operation, String note) {
+    if (operation.getNotesCount() < NOTES_MAX && !operation.getNotesList().contains(note)) {
+      operation.addNotes(Excerpt.of(note, MESSAGE_BYTES_MAX));
+    }
+  }
+
+  static List<Change> concat(List<Change> first, List<Change> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+}

@@ -1,0 +1,231 @@
+package dev.swarm.core.backup;
+
+import com.google.protobuf.TextFormat;
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.model.Cluster;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.Cron;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.BackupCredentials;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupRepository;
+import dev.swarm.v1.BackupSettings;
+import dev.swarm.v1.BackupTarget;
+import dev.swarm.v1.EnableBackupsRequest;
+import dev.swarm.v1.RecoveryKeys;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Completes and checks backup settings, and reads and writes recovery files. */
+public final class BackupTargets {
+  private static final BackupSettings DEFAULTS =
+      BackupSettings.newBuilder()
+          .setSchedule("30 3 * * *")
+          .setTimeZone("UTC")
+          .setKeepDaily(7)
+          .setKeepWeekly(4)
+          .setKeepMonthly(6)
+          .setPauseLimit(Durations.toWire(Duration.ofSeconds(30)))
+          .setImage("restic/restic:0.18.1")
+          .build();
+
+  /** The size limit of a recovery file, and twice that of the settings. */
+  public static final int FILE_BYTES_MAX = 64 << 10;
+
+  private static final int KEPT_MAX = 120;
+  private static final int PAUSE_SECONDS_MAX = 3600;
+
+  // Neither a user nor a host may start with a dash, because restic passes both to ssh.
+  private static final String HOST = "(?:\\w[\\w.-]*|\\[[\\p{XDigit}:.]+])";
+  private static final String USER = "\\w[\\w.-]*@";
+  private static final String PATH = "[\\w./+=-]+";
+  private static final Pattern REPOSITORY =
+      Pattern.compile(
+          "s3:(?:https?://)?%1$s(?::\\d{1,5})?/%3$s|sftp://%2$s%1$s(?::\\d{1,5})?/%3$s|sftp:%2$s\\w[\\w.-]*:%3$s"
+              .formatted(HOST, USER, PATH));
+
+  private static final String HEADER =
+      """
+      # Swarm recovery file. To restore the swarm, run: swarm restore --from FILE
+      # It gives full control of the swarm and its data. Keep it secret, and outside the swarm.
+      """;
+
+  private BackupTargets() {}
+
+  /**
+   * Returns the target that a request asks for. What the request omits comes from the same
+   * repository's earlier targets, then from its recovery file, and last from the defaults.
+   *
+   * @param fresh has the keys and the series for a new repository
+   */
+  static BackupTarget resolve(Snapshot state, EnableBackupsRequest request, BackupTarget fresh)
+      throws RejectedException {
+    BackupSettings given = request.getSettings();
+    BackupTarget.Builder target = fresh.toBuilder().setSettings(DEFAULTS);
+    BackupPlan plan = BackupCatalog.plan(state);
+    // A failed attempt leaves only its keys.
+    if (isFor(plan.getCandidate(), given)) {
+      target.mergeFrom(plan.getCandidate().toBuilder().clearSettings().build());
+    }
+    if (!request.getRecoveryFile().isEmpty()) {
+      RecoveryKeys keys = parse(request.getRecoveryFile());
+      if (!keys.getRepository().getUrl().equals(given.getRepository())
+          || !keys.getRepository().getSwarmId().equals(swarmId(state))) {
+        throw new RejectedException(
+            Refuse.invalid(
+                "the recovery file belongs to another repository or swarm: keep it, and name a new"
+                    + " file"));
+      }
+      target.mergeFrom(of(keys));
+    }
+    if (isFor(plan.getTarget(), given)) {
+      target.mergeFrom(plan.getTarget());
+    }
+    target.getSettingsBuilder().mergeFrom(given);
+    if (given.hasPauseLimit()) {
+      target.getSettingsBuilder().setPauseLimit(given.getPauseLimit());
+    }
+    Refuse.ifPresent(check(target.getSettings()));
+    return target.build();
+  }
+
+  static boolean isFor(BackupTarget target, BackupSettings settings) {
+    return target.getSettings().getRepository().equals(settings.getRepository());
+  }
+
+  /** Returns the part of a target that its recovery file has. */
+  static BackupTarget of(RecoveryKeys keys) {
+    BackupRepository repository = keys.getRepository();
+    return BackupTarget.newBuilder()
+        .setSettings(
+            BackupSettings.newBuilder()
+                .setRepository(repository.getUrl())
+                .setCredentials(repository.getCredentials())
+                .setImage(repository.getImage()))
+        .setPassword(repository.getPassword())
+        .setStateKey(keys.getStateKey())
+        .build();
+  }
+
+  private static Optional<Rejection> check(BackupSettings settings) {
+    return Checks.size(settings, FILE_BYTES_MAX / 2, "backup settings")
+        .or(() -> checkRepository(settings.getRepository(), settings.getCredentials()))
+        .or(
+            () ->
+                ImageReference.flaw(settings.getImage())
+                    .map(why -> Refuse.invalid("invalid restic image: " + why)))
+        .or(() -> checkSchedule(settings))
+        .or(
+            () ->
+                Checks.each(
+                    List.of(
+                        settings.getKeepDaily(),
+                        settings.getKeepWeekly(),
+                        settings.getKeepMonthly()),
+                    count -> Checks.range(count, 0, KEPT_MAX, "each number of backups to keep")))
+        .or(
+            () ->
+                Checks.range(
+                    settings.getPauseLimit().getSeconds(),
+                    1,
+                    PAUSE_SECONDS_MAX,
+                    "the pause limit in seconds"));
+  }
+
+  /** Without S3 keys, restic would ask a cloud's metadata service for some. */
+  private static Optional<Rejection> checkRepository(String url, BackupCredentials credentials) {
+    if (!REPOSITORY.matcher(url).matches()) {
+      return Optional.of(
+          Refuse.invalid(
+              "the repository must be like s3:https://HOST/BUCKET, sftp:USER@HOST:PATH or"
+                  + " sftp://USER@HOST:PORT/PATH, without a password"));
+    }
+    return url.startsWith("s3:")
+        ? Checks.refuseIf(
+            credentials.getS3AccessKeyId().isBlank()
+                || credentials.getS3SecretAccessKey().isBlank(),
+            "an S3 repository needs an access key and its secret: set AWS_ACCESS_KEY_ID and"
+                + " AWS_SECRET_ACCESS_KEY")
+        : Checks.refuseIf(
+            !credentials.getSshKey().contains("PRIVATE KEY")
+                || credentials.getSshKnownHosts().isBlank(),
+            "an SFTP repository needs a private SSH key and the server's host key: use --ssh-key"
+                + " and --known-hosts");
+  }
+
+  private static Optional<Rejection> checkSchedule(BackupSettings settings) {
+    try {
+      var unused = next(settings, Instant.EPOCH);
+      return Checks.OK;
+    } catch (DateTimeException e) {
+      return Optional.of(Refuse.invalid("the time zone must be like UTC or Europe/Berlin"));
+    } catch (IllegalArgumentException e) {
+      return Optional.of(Refuse.invalid("the schedule must be " + e.getMessage()));
+    }
+  }
+
+  /** Returns the first scheduled time after {@code after}. */
+  public static Instant next(BackupSettings settings, Instant after) {
+    return Cron.parse(settings.getSchedule()).next(after, ZoneId.of(settings.getTimeZone()));
+  }
+
+  /** Returns what a node needs, which is not the state's key. */
+  static BackupRepository repository(Snapshot state, BackupTarget target) {
+    return BackupRepository.newBuilder()
+        .setUrl(target.getSettings().getRepository())
+        .setCredentials(target.getSettings().getCredentials())
+        .setPassword(target.getPassword())
+        .setImage(target.getSettings().getImage())
+        .setSwarmId(swarmId(state))
+        .build();
+  }
+
+  static String swarmId(Snapshot state) {
+    return state.cluster().map(Cluster::id).orElse("");
+  }
+
+  static String recoveryFile(Snapshot state, BackupTarget target) {
+    return HEADER
+        + TextFormat.printer()
+            .printToString(
+                RecoveryKeys.newBuilder()
+                    .setRepository(repository(state, target))
+                    .setStateKey(target.getStateKey()));
+  }
+
+  /** Reads a recovery file. No error quotes the file. */
+  public static RecoveryKeys parse(String text) throws RejectedException {
+    RecoveryKeys.Builder keys = RecoveryKeys.newBuilder();
+    try {
+      if (text.length() <= FILE_BYTES_MAX) {
+        TextFormat.merge(text.replace("\uFEFF", ""), keys);
+      }
+    } catch (TextFormat.ParseException e) {
+      keys.clear();
+    }
+    BackupRepository repository = keys.getRepository();
+    Refuse.ifPresent(
+        Checks.refuseIf(
+                repository.getPassword().isEmpty()
+                    || !repository.getSwarmId().matches("\\w{1,64}")
+                    || keys.getStateKey().isEmpty(),
+                "the recovery file is damaged, or was not written by 'swarm backup enable'")
+            .or(
+                () ->
+                    check(
+                        DEFAULTS.toBuilder()
+                            .mergeFrom(of(keys.build()).getSettings())
+                            .setImage(repository.getImage())
+                            .build())));
+    return keys.build();
+  }
+}

@@ -1,0 +1,164 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.constraint.Constraint;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.move.VolumeGroup;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.Volumes;
+import docker.swarmkit.v1.NodeSpec;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the node that takes the place of each lost node after a restore.
+ *
+ * @param lost the backup's nodes that have not reconnected
+ * @param ready all Ready nodes
+ */
+record NodeSuccession(Snapshot state, List<Node> lost, List<Node> ready) {
+  private static final Pattern PLAIN_WORD = Pattern.compile("[\\w.:-]+");
+
+  static NodeSuccession of(Snapshot state) {
+    List<Node> nodes =
+        state.nodes().stream()
+            .sorted(Comparator.comparing(Node::name).thenComparing(Node::id))
+            .toList();
+    return new NodeSuccession(
+        state,
+        nodes.stream().filter(node -> !node.isReady() && isOld(state, node)).toList(),
+        nodes.stream().filter(Node::isReady).toList());
+  }
+
+  static boolean isOld(Snapshot state, Node node) {
+    return BackupCatalog.plan(state).getRestoredNodesList().contains(node.id().value());
+  }
+
+  /** Returns why the operator's map cannot be followed yet. */
+  Optional<String> awaited(Map<String, String> chosen) {
+    return usable().findAny().isEmpty() && !lost.isEmpty()
+        ? Optional.of("waiting for a node that is not drained")
+        : chosen.values().stream()
+            .filter(name -> named(name).isEmpty())
+            .sorted()
+            .findFirst()
+            .map("waiting for node %s to be Ready and not drained"::formatted);
+  }
+
+  /** Tasks do not wait for data on a drained node. */
+  private Stream<Node> usable() {
+    return ready.stream().filter(node -> !node.isDrained());
+  }
+
+  private Optional<Node> named(String hostname) {
+    return usable().filter(node -> node.hostname().equals(hostname)).findFirst();
+  }
+
+  /**
+   * Follows the operator's map, and then equal host names. The other nodes follow in the order of
+   * their names, those with data first.
+   */
+  SequencedMap<Node, Node> choose(Map<String, String> chosen) {
+    SequencedMap<Node, Node> successors = new LinkedHashMap<>();
+    for (Node old : lost) {
+      named(chosen.getOrDefault(old.hostname(), old.hostname()))
+          .ifPresent(next -> successors.put(old, next));
+    }
+    Comparator<Node> fittest =
+        Comparator.comparing((Node node) -> !VolumeGroup.runsDaemon(node) || node.lacksItsEngine())
+            .thenComparing(node -> !node.isActive())
+            .thenComparingInt(
+                node ->
+                    Collections.frequency(successors.values(), node)
+                        + (isOld(state, node) ? 1 : 0));
+    lost.stream()
+        .filter(old -> !successors.containsKey(old))
+        .sorted(Comparator.comparing(old -> Volumes.on(state, old.id()).isEmpty()))
+        .toList()
+        .forEach(old -> successors.put(old, usable().min(fittest).orElseThrow()));
+    return successors;
+  }
+
+  /** Gives each successor the labels that it lacks. */
+  static List<Change> inheritLabels(Map<Node, Node> successors) {
+    Map<NodeId, Node> labelled = new TreeMap<>();
+    successors.forEach(
+        (old, chosen) -> {
+          Node next = labelled.getOrDefault(chosen.id(), chosen);
+          NodeSpec.Builder spec = next.spec().toBuilder();
+          spec.getAnnotationsBuilder()
+              .putAllLabels(old.spec().getAnnotations().getLabelsMap())
+              .putAllLabels(next.spec().getAnnotations().getLabelsMap());
+          labelled.put(next.id(), next.withSpec(spec.build()));
+        });
+    return labelled.values().stream().<Change>map(Change.PutNode::new).toList();
+  }
+
+  /** Explains each constraint that a successor does not meet as its lost node did. */
+  static Stream<String> changedConstraints(Snapshot labelled, Map<Node, Node> successors) {
+    List<String> notes = new ArrayList<>();
+    for (Service service :
+        labelled.services().stream().sorted(Comparator.comparing(Service::name)).toList()) {
+      for (String text : service.spec().getTask().getPlacement().getConstraintsList()) {
+        parse(text)
+            .ifPresent(
+                constraint ->
+                    successors.forEach(
+                        (old, chosen) -> {
+                          Node next = labelled.nodes().find(chosen.id()).orElseThrow();
+                          explain(labelled, service, text, constraint, old, next)
+                              .ifPresent(notes::add);
+                        }));
+      }
+    }
+    return notes.stream();
+  }
+
+  private static Optional<Constraint> parse(String text) {
+    try {
+      return Optional.of(Constraint.parse(text));
+    } catch (Constraint.MalformedConstraintException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String> explain(
+      Snapshot state, Service service, String text, Constraint constraint, Node old, Node next) {
+    if (constraint.matches(old) == constraint.matches(next)) {
+      return Optional.empty();
+    }
+    String value =
+        switch (constraint.key().toLowerCase(Locale.ROOT)) {
+          case "node.hostname" -> next.hostname();
+          case "node.id" -> next.id().value();
+          case "node.ip" -> next.address();
+          default -> "";
+        };
+    if (PLAIN_WORD.matcher(value).matches() && constraint.matches(old) == constraint.equal()) {
+      return Optional.of(
+          "The constraint %1$s of service %2$s names a lost node. Change it in its Compose file, or run: swarm service update --constraint-rm '%1$s' --constraint-add '%3$s%4$s%5$s' %2$s"
+              .formatted(
+                  text, service.name(), constraint.key(), constraint.equal() ? "==" : "!=", value));
+    }
+    boolean hasData =
+        Volumes.on(state, old.id()).stream()
+            .anyMatch(copy -> copy.isLatest() && copy.services().contains(service.name()));
+    boolean unmet = state.nodes().stream().filter(Node::isReady).noneMatch(constraint::matches);
+    return Optional.of(
+            "Service %s waits until you change it or the node: node %s does not meet its constraint %s, as %s did."
+                .formatted(service.name(), next.name(), text, old.name()))
+        .filter(note -> constraint.matches(old) && (hasData || unmet));
+  }
+}

@@ -1,0 +1,314 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.node.NodeControl;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.volume.VolumeConflict;
+import dev.swarm.core.volume.VolumeMarks;
+import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupOperation.Kind;
+import dev.swarm.v1.BackupOperation.Phase;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupWork;
+import dev.swarm.v1.ContinueRestoreRequest;
+import dev.swarm.v1.RecoveryKeys;
+import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeRestore;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Restores a whole swarm from a repository. The records of the lost nodes' volumes move to their
+ * successors before the data does, so that no task starts without its data, however the restore
+ * ends.
+ */
+public final class SwarmRecovery {
+  private SwarmRecovery() {}
+
+  /**
+   * Prepares a state that was read from a repository.
+   *
+   * @param saved the snapshot that has this state
+   * @param keys may have newer credentials than the state
+   */
+  public static Snapshot opened(Snapshot kept, ResticSnapshot saved, RecoveryKeys keys)
+      throws RejectedException {
+    StoredBackup backup =
+        BackupCatalog.latest(kept)
+            .filter(latest -> BackupTargets.swarmId(kept).equals(keys.getRepository().getSwarmId()))
+            .orElseThrow(
+                () ->
+                    new RejectedException(
+                        Refuse.invalid("the snapshot is not a backup of this swarm")));
+    BackupPlan.Builder plan = BackupCatalog.plan(kept).toBuilder();
+    kept.nodes().keys().stream().sorted().forEach(id -> plan.addRestoredNodes(id.value()));
+    plan.getTargetBuilder().getSettingsBuilder().clearCredentials();
+    plan.getTargetBuilder().mergeFrom(BackupTargets.of(keys));
+    return BackupCatalog.after(
+        kept,
+        List.of(BackupCatalog.put(plan), BackupCatalog.put(backup.toBuilder().setState(saved))));
+  }
+
+  public static boolean isUnfinished(Snapshot state) {
+    return BackupCatalog.plan(state).getRestoredNodesCount() > 0;
+  }
+
+  static Optional<BackupOperation> finished(Snapshot state) {
+    return BackupCatalog.operations(state)
+        .findFirst()
+        .filter(last -> last.getKind() == Kind.RESTORE_SWARM && last.getPhase() == Phase.DONE);
+  }
+
+  /** Whether this state comes from an earlier attempt of the same restore. */
+  public static boolean isAttemptOf(Snapshot state, RecoveryKeys keys) {
+    return BackupTargets.swarmId(state).equals(keys.getRepository().getSwarmId())
+        && (isUnfinished(state) || finished(state).isPresent());
+  }
+
+  private static Optional<BackupOperation> lastAttempt(Snapshot state) {
+    return BackupCatalog.operations(state)
+        .findFirst()
+        .filter(last -> last.getKind() == Kind.RESTORE_SWARM);
+  }
+
+  static void plan(
+      Snapshot draft, ContinueRestoreRequest request, BackupOperation.Builder operation)
+      throws RejectedException {
+    Optional<BackupOperation> earlier =
+        lastAttempt(draft).filter(last -> last.getWork().getSuccessorsCount() > 0);
+    BackupWork.Builder work = operation.setPhase(Phase.RESTORING_IMAGES).getWorkBuilder();
+    lastAttempt(draft).ifPresent(last -> work.addAllRestores(last.getWork().getRestoresList()));
+    if (earlier.isPresent()) {
+      work.putAllSuccessors(earlier.get().getWork().getSuccessorsMap());
+      operation.addAllNotes(earlier.get().getNotesList());
+      return;
+    }
+    List<Node> old =
+        draft.nodes().stream().filter(node -> NodeSuccession.isOld(draft, node)).toList();
+    Refuse.ifPresent(
+        Checks.range(request.getNodes(), 0, Integer.MAX_VALUE, "the number of nodes")
+            .or(
+                () ->
+                    Checks.each(
+                        request.getNodeMapMap().keySet(),
+                        name ->
+                            Checks.refuseIf(
+                                old.stream().noneMatch(node -> node.hostname().equals(name)),
+                                "the backup has no node " + name))));
+    work.setNodes(
+        request.toBuilder().setNodes(request.getNodes() == 0 ? old.size() : request.getNodes()));
+    BackupCatalog.latest(draft)
+        .ifPresent(
+            backup ->
+                BackupSteps.note(
+                    operation,
+                    "Restoring the backup of %s."
+                        .formatted(Instant.ofEpochSecond(backup.getTakenAt().getSeconds()))));
+  }
+
+  /** Returns what the restore waits for before it maps the nodes. */
+  public static Optional<String> awaited(Snapshot state, BackupOperation operation) {
+    ContinueRestoreRequest wanted = operation.getWork().getNodes();
+    NodeSuccession nodes = NodeSuccession.of(state);
+    if (nodes.ready().size() < Math.max(1, wanted.getNodes())) {
+      return Optional.of(
+          "waiting for nodes to join: %d of %d are Ready"
+              .formatted(nodes.ready().size(), wanted.getNodes()));
+    }
+    return nodes.awaited(wanted.getNodeMapMap());
+  }
+
+  public static Decision<Snapshot> mapNodes(BackupSteps steps) {
+    return steps.step(
+        (draft, context, operation) -> {
+          if (awaited(draft, operation.build()).isPresent()) {
+            return List.of();
+          }
+          BackupWork.Builder work = operation.setPhase(Phase.REPLACING_NODES).getWorkBuilder();
+          if (work.getSuccessorsCount() > 0) {
+            return List.of();
+          }
+          Map<Node, Node> successors =
+              NodeSuccession.of(draft).choose(work.getNodes().getNodeMapMap());
+          List<Change> labels = NodeSuccession.inheritLabels(successors);
+          NodeSuccession.changedConstraints(BackupCatalog.after(draft, labels), successors)
+              .forEach(note -> BackupSteps.note(operation, note));
+          successors.forEach(
+              (old, next) -> {
+                work.putSuccessors(old.id().value(), next.id().value());
+                BackupSteps.note(
+                    operation, "Node %s replaces %s.".formatted(next.name(), old.name()));
+              });
+          return labels;
+        });
+  }
+
+  private static Optional<Node> nextLost(Snapshot state, BackupWork work) {
+    return work.getSuccessorsMap().keySet().stream()
+        .sorted()
+        .flatMap(id -> state.nodes().find(new NodeId(id)).stream())
+        .findFirst();
+  }
+
+  /** Hands one lost node's volumes to its successor and removes it, or ends the phase. */
+  public static Decision<Snapshot> replaceNode(BackupSteps steps) {
+    return steps.step(
+        (draft, context, operation) -> {
+          Node old = nextLost(draft, operation.getWork()).orElse(null);
+          if (old == null) {
+            operation.setPhase(Phase.INSTALLING);
+            return List.of();
+          }
+          Node next =
+              draft
+                  .nodes()
+                  .get(new NodeId(operation.getWork().getSuccessorsOrThrow(old.id().value())));
+          if (next == null) {
+            operation.getWorkBuilder().clearSuccessors();
+            return BackupSteps.failure(draft, operation, "a new node was removed", context.now());
+          }
+          List<Change> changes = new ArrayList<>();
+          VolumeRestores restores = new VolumeRestores(draft, context);
+          for (NodeVolume copy : BackupCoverage.withData(draft)) {
+            if (copy.node().equals(old.id())) {
+              changes.addAll(handOver(draft, restores, copy, next, operation));
+            }
+          }
+          return BackupSteps.concat(
+              changes, NodeControl.removal(old, BackupCatalog.after(draft, changes), context));
+        });
+  }
+
+  private static List<Change> handOver(
+      Snapshot draft,
+      VolumeRestores restores,
+      NodeVolume copy,
+      Node next,
+      BackupOperation.Builder operation) {
+    // The node's removal makes such a copy current, and it is newer than the backup.
+    Optional<NodeVolume> survivor =
+        VolumeConflict.of(draft, copy.name()).stream()
+            .filter(conflict -> conflict.first().equals(copy))
+            .map(VolumeConflict::found)
+            .filter(found -> draft.nodes().find(found.node()).filter(Node::isReady).isPresent())
+            .findFirst();
+    if (survivor.isPresent()) {
+      BackupSteps.note(
+          operation,
+          "Volume %s keeps its data on node %s."
+              .formatted(copy.name(), draft.nodeName(survivor.get().node())));
+      return List.of();
+    }
+    String name = nameOn(draft, copy, next);
+    if (Volumes.find(draft, name, next.id()).filter(NodeVolume::isLatest).isPresent()) {
+      BackupSteps.note(
+          operation,
+          "Node %1$s already has a copy of volume %2$s. To get that of %3$s too, run 'swarm volume restore --from %3$s --as NAME %2$s'."
+              .formatted(next.name(), name, draft.nodeName(copy.node())));
+      return List.of();
+    }
+    VolumeRestore restore =
+        restores
+            .restore(
+                name,
+                next.id(),
+                restores.lastOf(copy).orElse(VolumeBackup.getDefaultInstance()),
+                Optional.of(copy))
+            .build();
+    if (restore.hasBackup()) {
+      operation
+          .getWorkBuilder()
+          .addRestores(restore.toBuilder().setSourceNodeId(next.id().value()));
+    }
+    if (restore.hasBackup() || Volumes.isMounted(draft, copy)) {
+      BackupSteps.note(operation, restores.describe(restore, next));
+    }
+    return VolumeRestores.succeed(draft, restore, Optional.of(copy), VolumeMarks.NONE);
+  }
+
+  /** Returns the copy's name on another node, which differs if a template has the node's name. */
+  private static String nameOn(Snapshot state, NodeVolume copy, Node next) {
+    Node old = state.nodes().get(copy.node());
+    Slot slot =
+        Volumes.writers(state, copy).stream()
+            .<Slot>map(writer -> new Slot.Replica(writer.replica()))
+            .findFirst()
+            .orElse(new Slot.OnNode(copy.node()));
+    return Volumes.services(state, copy).stream()
+        .flatMap(
+            service ->
+                VolumeNames.local(service.template()).stream()
+                    .filter(
+                        mount ->
+                            VolumeNames.of(mount, service.template(), slot, old)
+                                .equals(copy.name()))
+                    .map(mount -> VolumeNames.of(mount, service.template(), slot, next)))
+        .findFirst()
+        .orElse(copy.name());
+  }
+
+  /**
+   * Guards the decision that resumes orchestration. The operator may finish a failed restore, once
+   * the tasks wait for the missing volumes.
+   */
+  public static Decision<Boolean> finishing(Decision<Boolean> resume) {
+    return (draft, context) -> {
+      if (!isUnfinished(draft)) {
+        return resume.decide(draft, context);
+      }
+      Optional<BackupOperation> last =
+          lastAttempt(draft)
+              .filter(
+                  one ->
+                      one.getPhase() == Phase.RESUMING
+                          || (one.getPhase() == Phase.FAILED
+                              && one.getWork().getSuccessorsCount() > 0
+                              && nextLost(draft, one.getWork()).isEmpty()));
+      if (last.isEmpty()) {
+        return Verdict.reject(
+            Refuse.precondition(
+                "cannot finish the restore before its volumes have their nodes: repeat 'swarm"
+                    + " restore --from', with --nodes if fewer nodes will join"));
+      }
+      Verdict<Boolean> verdict = resume.decide(draft, context);
+      if (!(verdict instanceof Verdict.Accepted<Boolean> accepted)
+          || BackupCatalog.after(draft, accepted.changes()).holdsStill()) {
+        return verdict;
+      }
+      List<Change> changes = new ArrayList<>(accepted.changes());
+      changes.add(
+          BackupCatalog.put(
+              BackupCatalog.plan(draft).toBuilder()
+                  .clearRestoredNodes()
+                  .setAttemptedAt(Durations.toWire(context.now()))));
+      if (last.get().getPhase() == Phase.RESUMING) {
+        changes.addAll(
+            BackupSteps.end(
+                draft,
+                last.get().toBuilder(),
+                Phase.DONE,
+                "The swarm is restored, and its tasks are starting. Backups continue in the same"
+                    + " repository; if this was a drill, run 'swarm backup disable'.",
+                context.now()));
+      }
+      return Verdict.accept(changes, accepted.reply());
+    };
+  }
+}

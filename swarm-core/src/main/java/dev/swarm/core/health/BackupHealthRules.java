@@ -1,0 +1,66 @@
+package dev.swarm.core.health;
+
+import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.VolumeBackup;
+import java.time.Instant;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reports the backups in a repository that failed, and damage to the repository. */
+final class BackupHealthRules {
+  private BackupHealthRules() {}
+
+  static void judge(Snapshot state, ProblemList problems) {
+    BackupPlan plan = BackupCatalog.plan(state);
+    if (!plan.getEnabled()) {
+      return;
+    }
+    String retry = "fix the cause, and run 'swarm backup run'";
+    if (!plan.getFailure().isEmpty()) {
+      problems.add(ProblemKind.BACKUP_FAILED, "", plan.getFailure(), "; ", retry);
+    }
+    if (!plan.getDamage().isEmpty()) {
+      problems.add(
+          ProblemKind.BACKUP_DAMAGED,
+          "",
+          "the backup repository is damaged: " + plan.getDamage(),
+          "; ",
+          "enable backups in a new repository, or repair this one with restic and run 'swarm backup"
+              + " run'");
+    }
+    BackupReport.failures(state).stream()
+        .collect(Collectors.groupingBy(VolumeBackup::getName, TreeMap::new, Collectors.toList()))
+        .forEach(
+            (name, copies) ->
+                problems.add(
+                    ProblemKind.VOLUME_BACKUP_FAILED,
+                    name,
+                    "the last backup lacks volume %s on node %s: %s"
+                        .formatted(
+                            name,
+                            copies.stream()
+                                .map(VolumeBackup::getNodeName)
+                                .collect(Collectors.joining(", ")),
+                            copies.getFirst().getError()),
+                    "; ",
+                    retry));
+  }
+
+  /** Returns the start of a remedy that restores one of the volumes; empty if none has a backup. */
+  static String restoreRemedy(Snapshot state, Stream<String> volumes) {
+    return volumes
+        .filter(name -> BackupCatalog.plan(state).getEnabled())
+        .flatMap(name -> BackupCatalog.lastGood(state, name).stream())
+        .findFirst()
+        .map(
+            backup ->
+                "to return to the backup of %s, run 'swarm volume restore %s'; "
+                    .formatted(
+                        Instant.ofEpochSecond(backup.getTakenAt().getSeconds()), backup.getName()))
+        .orElse("");
+  }
+}

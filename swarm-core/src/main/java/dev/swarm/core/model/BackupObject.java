@@ -1,0 +1,29 @@
+package dev.swarm.core.model;
+
+import dev.swarm.v1.BackupData;
+
+/** The backup plan, one backup or one operation. The plan has credentials and keys. */
+public record BackupObject(Meta meta, BackupData data) {
+  public static final String PLAN_ID = "plan";
+
+  public String id() {
+    return switch (data.getKindCase()) {
+      case BACKUP -> "backup/" + data.getBackup().getId();
+      case OPERATION -> operationId(data.getOperation().getId());
+      case PLAN, KIND_NOT_SET -> PLAN_ID;
+    };
+  }
+
+  public static String operationId(String operation) {
+    return "operation/" + operation;
+  }
+
+  public BackupObject withMeta(Meta changed) {
+    return new BackupObject(changed, data);
+  }
+
+  @Override
+  public String toString() {
+    return "backup object " + id();
+  }
+}

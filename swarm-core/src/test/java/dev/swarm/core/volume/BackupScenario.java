@@ -1,0 +1,166 @@
+package dev.swarm.core.volume;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupControl;
+import dev.swarm.core.backup.BackupCoverage;
+import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.backup.BackupSteps;
+import dev.swarm.core.backup.VolumeRestores;
+import dev.swarm.core.control.volume.InventoryControl;
+import dev.swarm.core.health.Diagnoses;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.VolumeBackupLabel;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.BackupJobStatus;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupOperation.Phase;
+import dev.swarm.v1.BackupStatus;
+import dev.swarm.v1.BackupTarget;
+import dev.swarm.v1.EnableBackupsRequest;
+import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.v1.VolumeInventory;
+import dev.swarm.v1.VolumeMark;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Takes the leader's steps for backups, with nodes that save whatever they are asked to. */
+abstract class BackupScenario extends VolumeScenario {
+  static final BackupControl CONTROL = new BackupControl("");
+  static final BackupTarget FRESH =
+      BackupTarget.newBuilder()
+          .setPassword("the-password")
+          .setStateKey("the-state-key")
+          .setSeries("series")
+          .build();
+
+  /** The snapshots, and whether each has the swarm's tag. */
+  final Map<String, Boolean> repository = new TreeMap<>();
+
+  String recoveryFile = "";
+  Snapshot savedState = Snapshot.EMPTY;
+  ResticSnapshot stateSnapshot = ResticSnapshot.getDefaultInstance();
+  private int snapshots;
+
+  BackupScenario() {
+    cluster.historyLimit(5);
+    cluster.run();
+    report(a, "data", VolumeMark.newBuilder().setDataId(7).setGeneration(3).build());
+  }
+
+  final void report(NodeId node, String name, VolumeMark mark) {
+    VolumeInventory.Builder inventory = VolumeInventory.newBuilder();
+    Volumes.on(cluster.snapshot(), node)
+        .forEach(copy -> inventory.putMarks(copy.name(), copy.mark()));
+    accept(InventoryControl.record(node, inventory.putMarks(name, mark).build()));
+  }
+
+  static EnableBackupsRequest.Builder request(String repository) {
+    EnableBackupsRequest.Builder request = EnableBackupsRequest.newBuilder();
+    request
+        .getSettingsBuilder()
+        .setRepository(repository)
+        .getCredentialsBuilder()
+        .setS3AccessKeyId("id")
+        .setS3SecretAccessKey("the-secret");
+    return request;
+  }
+
+  static ServiceSpec labelled(ServiceSpec spec, String mode) {
+    return lastMount(
+        spec, mount -> mount.getVolumeOptionsBuilder().putLabels(VolumeBackupLabel.KEY, mode));
+  }
+
+  void enable() {
+    recoveryFile =
+        cluster
+            .accept(CONTROL.enable(request("s3:https://store/bucket").build(), FRESH))
+            .getRecoveryFile();
+    save();
+  }
+
+  BackupOperation operation() {
+    return BackupCatalog.operation(cluster.snapshot(), status().getOperation().getId())
+        .orElseThrow();
+  }
+
+  BackupSteps steps() {
+    return BackupSteps.of(operation());
+  }
+
+  BackupStatus status() {
+    return BackupReport.status(cluster.snapshot(), "");
+  }
+
+  private ResticSnapshot snapshot() {
+    String id = "%020x".formatted(++snapshots);
+    repository.put(id, true);
+    return ResticSnapshot.newBuilder().setId(id).build();
+  }
+
+  /** Takes the running operation from its start until the backup is recorded. */
+  void save() {
+    accept(steps().advance(Phase.SAVING_VOLUMES));
+    accept(
+        steps()
+            .volumesSaved(
+                BackupCoverage.groups(cluster.snapshot()).stream()
+                    .flatMap(List::stream)
+                    .map(
+                        volume ->
+                            volume.getError().isEmpty()
+                                ? volume.toBuilder()
+                                    .setSnapshot(snapshot())
+                                    .setTakenAt(Durations.toWire(cluster.now()))
+                                    .build()
+                                : volume)
+                    .toList()));
+    if (operation().getPhase() == Phase.SAVING_STATE) {
+      savedState = steps().stateToSave(cluster.snapshot(), cluster.now());
+      stateSnapshot = snapshot();
+      accept(steps().stateSaved(cluster.now(), stateSnapshot, List.of()));
+    }
+  }
+
+  BackupOperation backUp(String... forget) {
+    accept(CONTROL.run(RunBackupRequest.newBuilder().addAllForgetVolumes(List.of(forget)).build()));
+    save();
+    accept(steps().verified(BackupJobStatus.getDefaultInstance()));
+    accept(steps().expire(Map.copyOf(repository)));
+    BackupCatalog.plan(cluster.snapshot()).getExpiredSnapshotsList().forEach(repository::remove);
+    accept(steps().expired(false));
+    return operation();
+  }
+
+  void install() {
+    accept(VolumeRestores.installed(steps(), operation().getWork().getRestoresList(), List.of()));
+  }
+
+  String refusal(Decision<?> decision) {
+    Verdict<?> verdict =
+        decision.decide(
+            cluster.snapshot(),
+            new Decision.Context(cluster.now(), cluster.snapshot().index() + 1, () -> "id"));
+    return assertInstanceOf(Verdict.Rejected.class, verdict).rejection().message();
+  }
+
+  String problems() {
+    return Diagnoses.of(cluster).problems().stream()
+        .map(one -> one.getKind() + " " + one.getRemedy())
+        .collect(Collectors.joining("\n"));
+  }
+
+  void lose(NodeId node) {
+    cluster.state(node, Node.State.DOWN);
+    cluster.run();
+  }
+}

@@ -1,0 +1,229 @@
+package dev.swarm.core.volume;
+
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.core.backup.SwarmRecovery;
+import dev.swarm.core.backup.VolumeRestores;
+import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.move.VolumeControl;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupOperation.Phase;
+import dev.swarm.v1.ContinueRestoreRequest;
+import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.v1.VolumeMark;
+import dev.swarm.v1.VolumeRestore;
+import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RepositoryRestoreTest extends BackupScenario {
+  private static final Decision<Boolean> FINISH =
+      SwarmRecovery.finishing(Restoration.finish(List.of()));
+
+  private static Decision<BackupOperation> restore(String node) {
+    return CONTROL.restoreVolume(
+        RestoreVolumeRequest.newBuilder().setName("data").setNode(node).build());
+  }
+
+  private String notes() {
+    return String.join("\n", operation().getNotesList());
+  }
+
+  @Test
+  void lostVolumeReturnsElsewhereAndItsOldCopyConflictsWhenItsNodeReturns() {
+    enable();
+    VolumeMark old = Volumes.find(cluster.snapshot(), "data", a).orElseThrow().mark();
+    lose(a);
+    pass(Duration.ofMinutes(3));
+    accept(restore("c"));
+    assertContains("which is 3 minutes old", notes());
+    accept(VolumeRestores.freeze(steps()));
+    install();
+    assertRunOn(c, "db");
+    assertFalse(problems().contains("Volume"), problems());
+    cluster.state(a, Node.State.READY);
+    report(a, "data", old);
+    assertContains("VolumeConflict", problems());
+    assertRunOn(c, "db");
+    assertTrue(
+        new VolumeControl("data", a).refusalOfRemoval(cluster.snapshot(), false).isPresent());
+  }
+
+  @Test
+  void taskThatNeverStopsOnTheLostNodeDoesNotHoldItsReplacement() {
+    ServiceSpec.Builder db = labelled(writing(DB, "cache"), "off").toBuilder();
+    db.getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, "never");
+
+    cluster.submit(db.build());
+    cluster.run();
+    enable();
+    lose(a);
+    accept(restore("c"));
+    accept(VolumeRestores.freeze(steps()));
+    cluster.accept(
+        VolumeRestores.installed(steps(), operation().getWork().getRestoresList(), List.of()));
+    cluster.settle();
+    assertEquals(c, task("db").node(), task("db").status().err());
+  }
+
+  @Test
+  void restoreInPlaceStopsTheTasksOnlyWhileItInstalls() {
+    enable();
+    accept(restore(""));
+    assertRunOn(a, "db");
+    accept(VolumeRestores.freeze(steps()));
+    assertRunOn(NodeId.NONE, "db");
+    assertTrue(VolumeRestores.isQuiet(cluster.snapshot(), operation().getId()));
+    accept(steps().fail("the node's disk is full"));
+    assertRunOn(a, "db");
+  }
+
+  @Test
+  void groupIsRestoredTogetherAndItsTasksWaitForAVolumeWithoutABackup() {
+    cluster.submit(writing(DB, "log"));
+    cluster.run();
+    enable();
+    cluster.submit(writing(writing(DB, "log"), "new"));
+    cluster.run();
+    assertContains("swarm volume move", refusal(restore("b")));
+    lose(a);
+    accept(restore("b"));
+    assertEquals(
+        List.of("data", "log"),
+        operation().getWork().getRestoresList().stream()
+            .filter(VolumeRestore::hasBackup)
+            .map(VolumeRestore::getName)
+            .toList());
+    accept(VolumeRestores.freeze(steps()));
+    install();
+    assertWaits("db", "volume new is gone");
+    accept(VolumeControl.resolve("new", b));
+    assertRunOn(b, "db");
+  }
+
+  @Test
+  void drainedNodeIsNoDestinationAndARestoreReplacesARunningBackup() {
+    enable();
+    cluster.availability(b, Availability.DRAIN);
+    assertContains("drained", refusal(restore("b")));
+    String backup = cluster.accept(CONTROL.run(RunBackupRequest.getDefaultInstance())).getId();
+    accept(restore(""));
+    assertEquals(
+        Phase.FAILED, BackupCatalog.operation(cluster.snapshot(), backup).orElseThrow().getPhase());
+  }
+
+  /** Restores the last backup's state, and takes the steps until the restore waits for nodes. */
+  private void loseAll(ContinueRestoreRequest.Builder nodes) throws RejectedException {
+    cluster.restore(
+        SwarmRecovery.opened(savedState, stateSnapshot, BackupTargets.parse(recoveryFile)),
+        new NodeId("manager"));
+    accept(CONTROL.continueRestore(nodes.build()));
+    accept(steps().advance(Phase.AWAITING_NODES));
+  }
+
+  private void replaceNodes() {
+    accept(SwarmRecovery.mapNodes(steps()));
+    while (operation().getPhase() == Phase.REPLACING_NODES) {
+      accept(SwarmRecovery.replaceNode(steps()));
+    }
+  }
+
+  private void installAndResume() {
+    install();
+    accept(steps().advance(Phase.RESUMING));
+    accept(FINISH);
+    assertEquals(Phase.DONE, operation().getPhase());
+  }
+
+  @Test
+  void newNodesInheritLabelsAndVolumesAndConstraintsAreExplained() throws RejectedException {
+    cluster.label(a, "disk", "ssd");
+    cluster.submit(
+        ServiceSpecFixtures.with(
+            replicated("web", 1),
+            spec ->
+                spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname==b")));
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().putNodeMap("a", "z").putNodeMap("b", "y"));
+    node("x");
+    node("y");
+    assertContains("2 of 3", SwarmRecovery.awaited(cluster.snapshot(), operation()).orElseThrow());
+    assertContains("--nodes", refusal(FINISH));
+    NodeId z = node("z");
+    replaceNodes();
+    assertContains(
+        "--constraint-rm 'node.hostname==b' --constraint-add 'node.hostname==y' web", notes());
+    assertEquals("ssd", cluster.node(z).spec().getAnnotations().getLabelsOrThrow("disk"));
+    assertFalse(cluster.snapshot().nodes().contains(a));
+    installAndResume();
+    assertRunOn(z, "db");
+    assertFalse(problems().contains("Volume"), problems());
+    assertEquals(
+        operation().getId(),
+        cluster
+            .accept(CONTROL.continueRestore(ContinueRestoreRequest.getDefaultInstance()))
+            .getId());
+  }
+
+  @Test
+  void failedRestoreCanBeRepeatedOrFinishedAndNoTaskStartsWithoutItsData()
+      throws RejectedException {
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    NodeId x = node("x");
+    replaceNodes();
+    accept(steps().fail("the store is unreachable"));
+    accept(CONTROL.continueRestore(ContinueRestoreRequest.getDefaultInstance()));
+    assertEquals("data", operation().getWork().getRestores(0).getName());
+    accept(steps().fail("the store is unreachable"));
+    accept(FINISH);
+    assertWaits("db", "swarm volume restore data");
+    accept(restore(""));
+    accept(VolumeRestores.freeze(steps()));
+    install();
+    assertRunOn(x, "db");
+  }
+
+  @Test
+  void survivingNodeKeepsItsNewerData() throws RejectedException {
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(2));
+    cluster.state(a, Node.State.READY);
+    node("x");
+    replaceNodes();
+    assertEquals(List.of(), operation().getWork().getRestoresList());
+    installAndResume();
+    assertRunOn(a, "db");
+  }
+
+  @Test
+  void volumeThatIsNamedAfterItsNodeGetsTheNewNodesName() throws RejectedException {
+    cluster.submit(volume(replicated("cache", 1), "cache-{{.Node.Hostname}}"));
+    cluster.run();
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    NodeId x = node("x");
+    replaceNodes();
+    installAndResume();
+    assertRunOn(x, "cache");
+    assertEquals(
+        List.of("cache-x", "data"),
+        Volumes.all(cluster.snapshot()).stream().map(NodeVolume::name).toList());
+  }
+}

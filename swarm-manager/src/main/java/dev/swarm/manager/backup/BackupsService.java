@@ -1,0 +1,121 @@
+package dev.swarm.manager.backup;
+
+import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupControl;
+import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.IdSource;
+import dev.swarm.manager.api.Replies;
+import dev.swarm.manager.tls.RequestIds;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupOperationId;
+import dev.swarm.v1.BackupStatus;
+import dev.swarm.v1.BackupTarget;
+import dev.swarm.v1.BackupsGrpc;
+import dev.swarm.v1.ContinueRestoreRequest;
+import dev.swarm.v1.DisableBackupsRequest;
+import dev.swarm.v1.EnableBackupsRequest;
+import dev.swarm.v1.EnableBackupsResponse;
+import dev.swarm.v1.GetBackupsRequest;
+import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.RunBackupRequest;
+import io.grpc.stub.StreamObserver;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
+
+/** The leader's gRPC service for backups in a repository. */
+public final class BackupsService extends BackupsGrpc.BackupsImplBase {
+  private final Requests requests;
+  private final UnaryOperator<BackupOperation> withProgress;
+  private final IdSource ids;
+  private final SecureRandom random;
+
+  public BackupsService(
+      Requests requests,
+      UnaryOperator<BackupOperation> withProgress,
+      IdSource ids,
+      SecureRandom random) {
+    this.requests = requests;
+    this.withProgress = withProgress;
+    this.ids = ids;
+    this.random = random;
+  }
+
+  private static BackupControl control() {
+    return new BackupControl(RequestIds.current().id());
+  }
+
+  @Override
+  public void enableBackups(
+      EnableBackupsRequest request, StreamObserver<EnableBackupsResponse> observer) {
+    byte[] password = new byte[32];
+    random.nextBytes(password);
+    BackupTarget fresh =
+        BackupTarget.newBuilder()
+            .setPassword(HexFormat.of().formatHex(password))
+            .setStateKey(BackupKey.create(random).text())
+            .setSeries(ids.next())
+            .build();
+    Replies.answer(requests.submit(control().enable(request, fresh)), observer);
+  }
+
+  @Override
+  public void disableBackups(DisableBackupsRequest request, StreamObserver<BackupStatus> observer) {
+    Replies.answer(requests.submit(BackupControl.disable()), observer);
+  }
+
+  @Override
+  public void runBackup(RunBackupRequest request, StreamObserver<BackupOperation> observer) {
+    Replies.answer(requests.submit(control().run(request)), observer);
+  }
+
+  @Override
+  public void restoreVolume(
+      RestoreVolumeRequest request, StreamObserver<BackupOperation> observer) {
+    Replies.answer(requests.submit(control().restoreVolume(request)), observer);
+  }
+
+  @Override
+  public void continueRestore(
+      ContinueRestoreRequest request, StreamObserver<BackupOperation> observer) {
+    Replies.answer(requests.submit(control().continueRestore(request)), observer);
+  }
+
+  @Override
+  public void getBackups(GetBackupsRequest request, StreamObserver<BackupStatus> observer) {
+    Replies.answer(
+        requests
+            .read()
+            .thenApply(state -> BackupReport.status(state, request.getVolume()))
+            .thenApply(
+                status ->
+                    status.hasOperation()
+                        ? status.toBuilder()
+                            .setOperation(withProgress.apply(status.getOperation()))
+                            .build()
+                        : status),
+        observer);
+  }
+
+  @Override
+  public void getBackupOperation(
+      BackupOperationId request, StreamObserver<BackupOperation> observer) {
+    Replies.answer(
+        requests
+            .read()
+            .thenApply(
+                state ->
+                    BackupCatalog.operation(state, request.getId())
+                        .map(operation -> withProgress.apply(BackupReport.shown(operation)))
+                        .orElseThrow(
+                            () ->
+                                new CompletionException(
+                                    new Rejection.RejectedException(
+                                        Refuse.notFound("backup operation", request.getId()))))),
+        observer);
+  }
+}

@@ -1,0 +1,166 @@
+package dev.swarm.manager.backup;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.text.Printable;
+import dev.swarm.core.wire.AgentMethod;
+import dev.swarm.core.wire.Excerpt;
+import dev.swarm.manager.dispatcher.AgentRequestException;
+import dev.swarm.manager.volume.TransferBroker;
+import dev.swarm.v1.BackupJob;
+import dev.swarm.v1.BackupJobStatus;
+import dev.swarm.v1.BackupJobStatus.State;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Sends the jobs of one phase to their nodes until they end. Its stages complete on the event loop,
+ * and never after {@link #cancel}.
+ */
+final class JobPoller {
+  private static final Duration POLL_DELAY = Duration.ofMillis(200);
+
+  /** No node is connected just after an election, or while its daemon restarts. */
+  private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
+
+  private static final int NODES_AT_A_TIME = 8;
+
+  private final Supplier<Snapshot> state;
+  private final BackupHost host;
+  private final EventLoop events;
+  private final Clock clock;
+  private final Map<String, String> progress = new ConcurrentSkipListMap<>();
+  private boolean cancelled;
+
+  JobPoller(Supplier<Snapshot> state, BackupHost host, EventLoop events, Clock clock) {
+    this.state = state;
+    this.host = host;
+    this.events = events;
+    this.clock = clock;
+  }
+
+  void cancel() {
+    cancelled = true;
+  }
+
+  /** Describes the running jobs. Thread-safe. */
+  String progress() {
+    return String.join("; ", progress.values());
+  }
+
+  /** Completes when the job is done, or has downloaded what it may not install yet. */
+  CompletionStage<BackupJobStatus> run(NodeId node, BackupJob job) {
+    CompletableFuture<BackupJobStatus> result = new CompletableFuture<>();
+    later(Duration.ZERO, () -> poll(node, job, clock.nanoTime(), result));
+    return result.whenComplete((status, failure) -> progress.remove(node.value()));
+  }
+
+  private void poll(
+      NodeId node, BackupJob job, long answeredNanos, CompletableFuture<BackupJobStatus> result) {
+    String name = state.get().nodeName(node);
+    if (state.get().nodes().find(node).map(Node::isDown).orElse(true)) {
+      result.completeExceptionally(new IOException("node %s is Down".formatted(name)));
+      return;
+    }
+    host.ask(node, job)
+        .whenComplete(
+            (status, failure) ->
+                later(
+                    Duration.ZERO,
+                    () -> {
+                      if (failure != null) {
+                        if (isOutage(failure)
+                            && clock.nanoTime() - answeredNanos < OUTAGE_MAX.toNanos()) {
+                          later(POLL_DELAY, () -> poll(node, job, answeredNanos, result));
+                        } else {
+                          result.completeExceptionally(
+                              new IOException(
+                                  "node %s: %s".formatted(name, TransferBroker.explain(failure))));
+                        }
+                        return;
+                      }
+                      String message =
+                          Printable.of(
+                              Excerpt.of(status.getMessage(), AgentMethod.ERROR_BYTES_MAX));
+                      if (status.getState() == State.FAILED) {
+                        result.completeExceptionally(new IOException(message));
+                      } else if (status.getState() == State.DONE
+                          || (status.getState() == State.DOWNLOADED && !job.getInstall())) {
+                        result.complete(status);
+                      } else {
+                        progress.compute(
+                            node.value(),
+                            (key, old) -> message.isEmpty() ? old : name + ": " + message);
+                        later(POLL_DELAY, () -> poll(node, job, clock.nanoTime(), result));
+                      }
+                    }));
+  }
+
+  private static boolean isOutage(Throwable failure) {
+    return Objects.requireNonNullElse(failure.getCause(), failure)
+            instanceof AgentRequestException known
+        && (known.kind() == AgentRequestException.Kind.NOT_CONNECTED
+            || known.kind() == AgentRequestException.Kind.TIMEOUT);
+  }
+
+  /** Runs the work for each item, one at a time on each node, and returns the results in order. */
+  <T, R> CompletionStage<List<R>> each(
+      List<T> items, Function<T, String> node, Function<T, CompletionStage<R>> work) {
+    Map<String, Integer> lanes = new HashMap<>();
+    Map<Integer, CompletableFuture<?>> last = new HashMap<>();
+    List<CompletableFuture<R>> results = new ArrayList<>();
+    for (T item : items) {
+      int lane = lanes.computeIfAbsent(node.apply(item), key -> lanes.size() % NODES_AT_A_TIME);
+      CompletableFuture<R> result =
+          last.getOrDefault(lane, CompletableFuture.completedFuture(item))
+              .thenCompose(unused -> work.apply(item));
+      last.put(lane, result);
+      results.add(result);
+    }
+    return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+        .thenApply(unused -> results.stream().map(CompletableFuture::join).toList());
+  }
+
+  /** Completes when nothing is awaited any more, and shows what is until then. */
+  CompletionStage<Void> until(Supplier<Optional<String>> awaited) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    later(Duration.ZERO, () -> check(awaited, done));
+    return done;
+  }
+
+  private void check(Supplier<Optional<String>> awaited, CompletableFuture<Void> done) {
+    Optional<String> what = awaited.get();
+    if (what.isPresent()) {
+      progress.put("", what.get());
+      later(POLL_DELAY, () -> check(awaited, done));
+    } else {
+      progress.remove("");
+      done.complete(null);
+    }
+  }
+
+  private void later(Duration delay, Runnable task) {
+    var unused =
+        events.schedule(
+            delay,
+            () -> {
+              if (!cancelled) {
+                task.run();
+              }
+            });
+  }
+}

@@ -1,0 +1,78 @@
+package dev.swarm.node;
+
+import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.core.backup.SwarmRecovery;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.host.DurableFiles;
+import dev.swarm.host.FileTrees;
+import dev.swarm.host.NodeThreads;
+import dev.swarm.manager.backup.BackupFile;
+import dev.swarm.manager.backup.BackupKey;
+import dev.swarm.manager.backup.ManagerBackupHost;
+import dev.swarm.v1.RecoveryKeys;
+import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.engine.docker.ApiException;
+import dev.swarm.worker.engine.docker.DockerBackupTools;
+import dev.swarm.worker.engine.docker.EngineApi;
+import dev.swarm.worker.volume.Restic;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Reads a swarm's state from a backup repository, on a node that is in no swarm yet.
+ *
+ * @param directory for temporary files, which the engine must be able to mount
+ */
+record RepositoryStateReader(
+    Optional<Path> socket, Path directory, Clock clock, SecureRandom random) {
+  static RecoveryKeys keys(String recoveryFile) {
+    try {
+      return BackupTargets.parse(recoveryFile);
+    } catch (Rejection.RejectedException e) {
+      throw new InvalidRequestException("cannot restore the swarm: " + Reason.of(e));
+    }
+  }
+
+  /** Returns the state of the last backup up to {@code at}. */
+  Snapshot read(RecoveryKeys keys, Instant at) throws IOException {
+    Path engine =
+        socket.orElseThrow(() -> new IOException("the node has no Docker Engine to run restic"));
+    FileTrees.delete(directory);
+    DurableFiles.createDirectory(directory);
+    try (EngineApi api = new EngineApi(URI.create("unix://" + engine))) {
+      Restic restic =
+          new Restic(
+              new DockerBackupTools(api, NodeThreads::start, clock),
+              keys.getRepository(),
+              progress -> {});
+      ResticSnapshot saved =
+          restic.restoreState(at, directory.toAbsolutePath(), ManagerBackupHost.STATE_FILE);
+      try (InputStream in =
+          Files.newInputStream(
+              directory.resolve(ManagerBackupHost.STATE_FILE), LinkOption.NOFOLLOW_LINKS)) {
+        return SwarmRecovery.opened(
+            BackupFile.read(in, BackupKey.parse(keys.getStateKey()), random), saved, keys);
+      } catch (IOException e) {
+        throw new IOException(
+            "snapshot %s is unusable (%s); choose an earlier backup with --at"
+                .formatted(saved.getId(), Reason.of(e)),
+            e);
+      }
+    } catch (Rejection.RejectedException | ApiException | IllegalArgumentException e) {
+      throw new IOException(Reason.of(e), e);
+    } finally {
+      FileTrees.delete(directory);
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package dev.swarm.node.client;
+
+import dev.swarm.core.Arguments;
+import dev.swarm.core.PublicApi;
+import dev.swarm.core.progress.BackupProgress;
+import dev.swarm.manager.tls.RequestIds;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupOperationId;
+import dev.swarm.v1.BackupStatus;
+import dev.swarm.v1.BackupsGrpc;
+import dev.swarm.v1.ContinueRestoreRequest;
+import dev.swarm.v1.DisableBackupsRequest;
+import dev.swarm.v1.EnableBackupsRequest;
+import dev.swarm.v1.EnableBackupsResponse;
+import dev.swarm.v1.GetBackupsRequest;
+import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.v1.VolumeBackup;
+import dev.swarm.worker.api.SwarmException;
+import io.grpc.ClientInterceptor;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Manages the backups in a restic repository, like {@code swarm backup enable} and {@code swarm
+ * volume restore}. Only administrators can start operations. An operation continues without its
+ * client.
+ *
+ * {@snippet :
+ * EnableBackupsResponse first = swarm.backups().enable(request);
+ * Files.writeString(recoveryFile, first.getRecoveryFile());
+ * swarm.backups().await(first.getOperation(), ofHours(1), now -> log(now.getMessage()));
+ * }
+ */
+@PublicApi
+public final class Backups {
+  private final RetryingManagerConnection connection;
+
+  Backups(RetryingManagerConnection connection) {
+    this.connection = connection;
+  }
+
+  /** Starts a first backup and a trial restore. The settings take effect if both succeed. */
+  public EnableBackupsResponse enable(EnableBackupsRequest request) {
+    Arguments.notNull("request", request);
+    return start(stub -> stub.enableBackups(request));
+  }
+
+  /** Stops taking backups, and forgets the credentials. The repository stays. */
+  public void disable() {
+    var unused = start(stub -> stub.disableBackups(DisableBackupsRequest.getDefaultInstance()));
+  }
+
+  /** Starts a backup. */
+  public BackupOperation run() {
+    return run(RunBackupRequest.getDefaultInstance());
+  }
+
+  /** Starts a backup with options. */
+  public BackupOperation run(RunBackupRequest request) {
+    Arguments.notNull("request", request);
+    return start(stub -> stub.runBackup(request));
+  }
+
+  /**
+   * Starts to restore a volume. Data that it replaces is kept in another volume.
+   *
+   * @throws NotFoundException if the volume has no such backup
+   */
+  public BackupOperation restoreVolume(RestoreVolumeRequest request) {
+    Arguments.notNull("request", request);
+    return start(stub -> stub.restoreVolume(request));
+  }
+
+  /** Starts or repeats the rest of a restore, after {@code SwarmNode.restoreFrom}. */
+  public BackupOperation continueRestore(ContinueRestoreRequest request) {
+    Arguments.notNull("request", request);
+    return start(stub -> stub.continueRestore(request));
+  }
+
+  /** Returns the settings, the backups, each volume's last backup and what is not covered. */
+  public BackupStatus status() {
+    return status("");
+  }
+
+  /** Returns one volume's backups, newest first. */
+  public List<VolumeBackup> ofVolume(String name) {
+    Arguments.notNull("name", name);
+    return name.isEmpty() ? List.of() : status(name).getVolumesList();
+  }
+
+  private BackupStatus status(String volume) {
+    GetBackupsRequest request = GetBackupsRequest.newBuilder().setVolume(volume).build();
+    return connection.callService(BackupsGrpc::newBlockingStub, stub -> stub.getBackups(request));
+  }
+
+  /**
+   * Waits until an operation has succeeded.
+   *
+   * @param progress receives each new status, on the calling thread
+   * @throws SwarmException if the operation fails, or the backup is incomplete
+   * @throws WaitTimeoutException if the timeout expires
+   */
+  public BackupOperation await(
+      BackupOperation operation, Duration timeout, Consumer<BackupOperation> progress) {
+    Arguments.notNull("operation", operation, "timeout", timeout, "progress", progress);
+    BackupOperationId id = BackupOperationId.newBuilder().setId(operation.getId()).build();
+    AtomicReference<BackupOperation> last =
+        new AtomicReference<>(BackupOperation.getDefaultInstance());
+    return ConditionPoller.await(
+        connection,
+        timeout,
+        "the backup operation to end",
+        poll -> {
+          BackupOperation now =
+              poll.callService(BackupsGrpc::newBlockingStub, stub -> stub.getBackupOperation(id));
+          if (!now.equals(last.getAndSet(now))) {
+            progress.accept(now);
+          }
+          return now;
+        },
+        BackupProgress::of,
+        SwarmException::new);
+  }
+
+  private <R> R start(Function<BackupsGrpc.BackupsBlockingStub, R> request) {
+    ClientInterceptor once = RequestIds.next();
+    return connection.callService(
+        BackupsGrpc::newBlockingStub, stub -> request.apply(stub.withInterceptors(once)));
+  }
+}

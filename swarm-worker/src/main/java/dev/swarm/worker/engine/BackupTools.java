@@ -1,0 +1,63 @@
+package dev.swarm.worker.engine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * What backups need from an engine besides its volumes. Methods block, and end with an exception if
+ * their thread is interrupted.
+ */
+public interface BackupTools {
+  /** A host directory in a container. */
+  record Bind(Path source, String target, boolean writable) {}
+
+  /** A shell script to run as root, on the host's network. */
+  record Script(
+      String image,
+      String text,
+      List<String> arguments,
+      Map<String, String> secrets,
+      List<Bind> binds) {
+    @Override
+    public String toString() {
+      return "script with " + arguments;
+    }
+  }
+
+  /** Containers that stay paused until this is closed, or until its limit. */
+  interface Pause extends AutoCloseable {
+    /** Throws if a container may have written a volume since the pause began. */
+    void verify() throws IOException;
+
+    @Override
+    void close();
+  }
+
+  /**
+   * Runs a script in a container, and returns its exit code. Pulls a missing image.
+   *
+   * @param idleLimit ends the script if it makes no progress for this long
+   * @param out receives each line of standard output, and returns whether it shows progress
+   * @param err receives each line of standard error
+   */
+  int run(Script script, Duration idleLimit, Predicate<String> out, Consumer<String> err)
+      throws IOException;
+
+  /**
+   * Pauses the containers that can write the volumes. They resume after {@code limit} even if this
+   * process is killed.
+   *
+   * @param lasted receives the length of the pause, when it ends
+   */
+  Pause pauseWriters(String image, Set<String> volumes, Duration limit, Consumer<Duration> lasted)
+      throws IOException;
+
+  /** Ends the scripts and pauses of the daemon's previous run. */
+  void removeLeftovers();
+}

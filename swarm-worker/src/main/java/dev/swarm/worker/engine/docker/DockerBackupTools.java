@@ -1,0 +1,395 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.docker.LogFrame;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.worker.engine.BackupTools;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs restic and pauses writers through the Docker Engine API. Thread-safe. */
+public final class DockerBackupTools implements BackupTools {
+  private static final Logger LOG = LoggerFactory.getLogger(DockerBackupTools.class);
+
+  /** Marks a helper container. A watchdog's value lists the containers that are paused. */
+  private static final String LABEL = "dev.swarm.backup.helper";
+
+  private static final String NAME = "swarm-backup-";
+  private static final int LINE_BYTES_MAX = 32 << 20;
+  private static final Duration WATCHDOG_START = Duration.ofSeconds(30);
+  private static final Duration RESUME_RETRY = Duration.ofSeconds(1);
+
+  /** Lets restic remove its lock. */
+  private static final int STOP_SECONDS = 10;
+
+  /**
+   * Resumes the containers after a limit, and first shows that it can reach the engine. The engine
+   * has no timed pause, and the daemon may be killed. The official image has only Alpine's nc.
+   */
+  private static final String WATCHDOG =
+      """
+      call() {
+        if command -v curl >/dev/null; then
+          curl -si -X "$1" --unix-socket /engine.sock "http://engine$2"
+        else
+          { printf '%s %s HTTP/1.0\\r\\nContent-Length: 0\\r\\n\\r\\n' "$1" "$2"; sleep 1; } | nc local:/engine.sock
+        fi
+      }
+      call GET /_ping || exit
+      sleep "$1"; shift
+      for id; do call POST "/containers/$id/unpause" & done
+      wait
+      """;
+
+  private final EngineApi api;
+  private final Executor threads;
+  private final Clock clock;
+  private final ImagePullClient pulls;
+  private final Set<String> active = ConcurrentHashMap.newKeySet();
+
+  /** {@code threads} must provide a thread for each task. */
+  public DockerBackupTools(EngineApi api, Executor threads, Clock clock) {
+    this.api = api;
+    this.threads = threads;
+    this.clock = clock;
+    pulls = new ImagePullClient(api, threads, clock);
+  }
+
+  @Override
+  public int run(Script script, Duration idleLimit, Predicate<String> out, Consumer<String> err)
+      throws IOException {
+    ObjectNode request = request(script, "");
+    request.withObject("/HostConfig").put("NetworkMode", "host");
+    try (Helper helper = new Helper(script.image(), request, STOP_SECONDS)) {
+      AtomicLong advanced = new AtomicLong(clock.nanoTime());
+      await(
+          helper.start(
+              line -> {
+                if (out.test(line)) {
+                  advanced.set(clock.nanoTime());
+                }
+              },
+              err),
+          idleLimit,
+          advanced::get);
+      return api.post(helper.path + "/wait").path("StatusCode").asInt(-1);
+    }
+  }
+
+  /** Waits until {@code limit} has passed since the time that {@code since} last returned. */
+  private void await(Future<?> result, Duration limit, LongSupplier since) throws IOException {
+    try {
+      for (long left; (left = since.getAsLong() + limit.toNanos() - clock.nanoTime()) > 0; ) {
+        try {
+          var unused = result.get(left, TimeUnit.NANOSECONDS);
+          return;
+        } catch (TimeoutException e) {
+          LOG.trace("a backup's container is still running");
+        }
+      }
+      throw new IOException("no progress for " + DurationAndSizeFormatter.time(limit));
+    } catch (ExecutionException e) {
+      throw new IOException(Reason.of(e), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the job was cancelled");
+    }
+  }
+
+  private static ObjectNode request(Script script, String label) {
+    ObjectNode request =
+        EngineApi.JSON.createObjectNode().put("Image", script.image()).put("User", "0");
+    ContainerCreateRequest.strings(request, "Entrypoint", List.of("sh", "-c", script.text(), "sh"));
+    ContainerCreateRequest.strings(request, "Cmd", script.arguments());
+    ContainerCreateRequest.strings(
+        request,
+        "Env",
+        script.secrets().entrySet().stream()
+            .map(one -> one.getKey() + "=" + one.getValue())
+            .toList());
+    request.putObject("Labels").put(LABEL, label);
+    request.putObject("Healthcheck").putArray("Test").add("NONE");
+    // The files must keep their owners and SELinux labels.
+    ObjectNode host = request.putObject("HostConfig").put("UsernsMode", "host");
+    host.putArray("SecurityOpt").add("label=disable");
+    host.putObject("LogConfig").put("Type", "none");
+    host.putObject("Tmpfs").put("/run", "");
+    ArrayNode mounts = host.putArray("Mounts");
+    for (Bind bind : script.binds()) {
+      mounts
+          .addObject()
+          .put("Type", "bind")
+          .put("Source", bind.source().toString())
+          .put("Target", bind.target())
+          .put("ReadOnly", !bind.writable());
+    }
+    return request;
+  }
+
+  @Override
+  public Pause pauseWriters(
+      String image, Set<String> volumes, Duration limit, Consumer<Duration> lasted)
+      throws IOException {
+    Map<String, Boolean> writers = writers(volumes);
+    // A container that the operator has paused stays paused.
+    List<String> ids =
+        writers.keySet().stream().filter(id -> !writers.getOrDefault(id, true)).toList();
+    Optional<Helper> watchdog =
+        ids.isEmpty() ? Optional.empty() : Optional.of(watchdog(image, ids, limit));
+    long began = clock.nanoTime();
+    Pause pause =
+        new Pause() {
+          @Override
+          public void verify() throws IOException {
+            Map<String, Boolean> now = writers(volumes);
+            if (now.containsValue(false) || !now.keySet().equals(writers.keySet())) {
+              throw new IOException(
+                  "a writer started, stopped or resumed during the last pass; if the pass takes over %d s, raise --pause-limit"
+                      .formatted(limit.toSeconds()));
+            }
+          }
+
+          @Override
+          public void close() {
+            if (resume(ids)) {
+              lasted.accept(Duration.ofNanos(ids.isEmpty() ? 0 : clock.nanoTime() - began));
+              watchdog.ifPresent(Helper::close);
+            }
+          }
+        };
+    try {
+
+      ids.forEach(id -> api.post("/containers/" + id + "/pause"));
+      return pause;
+    } catch (RuntimeException e) {
+      pause.close();
+      throw e;
+    }
+  }
+
+  /** Returns whether each running container that can write one of the volumes is paused. */
+  private Map<String, Boolean> writers(Set<String> volumes) {
+    Map<String, Boolean> writers = new TreeMap<>();
+    for (JsonNode container : api.get("/containers/json")) {
+      String state = container.path("State").asText();
+      if (state.matches("running|paused")
+          && container
+              .path("Mounts")
+              .valueStream()
+              .anyMatch(
+                  mount ->
+                      mount.path("RW").asBoolean()
+                          && volumes.contains(mount.path("Name").asText()))) {
+        writers.put(container.path("Id").asText(), state.equals("paused"));
+      }
+    }
+    return writers;
+  }
+
+  private Helper watchdog(String image, List<String> ids, Duration limit) throws IOException {
+    List<String> arguments =
+        Stream.concat(Stream.of(Long.toString(limit.toSeconds())), ids.stream()).toList();
+    Bind socket = new Bind(Path.of(api.address().getPath()), "/engine.sock", true);
+    ObjectNode request =
+        request(
+            new Script(image, WATCHDOG, arguments, Map.of(), List.of(socket)),
+            String.join(" ", ids));
+    request.withObject("/HostConfig").put("NetworkMode", "none");
+    Helper helper = new Helper(image, request, 0);
+    try {
+      CompletableFuture<Void> ready = new CompletableFuture<>();
+      var unused =
+          helper
+              .start(
+                  line -> {
+                    if (line.matches("HTTP/1\\.. 200 .*")) {
+                      ready.complete(null);
+                    }
+                  },
+                  line -> {})
+              .whenComplete(
+                  (done, error) ->
+                      ready.completeExceptionally(
+                          new IOException(
+                              "image %s cannot reach the engine to end a pause: it needs curl, or Alpine's nc"
+                                  .formatted(image))));
+      long started = clock.nanoTime();
+      await(ready, WATCHDOG_START, () -> started);
+      return helper;
+    } catch (IOException | RuntimeException e) {
+      helper.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Waits for an engine that restarts, because its containers may outlive it.
+   *
+   * @return false if the daemon stops first
+   */
+  private boolean resume(List<String> ids) {
+    boolean interrupted = false;
+    try {
+      for (String id : ids) {
+        for (interrupted |= Thread.interrupted();
+            !tryResume(id);
+            interrupted |= Thread.interrupted()) {
+          if (api.isClosed()) {
+            return false;
+          }
+          LockSupport.parkNanos(RESUME_RETRY.toNanos());
+        }
+      }
+      return true;
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private boolean tryResume(String id) {
+    try {
+      api.post("/containers/" + EngineApi.escape(id) + "/unpause");
+      return true;
+    } catch (ApiException e) {
+      return !e.isUnanswered(); // otherwise it is gone, or runs
+    }
+  }
+
+  @Override
+  public synchronized void removeLeftovers() {
+    for (JsonNode container :
+        api.get("/containers/json?all=1&filters=" + EngineNetworkManager.filter("label", LABEL))) {
+      String id = container.path("Id").asText();
+      JsonNode paused = container.path("Labels").path(LABEL);
+      // A task's or an image's label must not make the daemon remove that container.
+      if (paused.isTextual()
+          && container.path("Names").path(0).asText().startsWith("/" + NAME)
+          && !active.contains(id)) {
+
+        if (paused.asText().isEmpty()) {
+          remove("/containers/" + id, STOP_SECONDS);
+        } else if (resume(List.of(paused.asText().split(" ", -1)))) {
+          remove("/containers/" + id, 0);
+        }
+      }
+    }
+  }
+
+  private void remove(String path, int stopSeconds) {
+    try {
+      api.post(path + "/stop?t=" + stopSeconds);
+      api.delete(path + "?force=1&v=1");
+    } catch (ApiException e) {
+      LOG.debug("cannot remove a backup's container until the next backup: {}", Reason.of(e));
+    }
+  }
+
+  /** A container that is removed when this is closed. */
+  private final class Helper implements AutoCloseable {
+    private final String id;
+    private final String path;
+    private final int stopSeconds;
+    private volatile boolean closed;
+
+    Helper(String image, ObjectNode request, int stopSeconds) throws IOException {
+      // The pull is not recorded, so that the image clean-up leaves the image alone.
+      if (api.find("/images/" + DockerImageStore.inPath(image) + "/json").isEmpty()) {
+        Optional<PullFailure> failure = pulls.pull(image, "");
+        if (failure.isPresent()) {
+          throw new IOException(
+              "cannot pull image %s: %s".formatted(image, failure.get().reason()));
+        }
+      }
+      this.stopSeconds = stopSeconds;
+      synchronized (DockerBackupTools.this) {
+        id =
+            api.post(
+                    "/containers/create?name=" + NAME + Long.toHexString(clock.nanoTime()), request)
+                .path("Id")
+                .asText();
+        active.add(id);
+      }
+      path = "/containers/" + id;
+    }
+
+    /** Completes when the container's output ends. */
+    CompletableFuture<Void> start(Consumer<String> out, Consumer<String> err) {
+      EngineConnection output =
+          api.stream("POST", path + "/attach?stream=1&stdout=1&stderr=1", Map.of("Upgrade", "tcp"));
+      try {
+        api.post(path + "/start");
+        return CompletableFuture.runAsync(
+            () -> readLines(output, out, line -> err.accept(closed ? "" : line)), threads);
+      } catch (RuntimeException e) {
+        output.close();
+        throw e;
+      }
+    }
+
+    @Override
+    public void close() {
+      closed = true; // what a program reports about its own cancellation is misleading
+      boolean interrupted = Thread.interrupted();
+      remove(path, stopSeconds);
+      active.remove(id);
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private static void readLines(
+      EngineConnection output, Consumer<String> out, Consumer<String> err) {
+    ByteArrayOutputStream outLine = new ByteArrayOutputStream();
+    ByteArrayOutputStream errLine = new ByteArrayOutputStream();
+    try (output) {
+      for (Optional<LogFrame> frame = LogFrame.read(output.input(), LogFrame.BYTES_MAX);
+          frame.isPresent();
+          frame = LogFrame.read(output.input(), LogFrame.BYTES_MAX)) {
+        boolean error = frame.get().stream() == LogFrame.Stream.ERR;
+        ByteArrayOutputStream line = error ? errLine : outLine;
+        for (byte next : frame.get().bytes()) {
+          if (next == '\n') {
+            (error ? err : out).accept(line.toString(StandardCharsets.UTF_8).strip());
+            line.reset();
+          } else if (line.size() < LINE_BYTES_MAX) {
+            line.write(next);
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

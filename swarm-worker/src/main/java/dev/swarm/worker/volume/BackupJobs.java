@@ -1,0 +1,228 @@
+package dev.swarm.worker.volume;
+
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.text.Printable;
+import dev.swarm.core.wire.AgentMethod;
+import dev.swarm.core.wire.Excerpt;
+import dev.swarm.v1.BackupJob;
+import dev.swarm.v1.BackupJobStatus;
+import dev.swarm.v1.BackupJobStatus.State;
+import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.worker.engine.BackupTools;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the leader's backup jobs on this node. A job outlives an election, and ends when no leader
+ * asks for it any more. Thread-safe.
+ */
+final class BackupJobs {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
+  private static final Duration LEASE = Duration.ofSeconds(30);
+  private static final Duration ANSWER_DELAY = Duration.ofSeconds(1);
+
+  private final NodeVolumes volumes;
+  private final BackupTools tools;
+  private final Clock clock;
+  private final Executor threads;
+  private final Runnable changed;
+  private final Map<String, Job> jobs = new HashMap<>(); // guarded by this
+
+  /** {@code changed} runs after a job that may have changed a volume. */
+  BackupJobs(
+      NodeVolumes volumes, BackupTools tools, Clock clock, Executor threads, Runnable changed) {
+    this.volumes = volumes;
+    this.tools = tools;
+    this.clock = clock;
+    this.threads = threads;
+    this.changed = changed;
+  }
+
+  /** Starts a job unless it exists, and returns its status after at most a second. Blocks. */
+  synchronized BackupJobStatus ask(BackupJob request) throws InterruptedException {
+    List.copyOf(jobs.values()).stream()
+        .filter(old -> !old.request.getOperationId().equals(request.getOperationId()))
+        .forEach(Job::cancel);
+    Job job = jobs.get(request.getName());
+    if (job == null) {
+      job = new Job(request);
+      jobs.put(request.getName(), job);
+      threads.execute(job::run);
+      threads.execute(job::cancelWhenForgotten);
+    }
+    job.askedNanos = clock.nanoTime();
+    job.installs |= request.getInstall();
+    notifyAll();
+    while (job.isBusy() && waitUntil(job.askedNanos + ANSWER_DELAY.toNanos())) {}
+    return job.status;
+  }
+
+  /** Waits for a notification, and returns false if the time had already come. */
+  @SuppressWarnings("WaitNotInLoop") // all callers loop
+  private boolean waitUntil(long nanos) throws InterruptedException {
+    long left = nanos - clock.nanoTime();
+    TimeUnit.NANOSECONDS.timedWait(this, left);
+    return left > 0;
+  }
+
+  synchronized void close() {
+    List.copyOf(jobs.values()).forEach(Job::cancel);
+  }
+
+  /** Its fields are guarded by the enclosing object. */
+  private final class Job {
+    private final BackupJob request;
+    private BackupJobStatus status = BackupJobStatus.getDefaultInstance();
+    private long askedNanos = clock.nanoTime();
+    private boolean installs;
+    private boolean cancelled;
+    private @Nullable Thread thread;
+
+    Job(BackupJob request) {
+      this.request = request;
+    }
+
+    boolean isBusy() {
+      return !cancelled
+          && (status.getState() == State.RUNNING
+              || (status.getState() == State.DOWNLOADED && installs));
+    }
+
+    void cancel() {
+      cancelled = true;
+      jobs.remove(request.getName(), this);
+      if (thread != null) {
+        thread.interrupt();
+      }
+      BackupJobs.this.notifyAll();
+    }
+
+    void cancelWhenForgotten() {
+      synchronized (BackupJobs.this) {
+        try {
+          while (!cancelled && waitUntil(askedNanos + LEASE.toNanos())) {}
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        }
+        cancel();
+      }
+    }
+
+    void run() {
+      BackupJobStatus.Builder result =
+          BackupJobStatus.newBuilder()
+              .setState(State.FAILED)
+              .setMessage("internal error; see the node's daemon log");
+      try {
+        if (runOn(Thread.currentThread())) {
+          tools.removeLeftovers();
+          result = work().setState(State.DONE);
+        }
+      } catch (IOException | RuntimeException | InterruptedException e) {
+        result.setMessage(Excerpt.of(Reason.of(e), AgentMethod.ERROR_BYTES_MAX));
+        LOG.info("backup job {} failed: {}", request.getKind(), Printable.of(result.getMessage()));
+      } finally {
+        var unused = runOn(null);
+        unused = Thread.interrupted();
+        volumes.removeLeftovers();
+        report(result);
+      }
+    }
+
+    private boolean runOn(@Nullable Thread current) {
+      synchronized (BackupJobs.this) {
+        thread = current;
+        return !cancelled;
+      }
+    }
+
+    private void report(BackupJobStatus.Builder now) {
+      synchronized (BackupJobs.this) {
+        status = now.build();
+        BackupJobs.this.notifyAll();
+      }
+    }
+
+    private BackupJobStatus.Builder work() throws IOException, InterruptedException {
+      Restic restic =
+          new Restic(
+              tools,
+              request.getRepository(),
+              text -> report(BackupJobStatus.newBuilder().setMessage(text)));
+      BackupJobStatus.Builder result = BackupJobStatus.newBuilder();
+      Path directory = Path.of(request.getDirectory());
+      switch (request.getKind()) {
+        case CREATE, OPEN -> restic.open(request.getKind() == BackupJob.Kind.CREATE);
+        case SAVE_VOLUMES -> {
+          try (VolumeSaver saver = new VolumeSaver(volumes, restic, request, clock, threads)) {
+            result.addAllVolumes(saver.save());
+          }
+        }
+        case RESTORE_VOLUMES, TRY_VOLUMES -> restore(restic, result);
+        case SAVE_DIRECTORY ->
+            result.setSnapshot(
+                restic.saveState(directory, request.getTag(), Durations.toJava(request.getTime())));
+        case RESTORE_DIRECTORY -> {
+          restic.reach();
+          restic.restore(request.getSnapshots(0), directory);
+        }
+        case LIST -> result.putAllListed(restic.list(request.getTag()));
+        case VERIFY, FORGET -> maintain(restic, result);
+        case KIND_UNSPECIFIED, UNRECOGNIZED ->
+            throw new IOException("the node does not know this kind of job; upgrade it");
+      }
+      return result;
+    }
+
+    private void maintain(Restic restic, BackupJobStatus.Builder result) throws IOException {
+      try {
+        if (request.getKind() == BackupJob.Kind.VERIFY) {
+          restic.verify(request.getPart()).ifPresent(result::setDamage);
+        } else {
+          restic.forget(request.getSnapshotsList().stream().map(ResticSnapshot::getId).toList());
+        }
+      } catch (Restic.LockedException e) {
+        result.setLocked(true);
+      }
+    }
+
+    private void restore(Restic restic, BackupJobStatus.Builder result)
+        throws IOException, InterruptedException {
+      try (VolumeRestorer restorer = new VolumeRestorer(volumes, restic)) {
+        restorer.download(request.getRestoresList());
+        if (request.getKind() == BackupJob.Kind.RESTORE_VOLUMES) {
+          awaitInstall();
+          try {
+            result.addAllKept(restorer.install(request.getRestoresList()));
+          } finally {
+            changed.run();
+          }
+        }
+      }
+    }
+
+    /** From then on, a cancellation must not leave a group half installed. */
+    private void awaitInstall() throws InterruptedException {
+      synchronized (BackupJobs.this) {
+        report(BackupJobStatus.newBuilder().setState(State.DOWNLOADED));
+        while (!installs && !cancelled) {
+          BackupJobs.this.wait();
+        }
+        if (!runOn(null)) {
+          throw new InterruptedException("the job was cancelled");
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,364 @@
+package dev.swarm.worker.volume;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.core.wire.Excerpt;
+import dev.swarm.v1.BackupCredentials;
+import dev.swarm.v1.BackupRepository;
+import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.worker.engine.BackupTools;
+import dev.swarm.worker.engine.BackupTools.Bind;
+import dev.swarm.worker.volume.files.TreeCount;
+import dev.swarm.worker.volume.files.TreeSize;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Runs restic on one repository, and checks each result, because restic exits with 0 after several
+ * kinds of failure. Calls block.
+ *
+ * @param progress receives descriptions such as "40% of 1.2 GB"
+ */
+public record Restic(BackupTools tools, BackupRepository repository, Consumer<String> progress) {
+  private static final String STATE_TAG = "state";
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int ID_CHARS = 20;
+  private static final int NO_REPOSITORY = 10;
+  private static final int LOCKED = 11;
+  private static final int WRONG_PASSWORD = 12;
+  private static final int IDS_PER_CALL = 1000;
+  private static final int ERROR_LINES = 3;
+  private static final int ERROR_LINE_BYTES_MAX = 300;
+
+  /** restic would retry an unreachable store for 15 minutes. */
+  private static final Duration REACH_LIMIT = Duration.ofSeconds(30);
+
+  private static final Duration STALL_LIMIT = Duration.ofMinutes(20);
+
+  /** For the commands that report no progress. */
+  private static final Duration UPKEEP_LIMIT = Duration.ofHours(20);
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /** Keys reach the container's memory only as variables. */
+  private static final String SCRIPT =
+      """
+      (umask 077
+       printf '%s\\n' "$SWARM_SSH_KEY" >/run/key
+       printf '%s\\n' "$SWARM_KNOWN_HOSTS" >/run/hosts
+       printf '%s\\n' "$SWARM_CA" >/run/ca) || exit
+      [ ! -d /swarm ] || cd /swarm || exit
+      exec restic "$@"
+      """;
+
+  private static final String SSH_OPTIONS =
+      "sftp.args=-i /run/key -o IdentitiesOnly=yes -o UserKnownHostsFile=/run/hosts"
+          + " -o StrictHostKeyChecking=yes -o BatchMode=yes -o ServerAliveInterval=15";
+
+  /** Another restic process has locked the repository. */
+  static final class LockedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    LockedException() {
+      super("another restic process has locked the repository; a stale lock ends after 30 minutes");
+    }
+  }
+
+  /** One run of restic. */
+  private final class Run {
+    private final Deque<String> errors = new ConcurrentLinkedDeque<>();
+    private volatile JsonNode result = JSON.missingNode();
+    private final AtomicReference<String> lastCounts = new AtomicReference<>("");
+    private final int exitCode;
+
+    Run(Duration limit, List<Bind> binds, List<String> command) throws IOException {
+      BackupCredentials credentials = repository.getCredentials();
+      Map<String, String> variables = new TreeMap<>();
+      variables.put("RESTIC_REPOSITORY", repository.getUrl());
+      variables.put("RESTIC_PASSWORD", repository.getPassword());
+      variables.put("RESTIC_CACHE_DIR", "/tmp/cache");
+      variables.put("RESTIC_PROGRESS_FPS", "1");
+      variables.put("RESTIC_CACERT", credentials.getCaCertificates().isEmpty() ? "" : "/run/ca");
+      variables.put("AWS_ACCESS_KEY_ID", credentials.getS3AccessKeyId());
+      variables.put("AWS_SECRET_ACCESS_KEY", credentials.getS3SecretAccessKey());
+      variables.put("AWS_DEFAULT_REGION", credentials.getS3Region());
+      variables.put("SWARM_SSH_KEY", credentials.getSshKey());
+      variables.put("SWARM_KNOWN_HOSTS", credentials.getSshKnownHosts());
+      variables.put("SWARM_CA", credentials.getCaCertificates());
+      variables.put("TZ", "UTC");
+      List<String> arguments = new ArrayList<>(command);
+      Collections.addAll(arguments, "--json", "-o", SSH_OPTIONS);
+      try {
+        exitCode =
+            tools.run(
+                new BackupTools.Script(repository.getImage(), SCRIPT, arguments, variables, binds),
+                limit,
+                this::output,
+                this::error);
+      } catch (IOException e) {
+        throw new IOException("cannot use the repository: " + Reason.of(e) + details(), e);
+      }
+    }
+
+    private boolean output(String line) {
+      JsonNode json = parse(line);
+      String type = json.path("message_type").asText();
+      if (type.equals("status")) {
+        progress.accept(
+            "%d%% of %s"
+                .formatted(
+                    (int) (100 * json.path("percent_done").asDouble()),
+                    DurationAndSizeFormatter.bytes(json.path("total_bytes").asLong())));
+      } else if (type.equals("summary") || json.isArray()) {
+        result = json;
+      }
+      String counts =
+          Stream.of("percent_done", "total_files", "files_done", "files_restored")
+              .map(name -> json.path(name).asText())
+              .collect(Collectors.joining(" "));
+      return !counts.equals(lastCounts.getAndSet(counts));
+    }
+
+    private void error(String line) {
+      JsonNode json = parse(line);
+      String text =
+          json.isObject() ? json.path("message").asText(json.at("/error/message").asText()) : line;
+      for (String secret :
+          List.of(
+              repository.getPassword(),
+              repository.getCredentials().getS3SecretAccessKey(),
+              repository.getCredentials().getS3AccessKeyId())) {
+        text = secret.isEmpty() ? text : text.replace(secret, "***");
+      }
+      if (!text.isBlank()
+          && errors.add(Excerpt.of(text.strip().replaceAll("\\s+", " "), ERROR_LINE_BYTES_MAX))
+          && errors.size() > ERROR_LINES) {
+        errors.removeFirst();
+      }
+    }
+
+    String details() {
+      return errors.isEmpty() ? "" : " (" + String.join("; ", errors) + ")";
+    }
+
+    /** Returns the summary or the list of a successful run. */
+    JsonNode result() throws IOException {
+      return switch (exitCode) {
+        case 0 -> result;
+        case NO_REPOSITORY ->
+            throw new IOException("there is no repository at " + repository.getUrl());
+        case LOCKED -> throw new LockedException();
+        case WRONG_PASSWORD ->
+            throw new IOException(
+                "the repository has another password: name its recovery file, or use a new"
+                    + " repository");
+        default -> throw new IOException("restic failed with exit code " + exitCode + details());
+      };
+    }
+  }
+
+  private static JsonNode parse(String line) {
+    try {
+      return line.startsWith("{") || line.startsWith("[")
+          ? JSON.readTree(line)
+          : JSON.missingNode();
+    } catch (JsonProcessingException e) {
+      return JSON.missingNode();
+    }
+  }
+
+  private Run run(String... command) throws IOException {
+    return new Run(STALL_LIMIT, List.of(), List.of(command));
+  }
+
+  private Run probe() throws IOException {
+    return new Run(REACH_LIMIT, List.of(), List.of("cat", "config", "--no-lock"));
+  }
+
+  /** Fails soon if the store cannot be reached, and pulls restic's image. */
+  void reach() throws IOException {
+    var unused = probe().result();
+  }
+
+  /** Removes stale locks, or creates a missing repository if {@code create} is set. */
+  void open(boolean create) throws IOException {
+    Run probe = probe();
+    if (create && probe.exitCode == NO_REPOSITORY) {
+      var unused = run("init").result();
+    } else {
+      var unused = probe.result();
+      unused = run("unlock").result();
+    }
+  }
+
+  /** Saves a directory that nothing else writes. */
+  ResticSnapshot save(Path directory, List<String> options) throws IOException {
+    TreeCount expected = TreeCount.of(directory);
+    ResticSnapshot saved = save(List.of(new Bind(directory, "/swarm", false)), options);
+    requireEqual("saved", saved, expected);
+    return saved.toBuilder().setDiskBytes(TreeSize.of(directory).bytes()).build();
+  }
+
+  /** Saves a directory, with a volume that is in use in the place of its {@code data}. */
+  ResticSnapshot saveLive(Path directory, Path data, List<String> options) throws IOException {
+    TreeCount before = TreeCount.of(data);
+    ResticSnapshot saved =
+        save(
+            List.of(new Bind(directory, "/swarm", false), new Bind(data, "/swarm/data", false)),
+            options);
+    long least = Math.min(before.files(), TreeCount.of(data).files());
+    if (saved.getFiles() - 1 < (least + 1) / 2) {
+      throw new IOException(
+          "restic saved only %d of about %d files".formatted(saved.getFiles() - 1, least));
+    }
+    return saved.toBuilder().setDiskBytes(TreeSize.of(data).bytes()).build();
+  }
+
+  /** Reads every file, because a write through a memory mapping need not change its times. */
+  private ResticSnapshot save(List<Bind> binds, List<String> options) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "backup", ".", "--force", "--retry-lock", "2m", "--host", repository.getSwarmId()));
+    command.addAll(options);
+    JsonNode summary = new Run(STALL_LIMIT, binds, command).result();
+    if (summary.path("snapshot_id").asText().length() < ID_CHARS) {
+      throw new IOException("restic reported no snapshot");
+    }
+    return ResticSnapshot.newBuilder()
+        .setId(shortId(summary.path("snapshot_id")))
+        .setFiles(summary.path("total_files_processed").asLong())
+        .setDirectories(summary.path("dirs_new").asLong())
+        .setSizeBytes(summary.path("total_bytes_processed").asLong())
+        .setAddedBytes(summary.path("data_added_packed").asLong())
+        .build();
+  }
+
+  ResticSnapshot saveState(Path directory, String tag, Instant time) throws IOException {
+    return save(directory, List.of("--tag", tag, "--tag", STATE_TAG, "--time", TIME.format(time)));
+  }
+
+  private static String shortId(JsonNode id) {
+    return id.asText().substring(0, Math.min(id.asText().length(), ID_CHARS));
+  }
+
+  private static void requireEqual(String verb, ResticSnapshot snapshot, TreeCount found)
+      throws IOException {
+    TreeCount counted =
+        new TreeCount(snapshot.getFiles(), snapshot.getDirectories(), snapshot.getSizeBytes());
+    if (!counted.equals(found)) {
+      throw new IOException(
+          "the snapshot has %s, but the %s directory has %s".formatted(counted, verb, found));
+    }
+  }
+
+  /** Restores a whole snapshot. Takes no lock, so that a stale one cannot delay it. */
+  void restore(ResticSnapshot snapshot, Path directory) throws IOException {
+    restore(snapshot.getId(), directory, List.of());
+    requireEqual("restored", snapshot, TreeCount.of(directory));
+  }
+
+  private void restore(String id, Path directory, List<String> options) throws IOException {
+    List<String> command =
+        new ArrayList<>(List.of("restore", id, "--target", ".", "--sparse", "--no-lock"));
+    command.addAll(options);
+    var unused =
+        new Run(STALL_LIMIT, List.of(new Bind(directory, "/swarm", true)), command).result();
+  }
+
+  /**
+   * Restores one file from the newest snapshot of the state, up to {@code at}, and returns that
+   * snapshot.
+   */
+  public ResticSnapshot restoreState(Instant at, Path directory, String file) throws IOException {
+    reach();
+    JsonNode newest =
+        snapshots()
+            .filter(snapshot -> hasTag(snapshot, STATE_TAG) && !time(snapshot).isAfter(at))
+            .max(Comparator.comparing(Restic::time))
+            .orElseThrow(() -> new IOException("the repository has no such backup of this swarm"));
+    restore(shortId(newest.path("id")), directory, List.of("--include", "/" + file));
+    JsonNode summary = newest.path("summary");
+    return ResticSnapshot.newBuilder()
+        .setId(shortId(newest.path("id")))
+        .setFiles(summary.path("total_files_processed").asLong())
+        .setDirectories(summary.path("dirs_new").asLong())
+        .setSizeBytes(summary.path("total_bytes_processed").asLong())
+        .build();
+  }
+
+  private static Instant time(JsonNode snapshot) {
+    return OffsetDateTime.parse(snapshot.path("time").asText()).toInstant();
+  }
+
+  private static boolean hasTag(JsonNode snapshot, String tag) {
+    return snapshot.path("tags").valueStream().anyMatch(one -> one.asText().equals(tag));
+  }
+
+  private Stream<JsonNode> snapshots() throws IOException {
+    Run listing = run("snapshots", "--no-lock", "--host", repository.getSwarmId());
+    if (!listing.result().isArray()) {
+      throw new IOException("restic did not list the snapshots" + listing.details());
+    }
+    return listing.result().valueStream();
+  }
+
+  /** Returns the IDs of the swarm's snapshots, and whether each has {@code tag}. */
+  Map<String, Boolean> list(String tag) throws IOException {
+    return snapshots()
+        .collect(
+            Collectors.toMap(
+                one -> shortId(one.path("id")), one -> hasTag(one, tag), (one, other) -> one));
+  }
+
+  /** Checks the repository's structure and a part of its data, and describes any damage. */
+  Optional<String> verify(String part) throws IOException {
+    Run check = new Run(UPKEEP_LIMIT, List.of(), List.of("check", "--read-data-subset", part));
+    if (check.result.path("num_errors").asInt() > 0) {
+      return Optional.of(
+          "restic found %d errors%s"
+              .formatted(check.result.path("num_errors").asInt(), check.details()));
+    }
+    if (!check.result().has("num_errors")) {
+      throw new IOException("restic reported no result of its check: use version 0.18 or later");
+    }
+    return Optional.empty();
+  }
+
+  /** Removes snapshots, and the data that no other snapshot has. */
+  void forget(List<String> ids) throws IOException {
+    for (int from = 0; from < ids.size(); from += IDS_PER_CALL) {
+      List<String> part = ids.subList(from, Math.min(ids.size(), from + IDS_PER_CALL));
+      var unused =
+          run(Stream.concat(Stream.of("forget"), part.stream()).toArray(String[]::new)).result();
+    }
+    if (!Collections.disjoint(list("").keySet(), ids)) {
+      throw new IOException("the store refuses to delete expired snapshots");
+    }
+    var unused = new Run(UPKEEP_LIMIT, List.of(), List.of("prune")).result();
+  }
+}
