@@ -12,6 +12,7 @@ import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.spec.VolumeKind;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
@@ -175,7 +176,7 @@ final class SpecRules {
             "volumes.labels",
             field + ".volume_options.labels",
             reserved(mount.getVolumeOptions().getLabelsMap(), stack),
-            Set.of(VolumeKind.LABEL)),
+            Set.of(VolumeKind.LABEL, VolumeBackupLabel.KEY)),
         volumeDriver(mount));
   }
 
