@@ -169,6 +169,7 @@ class ArchitectureTest {
               "loop",
               Set.of(
                   "allocator",
+                  "bootstrap",
                   "codec",
                   "deploy",
                   "image",
@@ -185,6 +186,7 @@ class ArchitectureTest {
               "rebalance",
               Set.of(
                   "allocator",
+                  "bootstrap",
                   "control",
                   "model",
                   "orchestrator",
@@ -321,7 +323,7 @@ class ArchitectureTest {
                   "text",
                   "volume",
                   "wire")),
-          Map.entry("bootstrap", Set.of()),
+          Map.entry("bootstrap", Set.of("control", "model", "plan", "store", "volume")),
           Map.entry("template", Set.of()),
           Map.entry("docker", Set.of()),
           Map.entry("net", Set.of()),

@@ -615,6 +615,20 @@ public final class Manager implements AutoCloseable {
     leadershipHandler.onFollowing(listener);
   }
 
+  /** Dials another manager at its present address, until Raft has recorded that. */
+  @PublicApi.Excluded
+  public void relocate(Peer found) {
+    if (log.relocate(found) && leader.leader().map(Peer::id).equals(Optional.of(found.id()))) {
+      leader.close(); // reopens on the next call
+    }
+  }
+
+  /** Returns the Raft voters, whose reachability only the leader knows. */
+  @PublicApi.Excluded
+  public LogVoters voters() {
+    return voters;
+  }
+
   /** Opens an in-process channel for this node's agent, which the caller must shut down. */
   @PublicApi.Excluded
   public ManagedChannel openLocalChannel() {

@@ -2,7 +2,6 @@ package dev.swarm.manager;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.codec.ImageWriter;
-import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
@@ -53,6 +52,7 @@ final class ManagerRaftLog implements AutoCloseable {
       ManagerChannels channels,
       EventLoopGroup loops,
       ManagerJoin join,
+      MovedManagers moved,
       Path level) {}
 
   private ManagerRaftLog(ReplicatedLog log, Optional<DiskLog> shared) {
@@ -95,8 +95,13 @@ final class ManagerRaftLog implements AutoCloseable {
     LevelFile.requireKnown(directory.resolve(LEVEL));
     String clusterId = options.identity().current().clusterId();
     Path entries = entries(directory);
+    MovedManagers moved = new MovedManagers();
     ManagerJoin join =
-        new ManagerJoin(self, options.managers(), to -> dial(channels, to), new SystemClock());
+        new ManagerJoin(
+            self,
+            () -> moved.before(options.managers().get()),
+            to -> channels.open(moved.addressOf(to)),
+            new SystemClock());
     if (options.comesBack() && join.prepare().outside()) {
       RatisLog.delete(entries);
     }
@@ -112,9 +117,9 @@ final class ManagerRaftLog implements AutoCloseable {
         new RatisLog(
             RaftOptions.of(entries, clusterId, self, start(options, exists)),
             sealer,
-            to -> dial(control, to),
-            to -> dial(channels, to));
-    return new DiskLog(log, keys, file, channels, loops, join, directory.resolve(LEVEL));
+            to -> control.open(moved.addressOf(to)),
+            to -> channels.open(moved.addressOf(to)));
+    return new DiskLog(log, keys, file, channels, loops, join, moved, directory.resolve(LEVEL));
   }
 
   static Path entries(Path directory) {
@@ -177,8 +182,18 @@ final class ManagerRaftLog implements AutoCloseable {
         .flatMap(UnlockKey::of);
   }
 
-  private static ManagedChannel dial(ManagerChannels channels, Peer to) {
-    return channels.open(HostPort.exact(to.address()));
+  /** Returns whether the voter is now dialed at another address than before. */
+  boolean relocate(Peer found) {
+    DiskLog own = shared.orElseThrow();
+    boolean changed =
+        log.peers().stream()
+            .anyMatch(
+                listed ->
+                    listed.id().equals(found.id()) && own.moved().record(listed, found.address()));
+    if (changed) {
+      own.log().redial(found.id());
+    }
+    return changed;
   }
 
   ReplicatedLog log() {
@@ -192,12 +207,14 @@ final class ManagerRaftLog implements AutoCloseable {
 
   /** Opens a connection to another manager; the caller shuts it down. */
   ManagedChannel dial(Peer to) {
-    return dial(shared.orElseThrow().channels(), to);
+    DiskLog own = shared.orElseThrow();
+    return own.channels().open(own.moved().addressOf(to));
   }
 
   /** Like {@link #dial(Peer)}, for exec and volume data. */
   ManagedChannel dialBulk(Peer to) {
-    return shared.orElseThrow().channels().openBulk(HostPort.exact(to.address()));
+    DiskLog own = shared.orElseThrow();
+    return own.channels().openBulk(own.moved().addressOf(to));
   }
 
   /**

@@ -1,16 +1,19 @@
 package dev.swarm.node;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.SwarmRecovery;
+import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.pki.UnlockKeyText;
 import dev.swarm.core.pki.Validity;
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.NodeThreads;
@@ -22,7 +25,10 @@ import dev.swarm.node.adopt.Adoption;
 import dev.swarm.node.adopt.AdoptionWorkflow;
 import dev.swarm.node.bootstrap.AutomaticSwarmBootstrapper;
 import dev.swarm.node.bootstrap.Bootstrap;
+import dev.swarm.node.client.ReconcileLoop;
+import dev.swarm.node.client.Reconciler;
 import dev.swarm.node.client.SwarmClient;
+import dev.swarm.node.client.SwarmObjects;
 import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.Problem;
 import dev.swarm.v1.RecoveryKeys;
@@ -60,7 +66,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -98,6 +106,7 @@ public final class SwarmNode implements AutoCloseable {
   private final AdoptionWorkflow adoption;
   private final Optional<Bootstrap> bootstrap;
   private final Path dataDir;
+  private final List<ReconcileLoop> reconcilers = new CopyOnWriteArrayList<>();
   private volatile Optional<AutomaticSwarmBootstrapper> bootstrapper = Optional.empty();
 
   private SwarmNode(Builder builder) throws IOException {
@@ -152,7 +161,7 @@ public final class SwarmNode implements AutoCloseable {
                   bootstrap.get(),
                   dataDir.resolve("bootstrap"),
                   new RandomIds(random).next(),
-                  new SwarmNodeBootstrapAdapter(this, lifecycle.defaults().advertise()),
+                  new SwarmNodeBootstrapAdapter(this, lifecycle, lifecycle.defaults().advertise()),
                   NodeThreads.executor("swarm-bootstrap"),
                   Thread::sleep,
                   random));
@@ -189,6 +198,55 @@ public final class SwarmNode implements AutoCloseable {
       }
     }
     return client();
+  }
+
+  /** Returns what this node does now. Does not block or throw. */
+  public LocalRole role() {
+    LocalNodeStatus now = status();
+    if (now.controlAvailable()) {
+      return manager().filter(Manager::leads).isPresent() ? LocalRole.LEADER : LocalRole.MANAGER;
+    }
+    return !now.manager() && now.state() == LocalNodeStatus.State.ACTIVE
+        ? LocalRole.WORKER
+        : LocalRole.NONE;
+  }
+
+  /** Whether this node's {@link #client} can be used. Does not block or throw. */
+  public boolean isManager() {
+    return role().isManager();
+  }
+
+  /**
+   * Calls the listener on a thread of its own with the present role, and after each change until
+   * the node is closed. A role that lasts under 0.1 s, or while the listener runs, may be skipped.
+   */
+  public Cancellable onRoleChange(Consumer<LocalRole> listener) {
+    Arguments.notNull("listener", listener);
+    return RoleWatcher.start(this::role, () -> phase() == NodePhase.CLOSED, listener, () -> {});
+  }
+
+  /**
+   * Runs a reconciler while this node leads, until the loop or the node is closed. Start it on
+   * every copy of the application.
+   *
+   * @param objects from this node's {@link #client}, such as {@code client().services()}
+   * @param labels selects objects, as in {@link SwarmObjects#list(Map)}
+   */
+  public <T extends Message> ReconcileLoop reconcile(
+      SwarmObjects<T> objects, Map<String, String> labels, Reconciler<T> reconciler) {
+    Arguments.notNull("objects", objects, "labels", labels, "reconciler", reconciler);
+    ReconcileLoop loop =
+        ReconcileLoop.start(
+            objects, labels, reconciler, () -> role() == LocalRole.LEADER, Optional.empty());
+    reconcilers.removeIf(ReconcileLoop::isClosed);
+    reconcilers.add(loop);
+    var unused =
+        RoleWatcher.start(
+            this::role,
+            () -> loop.isClosed() || phase() == NodePhase.CLOSED,
+            role -> loop.checkLeadership(),
+            loop::close);
+    return loop;
   }
 
   /** Creates a swarm with the default options; see {@link #init(InitRequest)}. */
@@ -592,6 +650,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   private void stopBackgroundWork() {
+    reconcilers.forEach(ReconcileLoop::close);
     bootstrapper.ifPresent(AutomaticSwarmBootstrapper::close);
     adoption.close();
   }
@@ -648,6 +707,7 @@ public final class SwarmNode implements AutoCloseable {
     public Builder bootstrap(Bootstrap settings) {
       Arguments.notNull("settings", settings);
       bootstrap = Optional.of(settings);
+      config.setPlugins(settings.isEmbedded() ? List.of(Copies.PLUGIN) : List.of());
       return this;
     }
 

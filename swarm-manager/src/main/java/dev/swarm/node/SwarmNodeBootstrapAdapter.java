@@ -1,22 +1,42 @@
 package dev.swarm.node;
 
+import dev.swarm.core.bootstrap.PeerReplacement;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.Manager;
 import dev.swarm.node.bootstrap.BootstrapNodeOperations;
+import dev.swarm.v1.BootstrapMember;
 import dev.swarm.v1.BootstrapSwarm;
+import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
+import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.lifecycle.AddressDefaults;
+import dev.swarm.worker.lifecycle.Membership;
+import dev.swarm.worker.lifecycle.NodeLifecycle;
+import dev.swarm.worker.lifecycle.Waits;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Lets automatic swarm formation initialize or join a swarm on the {@link SwarmNode}.
+ * Lets automatic swarm formation act on the {@link SwarmNode}.
  *
  * @param advertised the configured advertise address; unless empty, it overrides the address found
  *     in the peer list
  */
-record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
+record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String advertised)
     implements BootstrapNodeOperations {
+  private static final Logger LOG = LoggerFactory.getLogger(SwarmNodeBootstrapAdapter.class);
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
   @Override
   public MembershipState membershipState() {
@@ -35,10 +55,14 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
 
   @Override
   public void join(BootstrapSwarm swarm, String advertise) {
-    node.join(
-        JoinRequest.of(swarm.getWorkerToken(), swarm.getManagersList().toArray(String[]::new))
-            .withAdvertiseAddr(advertised.isEmpty() ? advertise : ""),
-        JOIN_TIMEOUT);
+    try {
+      node.join(
+          JoinRequest.of(swarm.getWorkerToken(), swarm.getManagersList().toArray(String[]::new))
+              .withAdvertiseAddr(advertised.isEmpty() ? advertise : ""),
+          JOIN_TIMEOUT);
+    } catch (UnavailableException e) {
+      throw new UnavailableException("no manager has accepted this node", e);
+    }
   }
 
   @Override
@@ -55,8 +79,107 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
   }
 
   @Override
-  public void clearRejectedJoin() {
+  public void leave() {
     node.leave(true);
+  }
+
+  @Override
+  public Optional<BootstrapMember> self() {
+    return lifecycle
+        .membership()
+        .map(
+            member ->
+                BootstrapMember.newBuilder()
+                    .setClusterId(member.identity().clusterId())
+                    .setNodeId(member.nodeId())
+                    .setManagerAddress(member.isManager() ? member.state().advertise() : "")
+                    .build());
+  }
+
+  @Override
+  public boolean hasRemoved(String nodeId) {
+    Predicate<Snapshot> lacks =
+        state -> !state.nodes().contains(new NodeId(nodeId)) && !state.holdsStill();
+    Manager manager = node.manager().filter(Manager::isReady).orElse(null);
+    try {
+      return manager != null
+          && lacks.test(manager.requests().snapshot())
+          && lacks.test(Waits.await(manager.upToDate(), READ_TIMEOUT, "no leader responded"));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean isConnected() {
+    return lifecycle.membership().filter(Membership::isConnected).isPresent();
+  }
+
+  @Override
+  public boolean lacksManagers(int wanted) {
+    return node.manager()
+        .filter(own -> own.leads() && !own.voters().areComplete(wanted))
+        .isPresent();
+  }
+
+  @Override
+  public boolean hasLostAddress() {
+    return lifecycle.membership().filter(Membership::hasLostAddress).isPresent();
+  }
+
+  @Override
+  public void moveTo(String listed) {
+    String wanted = advertised.isEmpty() ? listed : advertised;
+    NodeDirectory.State state = lifecycle.membership().map(Membership::state).orElse(null);
+    if (state == null || wanted.isEmpty()) {
+      return;
+    }
+    String listen = AddressDefaults.listenOr(lifecycle.defaults().listen(), state.listen());
+    String address = NodeAddresses.advertise(wanted, NodeAddresses.listen(listen));
+    if (!address.equals(state.advertise())) {
+      LOG.info(
+          "this node has lost its address {}, and now advertises {}", state.advertise(), address);
+      node.changeAddress(wanted, listen);
+    }
+  }
+
+  @Override
+  public void follow(List<BootstrapMember> managers) {
+    lifecycle
+        .membership()
+        .ifPresent(
+            member ->
+                member.seek(
+                    managers.stream()
+                        .map(
+                            one ->
+                                new LocalNodeStatus.Peer(one.getNodeId(), one.getManagerAddress()))
+                        .toList()));
+    node.manager()
+        .ifPresent(
+            own ->
+                managers.forEach(
+                    one ->
+                        own.relocate(
+                            new ReplicatedLog.Peer(one.getNodeId(), one.getManagerAddress()))));
+  }
+
+  @Override
+  public void replace(PeerReplacement replacement) throws IOException {
+    Manager leader = node.manager().filter(Manager::leads).orElse(null);
+    if (leader != null) {
+      Waits.await(
+              leader
+                  .requests()
+                  .submit(replacement.decide(leader.voters(), leader.voters()::isReachable)),
+              JOIN_TIMEOUT,
+              "cannot replace a peer's former node")
+          .ifPresent(
+              former ->
+                  LOG.info(
+                      "demoting node {}, because its bootstrap peer has joined as a new node",
+                      former.id()));
+    }
   }
 
   /**
@@ -72,9 +195,13 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
             cluster ->
                 BootstrapSwarm.newBuilder()
                     .setWorkerToken(cluster.object().getRootCa().getJoinTokens().getWorker())
+                    // The list may still have former addresses.
                     .addAllManagers(
-                        node.status().remoteManagers().stream()
-                            .map(LocalNodeStatus.Peer::addr)
+                        Stream.concat(
+                                self().map(BootstrapMember::getManagerAddress).stream(),
+                                node.status().remoteManagers().stream()
+                                    .map(LocalNodeStatus.Peer::addr))
+                            .distinct()
                             .toList())
                     .build())
         .orElseGet(BootstrapSwarm::getDefaultInstance);

@@ -1,18 +1,25 @@
 package dev.swarm.testkit;
 
+import com.google.protobuf.Message;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.Clock;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.SimulatedManager;
+import dev.swarm.node.client.ReconcileLoop;
+import dev.swarm.node.client.Reconciler;
 import dev.swarm.node.client.SwarmClient;
+import dev.swarm.node.client.SwarmObjects;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.NoEngine;
 import io.grpc.Channel;
+import io.grpc.Deadline;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -61,12 +68,18 @@ public final class TestCluster implements AutoCloseable {
   /** The real time after which a wait without progress fails. */
   private static final Duration STUCK_AFTER = Duration.ofSeconds(30);
 
+  /** Real time for a change to reach the reconcilers, and for a call of theirs to return. */
+  private static final Duration WATCH_DELAY = Duration.ofMillis(20);
+
+  private static final Duration CALL_WAIT = Duration.ofSeconds(2);
+
   private final ClusterTime time = new ClusterTime();
   private final Function<TestNode, ? extends Engine> factory;
   private final SimulatedManager simulated;
   private final Manager manager;
   private final TestNode managerNode;
   private final List<TestNode> workers = new CopyOnWriteArrayList<>();
+  private final List<ReconcileLoop> reconcilers = new CopyOnWriteArrayList<>();
   private final AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
   private final Thread thread;
   private volatile boolean closed;
@@ -108,6 +121,18 @@ public final class TestCluster implements AutoCloseable {
   /** Returns a client of the cluster. */
   public SwarmClient client() {
     return SwarmClient.of(channel());
+  }
+
+  /** Like {@code SwarmNode.reconcile}. Delays and backoffs follow the cluster's clock. */
+  public <T extends Message> ReconcileLoop reconcile(
+      SwarmObjects<T> objects, Map<String, String> labels, Reconciler<T> reconciler) {
+    Arguments.notNull("objects", objects, "labels", labels, "reconciler", reconciler);
+    requireUsable();
+    ReconcileLoop loop =
+        ReconcileLoop.start(objects, labels, reconciler, () -> true, Optional.of(time));
+    reconcilers.add(loop);
+    loop.checkLeadership();
+    return loop;
   }
 
   /** Returns a channel to the manager, for gRPC stubs or a client with interceptors. */
@@ -161,8 +186,8 @@ public final class TestCluster implements AutoCloseable {
    * heartbeat period.
    *
    * <p>The clock waits up to 2 s of real time for each engine call, for each task of a job to end,
-   * and for the threads of a {@code SimpleEngine} to block. Work that takes longer continues while
-   * the clock advances.
+   * for reconcilers to return, and for the threads of a {@code SimpleEngine} to block. Work that
+   * takes longer continues while the clock advances.
    *
    * @throws IllegalArgumentException if {@code span} is negative
    * @throws IllegalStateException if the clock is stuck for 30 s of real time; the message says
@@ -171,6 +196,7 @@ public final class TestCluster implements AutoCloseable {
   public void advance(Duration span) {
     requireUsable();
     engines().forEach(ObservedEngine::noteActivity); // the test may have woken a task
+    reconcilers.forEach(ReconcileLoop::checkLeadership);
     CompletableFuture<Void> done = time.advance(span, new Advancing());
     try {
       await("the clock to advance by " + span, done, time::nanoTime);
@@ -181,6 +207,8 @@ public final class TestCluster implements AutoCloseable {
 
   private final class Advancing implements ClusterTime.Cluster {
     private long index = manager.requests().snapshot().index();
+    private Deadline delivered = after(Duration.ZERO);
+    private Deadline returned = after(CALL_WAIT);
 
     @Override
     public boolean isBusy() {
@@ -188,6 +216,15 @@ public final class TestCluster implements AutoCloseable {
       if (committed != index) {
         index = committed;
         time.noteActivity();
+        delivered = after(reconcilers.isEmpty() ? Duration.ZERO : WATCH_DELAY);
+      }
+      if (reconcilers.stream().noneMatch(ReconcileLoop::isBusy)) {
+        returned = after(CALL_WAIT);
+      } else if (!returned.isExpired()) {
+        return true;
+      }
+      if (!delivered.isExpired()) {
+        return true;
       }
       for (TestNode node : workers) {
         if (node.engine().filter(ObservedEngine::isBusy).isPresent()) {
@@ -206,6 +243,10 @@ public final class TestCluster implements AutoCloseable {
     public void timeSkipped() {
       simulated.timeSkipped();
     }
+  }
+
+  private static Deadline after(Duration real) {
+    return Deadline.after(real.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Describes the nodes and each service's recent tasks, with their errors, for a failed test. */
@@ -228,6 +269,7 @@ public final class TestCluster implements AutoCloseable {
       requireUsable();
     }
     closed = true;
+    reconcilers.forEach(ReconcileLoop::close);
     List<ObservedEngine> open = engines().toList();
     workers.forEach(TestNode::stopAgent);
     managerNode.stopAgent();

@@ -102,7 +102,7 @@ class JoinTest {
         assertThrows(UnavailableException.class, () -> node.join(request, Duration.ofMillis(1)));
 
     assertEquals(NodePhase.JOINING, node.phase());
-    assertTrue(late.getMessage().contains("(in Java: status())"), late::getMessage);
+    assertTrue(late.getMessage().contains("Call status() to see its progress."), late::getMessage);
     assertTrue(late.commandLineMessage().contains("Use the \"docker info\" command"));
   }
 }

@@ -73,6 +73,7 @@ class NullArgumentsTest {
               client.updates(),
               client.drains(),
               client.volumes(),
+              client.backups(),
               client.images(),
               client.whatIf(),
               client.stats(),

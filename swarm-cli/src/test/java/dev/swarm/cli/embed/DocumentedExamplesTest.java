@@ -37,7 +37,8 @@ class DocumentedExamplesTest {
         List.of(
             example("cluster", "TwoNodes"),
             example("worker", "JoinAsWorker"),
-            example("cluster", "com/example/GreeterEngine")),
+            example("cluster", "com/example/GreeterEngine"),
+            example("cluster", "com/example/Autoscaler")),
         javaBlocks("docs/embedding.md"));
   }
 

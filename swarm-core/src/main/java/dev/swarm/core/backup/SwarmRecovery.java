@@ -192,7 +192,8 @@ public final class SwarmRecovery {
             }
           }
           return BackupSteps.concat(
-              changes, NodeControl.removal(old, BackupCatalog.after(draft, changes), context));
+              changes,
+              NodeControl.removal(old, BackupCatalog.after(draft, changes), context.now()));
         });
   }
 

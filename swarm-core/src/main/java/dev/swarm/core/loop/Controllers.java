@@ -2,6 +2,7 @@ package dev.swarm.core.loop;
 
 import dev.swarm.core.allocator.AttachmentController;
 import dev.swarm.core.allocator.BootstrapKeyController;
+import dev.swarm.core.bootstrap.GoneNodeController;
 import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.image.PushedImageCollector;
 import dev.swarm.core.model.Cluster;
@@ -37,6 +38,7 @@ public final class Controllers implements Rules {
           List.of(
               new BootstrapKeyController(),
               new NodeController(),
+              new GoneNodeController(),
               new ScheduleController(),
               new ServiceController(),
               new CanaryController(),

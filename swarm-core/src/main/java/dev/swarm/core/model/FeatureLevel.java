@@ -104,6 +104,9 @@ public final class FeatureLevel {
   /** The format version that adds backups in a restic repository. */
   public static final int BACKUPS = 9;
 
+  /** The format version that adds services' declarations, and shard counts. */
+  public static final int DECLARATIONS = 9;
+
   private static final int KNOWN = BACKUPS;
 
   private FeatureLevel() {}

@@ -8,6 +8,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -99,7 +100,11 @@ public record Canaries(Snapshot snapshot, Service service) {
             .build();
     List<Slot> old = ServiceReconciler.surplusFirst(snapshot, service);
     int replicas = service.mode() instanceof ServiceMode.Replicated(int count) ? count : 0;
-    int surplus = Math.max(0, old.size() + service.canaries().size() - replicas);
+    // An embedded service keeps its slots 1 to N, so its canaries are the surplus.
+    int surplus =
+        EmbeddedService.isReplicated(service.spec())
+            ? 0
+            : Math.max(0, old.size() + service.canaries().size() - replicas);
     List<Change> changes = new ArrayList<>();
     changes.add(
         new Change.PutService(

@@ -12,6 +12,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.ReplacementPolicy;
@@ -55,8 +56,11 @@ public final class ServiceReconciler {
     }
     switch (service.mode()) {
       case ServiceMode.Replicated(int replicas) -> {
-        fillSlots(snapshot, service, replicas, plan);
-        update(snapshot, service, now, plan);
+        if (!EmbeddedService.isReplicated(service.spec())
+            || EmbeddedSlots.areReady(snapshot, service, replicas, now, plan)) {
+          fillSlots(snapshot, service, replicas, plan);
+          update(snapshot, service, now, plan);
+        }
       }
       case ServiceMode.Global() -> {
         coverNodes(snapshot, service, now, plan);
@@ -197,7 +201,7 @@ public final class ServiceReconciler {
     }
   }
 
-  private static void retire(
+  static void retire(
       Snapshot snapshot, Service service, Slot slot, Cause cause, Plan.Builder plan) {
     if (plan.isFull()) {
       plan.more();

@@ -10,6 +10,7 @@ import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceDeclaration;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeOperation;
@@ -94,6 +95,8 @@ record ChangeRules(Scope scope) {
               .filter(
                   old -> old.withDepartures(copy.departures()).withMeta(copy.meta()).equals(copy))
               .isPresent() -> {}
+      // The service is the request's, or is created with it.
+      case ServiceDeclaration declaration -> {}
       case Deploy deploy -> scope.requireStack(deploy.id());
       case PushedImage image -> scope.requireStack(image.stack());
       default -> throw unlisted();

@@ -1,5 +1,6 @@
 package dev.swarm.core.rebalance;
 
+import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -13,6 +14,7 @@ import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.rebalance.AutoRebalanceController.RebalanceKey;
 import dev.swarm.core.spec.AutoRebalance;
+import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
@@ -27,7 +29,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The controller that rebalances services with {@code --rebalance-after}.
+ * The controller that rebalances services with {@code --rebalance-after}, and by default the
+ * embedded services of {@link Copies}.
  *
  * <p>It checks each such service on a timer instead of reacting to node changes, so other services
  * cost nothing. The interval is never longer than the service's delay, so a returning node is seen
@@ -69,10 +72,23 @@ public final class AutoRebalanceController implements Controller<RebalanceKey> {
         wake.accept(new RebalanceKey(changed.latest().id()));
       }
     }
+    if (delta.nodes().stream()
+        .anyMatch(
+            node ->
+                Copies.isCopy(node.latest()) && node.before().filter(Copies::isCopy).isEmpty())) {
+      all(now).forEach(wake);
+    }
+  }
+
+  private static boolean spreadsByDefault(Service service) {
+    return EmbeddedService.isReplicated(service.spec())
+        && !service.spec().getAnnotations().containsLabels(AutoRebalance.LABEL);
   }
 
   private static Optional<Duration> delay(Service service) {
-    return AutoRebalance.delay(service.spec())
+    return (spreadsByDefault(service)
+            ? Optional.of(Copies.SPREAD_AFTER)
+            : AutoRebalance.delay(service.spec()))
         .filter(duration -> Storage.of(service.spec().getTask()) != Storage.LOCAL);
   }
 
@@ -83,7 +99,15 @@ public final class AutoRebalanceController implements Controller<RebalanceKey> {
     if (service == null || delay == null) {
       return Plan.NOTHING;
     }
+    Instant stable =
+        spreadsByDefault(service) ? Copies.stableSince(snapshot).orElse(null) : Instant.EPOCH;
+    if (stable == null) {
+      return Plan.NOTHING;
+    }
     Plan.Builder plan = Plan.builder().wakeAt(now.plus(delay)).wakeAt(now.plus(INTERVAL_MAX));
+    if (stable.isAfter(now.minus(delay))) {
+      return plan.wakeAt(stable.isAfter(now) ? Instant.MAX : stable.plus(delay)).build();
+    }
     List<PlannedMove> moves = moves(snapshot, service, delay, now);
     // Waiting for all targets keeps nodes that return one after another from causing extra moves.
     Instant due =

@@ -331,7 +331,8 @@ final class SnapshotEditor {
             .findFirst();
     Service service = Objects.requireNonNull(services.get(task.serviceId()));
     putObject(
-        new Change.Put<>(StoredKinds.TASK_INSTANCES, TaskInstances.of(task, service, previous)));
+        new Change.Put<>(
+            StoredKinds.TASK_INSTANCES, TaskInstances.of(task, service, previous, featureLevel())));
   }
 
   private void advance(Change.AdvanceTask advance) {
@@ -500,6 +501,7 @@ final class SnapshotEditor {
     if (old != null) {
       servicesByName.remove(old.name());
       removeObject(StoredKinds.ROLLOUTS, id.value());
+      removeObject(StoredKinds.DECLARATIONS, id.value());
       globals.remove(id);
       placementRules.remove(id);
       volumeNodes.removeAll(id);

@@ -14,6 +14,7 @@ import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.ServiceDeclaration;
 import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.model.User;
 import dev.swarm.core.model.UserAccess;
@@ -26,6 +27,7 @@ import dev.swarm.log.v1.AlertReceiverRecord;
 import dev.swarm.log.v1.BackupRecord;
 import dev.swarm.log.v1.Change;
 import dev.swarm.log.v1.Change.KindCase;
+import dev.swarm.log.v1.DeclarationRecord;
 import dev.swarm.log.v1.DeployPartRecord;
 import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.ImageHeader;
@@ -396,6 +398,28 @@ public final class StoredKinds {
                   KindCase.REMOVE_BACKUP, Change::getRemoveBackup, Change.Builder::setRemoveBackup),
               ImageHeader::getBackups,
               ImageHeader.Builder::setBackups));
+
+  public static final StoredKind<ServiceDeclaration> DECLARATIONS =
+      define(
+          ServiceDeclaration.class,
+          FeatureLevel.DECLARATIONS,
+          ServiceDeclaration::id,
+          ServiceDeclaration::meta,
+          ServiceDeclaration::withMeta,
+          new KindCodec<>(
+              DeclarationRecord.parser(),
+              ServiceDeclarationCodec::encode,
+              ServiceDeclarationCodec::decode,
+              new Field<>(
+                  KindCase.PUT_DECLARATION,
+                  Change::getPutDeclaration,
+                  Change.Builder::setPutDeclaration),
+              new Field<>(
+                  KindCase.REMOVE_DECLARATION,
+                  Change::getRemoveDeclaration,
+                  Change.Builder::setRemoveDeclaration),
+              ImageHeader::getDeclarations,
+              ImageHeader.Builder::setDeclarations));
 
   private StoredKinds() {}
 

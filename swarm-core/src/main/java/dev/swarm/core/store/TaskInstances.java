@@ -1,10 +1,12 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskInstance;
+import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.template.TaskContext;
 import dev.swarm.v1.JobRun;
 import docker.swarmkit.v1.InstanceInfo;
@@ -27,10 +29,13 @@ final class TaskInstances {
    *
    * @param previous the slot's latest task in the same run
    */
-  static TaskInstance of(Task task, Service service, Optional<TaskInstance> previous) {
+  static TaskInstance of(
+      Task task, Service service, Optional<TaskInstance> previous, int featureLevel) {
     InstanceInfo.Builder info =
         previous.map(last -> last.info().toBuilder()).orElseGet(() -> newRun(task, service));
     info.setAttempt(info.getAttempt() + 1)
+        .setShards(
+            featureLevel < FeatureLevel.DECLARATIONS ? 0 : EmbeddedService.shards(service.spec()))
         .setFencingToken(task.meta().version() * TaskInstance.TOKENS_PER_TASK);
     return new TaskInstance(task.id().value(), Meta.NONE, info.build());
   }

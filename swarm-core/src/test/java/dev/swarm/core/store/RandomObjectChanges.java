@@ -14,6 +14,7 @@ import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.ServiceDeclaration;
 import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.model.User;
 import dev.swarm.core.model.UserAccess;
@@ -24,6 +25,7 @@ import dev.swarm.v1.BackupData;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DataVersion;
+import dev.swarm.v1.Declaration;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.ImageBlob;
@@ -155,6 +157,14 @@ final class RandomObjectChanges {
                             .setOperation(BackupOperation.newBuilder().setId(id))
                             .build()))
                 : new Change.Remove(StoredKinds.BACKUPS, BackupObject.operationId(id)),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.DECLARATIONS,
+                    new ServiceDeclaration(
+                        id,
+                        Meta.NONE,
+                        Declaration.newBuilder().setVersion(dice.nextInt(9)).build()))
+                : new Change.Remove(StoredKinds.DECLARATIONS, id),
             new Change.SetDataVersion(
                 dice.nextBoolean() ? DataKind.DATA_KIND_SECRET : DataKind.DATA_KIND_CONFIG,
                 id,

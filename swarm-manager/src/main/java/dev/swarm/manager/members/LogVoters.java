@@ -52,6 +52,16 @@ public final class LogVoters implements Voters {
     return answering > left.size() / 2;
   }
 
+  public boolean isReachable(NodeId node) {
+    return votes(node) && log.reachable(node.value());
+  }
+
+  /** Whether there are at least {@code wanted} voters, and all are reachable. */
+  public boolean areComplete(int wanted) {
+    List<Peer> all = log.peers();
+    return all.size() >= wanted && all.stream().allMatch(peer -> log.reachable(peer.id()));
+  }
+
   private Optional<Peer> peer(NodeId node) {
     return log.peers().stream().filter(peer -> peer.id().equals(node.value())).findFirst();
   }

@@ -69,7 +69,8 @@ final class PeerConnections implements AutoCloseable {
     return channel;
   }
 
-  private void drop(String peerId) {
+  /** Closes the connections to a manager, so that the next call dials again. */
+  synchronized void drop(String peerId) {
     Map<TrafficClass, ManagedChannel> old = channels.remove(peerId);
     if (old != null) {
       old.values().forEach(ManagedChannel::shutdownNow);

@@ -20,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -70,6 +71,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         observer,
         raft -> {
           RequestVoteRequestProto vote = RequestVoteRequestProto.parseFrom(payload(request));
+          requireAddressee(vote.getServerRequest());
           Optional<RequestVoteReplyProto> rejection = preVotes.rejection(vote);
           return done(rejection.isPresent() ? rejection.get() : raft.requestVote(vote));
         });
@@ -80,10 +82,11 @@ final class RaftService extends RaftGrpc.RaftImplBase {
     reply(
         executors.control(),
         observer,
-        raft ->
-            done(
-                raft.startLeaderElection(
-                    StartLeaderElectionRequestProto.parseFrom(payload(request)))));
+        raft -> {
+          var start = StartLeaderElectionRequestProto.parseFrom(payload(request));
+          requireAddressee(start.getServerRequest());
+          return done(raft.startLeaderElection(start));
+        });
   }
 
   @Override
@@ -139,6 +142,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   private CompletableFuture<AppendEntriesReplyProto> append(RaftServer raft, RaftMessage request)
       throws IOException {
     AppendEntriesRequestProto append = AppendEntriesRequestProto.parseFrom(payload(request));
+    requireAddressee(append.getServerRequest());
     return raft.appendEntriesAsync(append)
         .whenComplete(
             (reply, failure) -> {
@@ -166,10 +170,18 @@ final class RaftService extends RaftGrpc.RaftImplBase {
     reply(
         executors.control(),
         observer,
-        raft ->
-            done(
-                snapshotNotices.deliver(
-                    raft, InstallSnapshotRequestProto.parseFrom(payload(request)))));
+        raft -> {
+          var install = InstallSnapshotRequestProto.parseFrom(payload(request));
+          requireAddressee(install.getServerRequest());
+          return done(snapshotNotices.deliver(raft, install));
+        });
+  }
+
+  /** If this manager got another's address, the leader would count its replies twice. */
+  private void requireAddressee(RaftRpcRequestProto request) throws IOException {
+    if (!request.getReplyId().toStringUtf8().equals(options.self().id())) {
+      throw new IOException("this address now belongs to manager " + options.self().id());
+    }
   }
 
   @Override

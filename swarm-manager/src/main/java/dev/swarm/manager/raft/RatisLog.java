@@ -252,4 +252,9 @@ public final class RatisLog implements ReplicatedLog {
               released.complete(null);
             });
   }
+
+  /** Makes the next message to a manager use a new connection. */
+  public void redial(String peerId) {
+    connections.drop(peerId);
+  }
 }

@@ -8,22 +8,15 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.v1.BootstrapSwarm;
-import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.identity.Pause;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +35,9 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
    */
   private static final int PAUSE_MILLIS_MAX = 2000;
 
+  /** About 20 s, after the join's own timeout. */
+  private static final int JOINING_STEPS_MAX = 16;
+
   private final Bootstrap options;
   private final BootstrapElectionStore memory;
   private final BootstrapNodeOperations node;
@@ -49,6 +45,8 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   private final Pause pause;
   private final RandomGenerator random;
   private final BootstrapServer server;
+  private final PeerFollower follower;
+  private int joiningSteps;
   private Ballot preemptingBallot = new Ballot(0, "");
   private volatile String lastLogged = "";
 
@@ -67,6 +65,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     this.pause = pause;
     this.random = random;
     this.server = server;
+    follower = new PeerFollower(options, memory, node, blocking);
   }
 
   /**
@@ -88,6 +87,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
       throws IOException {
     BootstrapElectionStore memory = BootstrapElectionStore.open(file, fresh);
     if (memory.isSettled()
+        && !memory.isRemoved()
         && node.membershipState() == BootstrapNodeOperations.MembershipState.OUTSIDE) {
       LOG.info(
           "skipping automatic swarm bootstrap because this node has left its swarm: join a swarm,"
@@ -103,38 +103,58 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
 
   private void run() {
     try {
-      while (!memory.isSettled() || memory.isCandidate()) {
+      while (!blocking.isShutdown()) {
         try {
           step();
-        } catch (IOException | SwarmException e) {
-          logOnce("bootstrap is not complete yet: " + Reason.of(e));
+        } catch (IOException | RuntimeException e) {
+          if (!blocking.isShutdown()) {
+            logOnce("bootstrap is not complete yet: " + Reason.of(e));
+          }
         }
-        if (!memory.isSettled() || memory.isCandidate()) {
-          pause.pause(Duration.ofMillis(random.nextInt(PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX)));
-        }
+        pause.pause(Duration.ofMillis(random.nextInt(PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX)));
       }
-    } catch (InterruptedException | RejectedExecutionException e) {
-      LOG.debug(
-          "swarm bootstrap was interrupted before this node initialized or joined a swarm", e);
+    } catch (InterruptedException e) {
+      LOG.debug("swarm bootstrap has stopped", e);
     }
   }
 
   private void step() throws IOException {
-    switch (node.membershipState()) {
+    BootstrapNodeOperations.MembershipState state = node.membershipState();
+    joiningSteps = state == BootstrapNodeOperations.MembershipState.JOINING ? joiningSteps + 1 : 0;
+    switch (state) {
       case INSIDE -> {
         memory.settle();
-        becomeManager();
-      }
-      case JOINING -> {}
-      case REFUSED -> node.clearRejectedJoin();
-      case OUTSIDE -> {
-        if (memory.isSettled()) {
-          memory.setCandidate(false); // the node has left its swarm
+        memory.setRemoved(false);
+        if (follower.step()) {
+          becomeManager();
         } else {
+          logOnce("the swarm has removed this node: joining again as a new node");
+          memory.setRemoved(true);
+          node.leave();
+        }
+      }
+      case JOINING -> {
+        if (memory.isCandidate() && joiningSteps > JOINING_STEPS_MAX) {
+          node.leave(); // the managers may have other addresses by now
+        }
+      }
+      case REFUSED -> {
+        if (isLooking()) {
+          node.leave();
+        }
+      }
+      case OUTSIDE -> {
+        if (isLooking()) {
           discoverPeers();
+        } else {
+          memory.setCandidate(false); // the node has left its swarm
         }
       }
     }
+  }
+
+  private boolean isLooking() {
+    return !memory.isSettled() || memory.isRemoved();
   }
 
   /**
@@ -143,8 +163,10 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
    */
   private void becomeManager() throws IOException {
     Optional<String> worker = node.worker();
-    if (!memory.isCandidate() || worker.isEmpty()) {
+    if (worker.isEmpty()) {
       memory.setCandidate(false);
+    }
+    if (worker.isEmpty() || !memory.isCandidate() || !memory.isListed()) {
       return;
     }
     BootstrapQuestion promote = BootstrapQuestion.newBuilder().setPromote(worker.get()).build();
@@ -195,8 +217,8 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     }
     logOnce(
         "joining the existing swarm through " + String.join(", ", swarm.get().getManagersList()));
-    memory.setCandidate(peerResponses.result().isAsked());
-    node.join(swarm.get(), advertise(peerResponses));
+    memory.setCandidate(true);
+    node.join(swarm.get(), PeerAnswers.ownAddress(peerResponses.answers(), memory.machine()));
     memory.settle();
   }
 
@@ -210,7 +232,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     switch (attempt.state()) {
       case Try.State.Chosen(String founder) when founder.equals(memory.machine()) -> {
         logOnce("initializing a new swarm: " + options.expect() + " peers agreed");
-        node.init(advertise(looked));
+        node.init(PeerAnswers.ownAddress(looked.answers(), memory.machine()));
         memory.settle();
       }
       case Try.State.Chosen(String founder) ->
@@ -248,45 +270,15 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
 
   private PeerResponses ask(Try attempt) throws IOException {
     Question question = attempt.question();
-    Map<HostPort, CompletableFuture<BootstrapAnswer>> calls = new LinkedHashMap<>();
-    for (HostPort peer : options.peers()) {
-      calls.put(peer, CompletableFuture.supplyAsync(() -> call(peer, question), blocking));
-    }
-    Map<HostPort, BootstrapAnswer> answers = new LinkedHashMap<>();
+    Map<HostPort, BootstrapAnswer> answers =
+        PeerAnswers.ask(options, BootstrapCodec.of(question), blocking);
     Try result = attempt;
-    for (Map.Entry<HostPort, CompletableFuture<BootstrapAnswer>> call : calls.entrySet()) {
-      try {
-        BootstrapAnswer answer = call.getValue().join();
-        answers.put(call.getKey(), answer);
-        Try.Heard heardNow = new Try.Heard(answer.getMachine(), BootstrapCodec.of(answer));
-        result = result.on(question, call.getKey().toString(), heardNow);
-      } catch (CompletionException e) {
-        LOG.debug("bootstrap peer {} does not respond: {}", call.getKey(), Reason.of(e));
-      }
+    for (Map.Entry<HostPort, BootstrapAnswer> each : answers.entrySet()) {
+      Try.Heard heard =
+          new Try.Heard(each.getValue().getMachine(), BootstrapCodec.of(each.getValue()));
+      result = result.on(question, each.getKey().toString(), heard);
     }
     return new PeerResponses(result, answers);
-  }
-
-  private BootstrapAnswer call(HostPort peer, Question question) {
-    try {
-      return BootstrapClient.ask(peer, options.secret(), BootstrapCodec.of(question));
-    } catch (IOException e) {
-      throw new CompletionException(e);
-    }
-  }
-
-  /**
-   * Returns the IP address to advertise: the peer address at which this machine reached itself.
-   * Empty if there is none or it is a loopback address.
-   */
-  private String advertise(PeerResponses peerResponses) throws UnknownHostException {
-    for (Map.Entry<HostPort, BootstrapAnswer> each : peerResponses.answers().entrySet()) {
-      if (each.getValue().getMachine().equals(memory.machine())) {
-        InetAddress address = InetAddress.getByName(each.getKey().host());
-        return address.isLoopbackAddress() ? "" : address.getHostAddress();
-      }
-    }
-    return "";
   }
 
   /** Returns what the bootstrap last did or waited for. */

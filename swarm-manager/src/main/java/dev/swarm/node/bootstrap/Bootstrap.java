@@ -20,9 +20,15 @@ public final class Bootstrap {
   private final BootstrapMessageCipher secret;
   private final int expect;
   private final InetSocketAddress listen;
+  private final boolean embedded;
 
   private Bootstrap(
-      List<HostPort> peers, BootstrapMessageCipher secret, int expect, InetSocketAddress listen) {
+      List<HostPort> peers,
+      BootstrapMessageCipher secret,
+      int expect,
+      InetSocketAddress listen,
+      boolean embedded) {
+    this.embedded = embedded;
     this.peers = peers;
     this.secret = secret;
     this.expect = expect;
@@ -47,7 +53,8 @@ public final class Bootstrap {
         parsed,
         new BootstrapMessageCipher(secret),
         parsed.size() / 2 + 1,
-        new InetSocketAddress(PORT));
+        new InetSocketAddress(PORT),
+        true);
   }
 
   /**
@@ -56,7 +63,7 @@ public final class Bootstrap {
    * @throws IllegalArgumentException unless that is a majority, so that only one swarm can form
    */
   public Bootstrap withExpect(int count) {
-    return new Bootstrap(peers, secret, requireMajority(count, peers.size()), listen);
+    return new Bootstrap(peers, secret, requireMajority(count, peers.size()), listen, embedded);
   }
 
   /** Returns {@code count} if it is valid for {@link #withExpect}. */
@@ -74,7 +81,18 @@ public final class Bootstrap {
   /** Sets where this node listens for its peers. The default is port 2378 on all addresses. */
   public Bootstrap withListen(InetSocketAddress address) {
     Arguments.notNull("address", address);
-    return new Bootstrap(peers, secret, expect, address);
+    return new Bootstrap(peers, secret, expect, address, embedded);
+  }
+
+  /** Returns settings for a machine with an operator, who removes nodes and moves tasks. */
+  @PublicApi.Excluded
+  public Bootstrap forDaemon() {
+    return new Bootstrap(peers, secret, expect, listen, false);
+  }
+
+  @PublicApi.Excluded
+  public boolean isEmbedded() {
+    return embedded;
   }
 
   private static HostPort address(String text) {

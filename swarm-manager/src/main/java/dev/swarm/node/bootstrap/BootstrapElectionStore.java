@@ -20,8 +20,12 @@ final class BootstrapElectionStore {
   private final String machine;
   private Memory memory; // guarded by this
   private boolean candidate; // guarded by this
+  private boolean removed; // guarded by this
+  private volatile boolean listed;
 
-  private BootstrapElectionStore(Path file, String machine, Memory memory, boolean candidate) {
+  private BootstrapElectionStore(
+      Path file, String machine, Memory memory, boolean candidate, boolean removed) {
+    this.removed = removed;
     this.file = file;
     this.machine = machine;
     this.memory = memory;
@@ -36,10 +40,15 @@ final class BootstrapElectionStore {
     if (Files.exists(file)) {
       BootstrapMemory stored = BootstrapMemory.parseFrom(Files.readAllBytes(file));
       return new BootstrapElectionStore(
-          file, stored.getMachine(), BootstrapCodec.memory(stored), stored.getCandidate());
+          file,
+          stored.getMachine(),
+          BootstrapCodec.memory(stored),
+          stored.getCandidate(),
+          stored.getRemoved());
     }
-    BootstrapElectionStore made = new BootstrapElectionStore(file, fresh, Memory.EMPTY, false);
-    made.store(Memory.EMPTY, false);
+    BootstrapElectionStore made =
+        new BootstrapElectionStore(file, fresh, Memory.EMPTY, false, false);
+    made.store(Memory.EMPTY, false, false);
     return made;
   }
 
@@ -52,6 +61,7 @@ final class BootstrapElectionStore {
   }
 
   synchronized Answer answer(Question question) throws IOException {
+    listed = true;
     Memory.Step step = memory.on(question);
     remember(step.memory());
     return step.answer();
@@ -67,26 +77,48 @@ final class BootstrapElectionStore {
     remember(memory.inSwarm());
   }
 
-  /** Returns whether this machine is still waiting to be promoted to manager. */
+  /** Whether a question has arrived since the start, as happens only to the listed peers. */
+  boolean isListed() {
+    return listed;
+  }
+
+  /** Whether the swarm has removed this machine's node, and it has not joined again yet. */
+  synchronized boolean isRemoved() {
+    return removed;
+  }
+
+  synchronized void setRemoved(boolean next) throws IOException {
+    if (next != removed) {
+      store(memory, candidate, next);
+      removed = next;
+    }
+  }
+
+  /** Returns whether this machine has joined, and not been a manager since. */
   synchronized boolean isCandidate() {
     return candidate;
   }
 
   synchronized void setCandidate(boolean next) throws IOException {
     if (next != candidate) {
-      store(memory, next);
+      store(memory, next, removed);
       candidate = next;
     }
   }
 
   private void remember(Memory next) throws IOException {
     if (!next.equals(memory)) {
-      store(next, candidate);
+      store(next, candidate, removed);
       memory = next;
     }
   }
 
-  private void store(Memory next, boolean isCandidate) throws IOException {
-    DurableFiles.replace(file, BootstrapCodec.of(machine, next, isCandidate).toByteArray());
+  private void store(Memory next, boolean isCandidate, boolean isRemoved) throws IOException {
+    DurableFiles.replace(
+        file,
+        BootstrapCodec.of(machine, next, isCandidate).toBuilder()
+            .setRemoved(isRemoved)
+            .build()
+            .toByteArray());
   }
 }

@@ -1,12 +1,13 @@
 package dev.swarm.node.bootstrap;
 
+import dev.swarm.core.bootstrap.PeerReplacement;
+import dev.swarm.v1.BootstrapMember;
 import dev.swarm.v1.BootstrapSwarm;
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
-/**
- * The calls that automatic swarm formation makes on the local node: init, join and promote. Methods
- * may block.
- */
+/** The calls that automatic swarm formation makes on the local node. Methods may block. */
 public interface BootstrapNodeOperations {
   enum MembershipState {
     OUTSIDE,
@@ -39,7 +40,35 @@ public interface BootstrapNodeOperations {
    */
   void promote(String nodeId, int most);
 
-  void clearRejectedJoin();
+  /** Gives up a join, or a membership that the swarm has ended. */
+  void leave();
+
+  /** Describes the local node, while it is a member. */
+  Optional<BootstrapMember> self();
+
+  /** Whether the local manager can confirm that its swarm has no such node. */
+  boolean hasRemoved(String nodeId);
+
+  /** Whether the agent has a session. */
+  boolean isConnected();
+
+  /** Whether the local manager leads fewer than {@code wanted} voters, or an unreachable one. */
+  boolean lacksManagers(int wanted);
+
+  boolean hasLostAddress();
+
+  /**
+   * Replaces a lost advertise address.
+   *
+   * @param listed this machine's address according to the peer list, or empty
+   */
+  void moveTo(String listed);
+
+  /** Uses the present addresses of the swarm's managers. */
+  void follow(List<BootstrapMember> managers);
+
+  /** Runs the replacement if the local manager leads. */
+  void replace(PeerReplacement replacement) throws IOException;
 
   /**
    * Returns the worker join token and manager addresses; empty unless this node is a ready manager.

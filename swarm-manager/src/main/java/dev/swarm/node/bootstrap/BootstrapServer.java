@@ -2,6 +2,7 @@ package dev.swarm.node.bootstrap;
 
 import dev.swarm.core.bootstrap.Answer;
 import dev.swarm.core.port.Reason;
+import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.worker.identity.Pause;
 import java.io.Closeable;
@@ -123,11 +124,22 @@ final class BootstrapServer implements Closeable {
       }
       Answer answer =
           asked.hasPromote() ? new Answer.Settled() : memory.answer(BootstrapCodec.of(asked));
+      BootstrapAnswer.Builder reply =
+          BootstrapCodec.of(memory.machine(), answer, node.joinInfo()).toBuilder();
+      if (!asked.getNodeId().isEmpty()) {
+        node.self()
+            .ifPresent(
+                self ->
+                    reply.setMember(
+                        self.toBuilder()
+                            .setCandidate(memory.isCandidate())
+                            .setAskerRemoved(node.hasRemoved(asked.getNodeId()))));
+      }
       options
           .secret()
           .write(
               out,
-              BootstrapCodec.of(memory.machine(), answer, node.joinInfo()).toByteArray(),
+              reply.build().toByteArray(),
               BootstrapClient.responseContext(challenge, question));
     } catch (IOException e) {
       LOG.debug(

@@ -10,6 +10,7 @@ import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.SecretVariables;
@@ -103,6 +104,14 @@ public final class ServiceBuilder {
   public ServiceBuilder rebalanceAfter(Duration delay) {
     Arguments.notNull("delay", delay);
     return label(AutoRebalance.LABEL, delay.toSeconds() + "s");
+  }
+
+  /**
+   * Lets an embedded service's tasks divide their work by {@code TaskContext.slot} and {@code
+   * shards}. Scaling the service then restarts all its tasks.
+   */
+  public ServiceBuilder sharded() {
+    return label(EmbeddedService.SHARDED, "true");
   }
 
   /**

@@ -1,15 +1,21 @@
 package dev.swarm.node.client;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.Sha256;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.v1.Declaration;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.GetServiceRequest;
+import docker.swarmkit.v1.ListClustersRequest;
 import docker.swarmkit.v1.ListServicesRequest;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.RemoveServiceRequest;
@@ -17,6 +23,8 @@ import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -64,28 +72,53 @@ public final class Services extends SwarmObjects<Service> {
    */
   public Rollout create(ServiceSpec spec) {
     Arguments.notNull("spec", spec);
-    ServiceSpec resolved = resolveReferences(spec);
-    var request = CreateServiceRequest.newBuilder().setSpec(resolved).build();
+    return create(CreateServiceRequest.newBuilder().setSpec(resolveReferences(spec)).build());
+  }
+
+  private Rollout create(CreateServiceRequest request) {
     return new Rollout(
         connection,
         createOnce(
-            spec.getAnnotations().getName(),
+            request.getSpec().getAnnotations().getName(),
             control -> control.createService(request).getService(),
-            found -> found.getSpec().equals(resolved)));
+            found -> found.getSpec().equals(request.getSpec())));
   }
 
   /**
-   * Creates the service, or updates it if its spec differs. An equal spec changes nothing, so every
-   * copy of an application can call this at its start, even concurrently.
+   * Creates the service, or replaces its spec if this declaration differs from the last one. Every
+   * copy of an application can call this at its start, even concurrently, without undoing later
+   * updates such as {@link #scale}. Below feature level 9, any different spec is replaced.
    *
    * @throws AlreadyExistsException if another service uses a published port
    */
   public Rollout apply(ServiceBuilder service) {
     Arguments.notNull("service", service);
-    ServiceSpec wanted = resolveReferences(service.build());
+    return declare(service.build(), 0);
+  }
+
+  /**
+   * Like {@link #apply(ServiceBuilder)}, but does nothing once a higher version has been applied.
+   * So an old copy that restarts during an upgrade does not revert the service.
+   *
+   * @param version at least 1, such as the application's build number
+   */
+  public Rollout apply(ServiceBuilder service, long version) {
+    Arguments.notNull("service", service);
+    if (version < 1) {
+      throw new IllegalArgumentException(
+          "a declaration's version must be positive, but is " + version);
+    }
+    return declare(service.build(), version);
+  }
+
+  private Rollout declare(ServiceSpec declared, long version) {
+    Declaration declaration =
+        Declaration.newBuilder().setDigest(digest(declared)).setVersion(version).build();
+    ServiceSpec wanted = resolveReferences(declared);
     String name = wanted.getAnnotations().getName();
     try {
-      return create(wanted);
+      return create(
+          CreateServiceRequest.newBuilder().setSpec(wanted).setDeclaration(declaration).build());
     } catch (AlreadyExistsException taken) {
       if (find(name).isEmpty()) {
         throw taken;
@@ -107,9 +140,29 @@ public final class Services extends SwarmObjects<Service> {
               return next.build();
             },
             (control, current, spec) ->
+                // An older leader would run a job again.
                 spec.equals(current.getSpec())
+                        && control
+                                .listClusters(ListClustersRequest.getDefaultInstance())
+                                .getClusters(0)
+                                .getFeatureLevel()
+                            < FeatureLevel.DECLARATIONS
                     ? current
-                    : send(control, current, spec, UpdateServiceRequest.Rollback.NONE)));
+                    : control
+                        .updateService(request(current, spec).setDeclaration(declaration).build())
+                        .getService()));
+  }
+
+  private static ByteString digest(ServiceSpec spec) {
+    byte[] bytes = new byte[spec.getSerializedSize()];
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    out.useDeterministicSerialization(); // sorts the labels
+    try {
+      spec.writeTo(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return ByteString.copyFrom(Sha256.of(bytes));
   }
 
   /**
@@ -246,23 +299,17 @@ public final class Services extends SwarmObjects<Service> {
             nameOrId,
             Service::getSpec,
             edit,
-            (control, current, spec) -> send(control, current, spec, rollback)));
+            (control, current, spec) ->
+                control
+                    .updateService(request(current, spec).setRollback(rollback).build())
+                    .getService()));
   }
 
-  private static Service send(
-      ControlBlockingStub control,
-      Service current,
-      ServiceSpec spec,
-      UpdateServiceRequest.Rollback rollback) {
-    return control
-        .updateService(
-            UpdateServiceRequest.newBuilder()
-                .setServiceId(current.getId())
-                .setServiceVersion(current.getMeta().getVersion())
-                .setSpec(spec)
-                .setRollback(rollback)
-                .build())
-        .getService();
+  private static UpdateServiceRequest.Builder request(Service current, ServiceSpec spec) {
+    return UpdateServiceRequest.newBuilder()
+        .setServiceId(current.getId())
+        .setServiceVersion(current.getMeta().getVersion())
+        .setSpec(spec);
   }
 
   /** Fills in missing secret and config IDs, because managers require both the name and the ID. */

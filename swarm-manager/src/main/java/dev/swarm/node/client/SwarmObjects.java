@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -97,11 +98,30 @@ public abstract sealed class SwarmObjects<T extends Message>
 
   /**
    * Subscribes to the changes of this kind of object. The feed includes every change that is
-   * committed after this method returns, or an {@link Event.Gap}. To mirror the objects, subscribe
-   * first and then call {@link #list()}.
+   * committed after this method returns, or an {@link Event.Gap}. To mirror the objects, use {@link
+   * #watch(Map)}.
    */
   public final Feed<Event<T>> events() {
     return WatchEventSource.open(connection, type, List.of(kind));
+  }
+
+  /** Starts to keep a local copy of the objects that {@link #list(Map)} returns. */
+  public final ObjectWatch<T> watch(Map<String, String> labels) {
+    return watch(labels, event -> {});
+  }
+
+  /**
+   * Like {@link #watch(Map)}, and reports each change of the copy, starting with the first listing.
+   *
+   * @param listener runs on the watch's thread, and never gets an {@link Event.Gap}
+   */
+  public final ObjectWatch<T> watch(Map<String, String> labels, Consumer<Event<T>> listener) {
+    Arguments.notNull("labels", labels, "listener", listener);
+    return new ObjectWatch<>(this, labels, listener).start();
+  }
+
+  final String idOf(T object) {
+    return idOf.apply(object);
   }
 
   final T byId(String id) {

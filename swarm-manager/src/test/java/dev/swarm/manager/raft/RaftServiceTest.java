@@ -14,12 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
 
 class RaftServiceTest {
   @Test
-  void installSnapshotRequestIsRejectedWhileAnotherIsInProgress() throws Exception {
+  void installSnapshotRequestIsRejectedForAnotherManagerOrWhileAnotherIsInProgress()
+      throws Exception {
     var entered = new Semaphore(0);
     var diskWrite = new CompletableFuture<InstallSnapshotReplyProto>();
     var slowServer =
@@ -44,6 +47,11 @@ class RaftServiceTest {
               Optional::empty,
               new CatchUpTracker(),
               new CrossingPreVotes());
+      assertEquals(
+          Status.Code.UNAVAILABLE,
+          sendNotice(service, "former owner of the address").get(1, TimeUnit.MINUTES));
+      assertEquals(0, entered.availablePermits());
+
       CompletableFuture<Status.Code> first = sendNotice(service);
       assertTrue(entered.tryAcquire(1, TimeUnit.MINUTES));
       assertEquals(Status.Code.UNAVAILABLE, sendNotice(service).get(1, TimeUnit.MINUTES));
@@ -56,9 +64,15 @@ class RaftServiceTest {
   }
 
   private static CompletableFuture<Status.Code> sendNotice(RaftService service) {
+    return sendNotice(service, "follower");
+  }
+
+  private static CompletableFuture<Status.Code> sendNotice(RaftService service, String addressee) {
+    var notice = InstallSnapshotRequestProto.newBuilder();
+    notice.getServerRequestBuilder().setReplyId(RaftPeerId.valueOf(addressee).toByteString());
     var result = new CompletableFuture<Status.Code>();
     service.installSnapshot(
-        RaftMessage.getDefaultInstance(),
+        RaftMessage.newBuilder().setPayload(RaftTransport.bytes(notice.build())).build(),
         new StreamObserver<>() {
           @Override
           public void onNext(RaftMessage reply) {}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public class SwarmException extends RuntimeException implements CommandLineError {
   private static final long serialVersionUID = 1L;
 
-  private String javaRemedy = "";
+  private @Nullable String javaMessage;
 
   public SwarmException(String message) {
     super(message);
@@ -26,13 +26,21 @@ public class SwarmException extends RuntimeException implements CommandLineError
   /** Names the Java call for the remedy that the message gives as a command or flag. */
   @PublicApi.Excluded
   public static <E extends SwarmException> E withJavaRemedy(String call, E error) {
-    ((SwarmException) error).javaRemedy = call;
+    return call.isEmpty()
+        ? error
+        : withJavaMessage(error.commandLineMessage() + " (in Java: " + call + ")", error);
+  }
+
+  /** Replaces a message whose text Docker's clients expect, for Java programs. */
+  @PublicApi.Excluded
+  public static <E extends SwarmException> E withJavaMessage(String message, E error) {
+    ((SwarmException) error).javaMessage = message;
     return error;
   }
 
   @Override
   public String getMessage() {
-    return commandLineMessage() + (javaRemedy.isEmpty() ? "" : " (in Java: " + javaRemedy + ")");
+    return javaMessage == null ? commandLineMessage() : javaMessage;
   }
 
   @Override

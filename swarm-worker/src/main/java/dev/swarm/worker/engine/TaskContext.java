@@ -72,6 +72,26 @@ public final class TaskContext {
         .map(info -> Durations.toJava(info.getScheduledAt()));
   }
 
+  /** Returns this replica's number. A service with N replicas has the slots 1 to N. */
+  public int slot() {
+    return (int) task.getSlot();
+  }
+
+  /**
+   * Returns the number of replicas, which is fixed for the life of this task. If it changes, all
+   * tasks stop, and new ones start with higher {@linkplain #fencingToken fencing tokens}.
+   *
+   * @throws EngineException unless the service is sharded, because the number could be outdated
+   */
+  public int shards() {
+    int shards = instance().getShards();
+    if (shards == 0) {
+      throw new EngineException(
+          "the task has no shard count: declare its service with ServiceBuilder.sharded()");
+    }
+    return shards;
+  }
+
   private InstanceInfo instance() {
     pausePoint.run();
     if (!task.hasInstance()) {

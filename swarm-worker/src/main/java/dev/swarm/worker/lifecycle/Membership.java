@@ -38,6 +38,7 @@ import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -100,6 +101,7 @@ public final class Membership implements AutoCloseable {
   private volatile NodeDirectory.State state;
   private volatile String problem = "";
   private volatile boolean connectsRemotely;
+  private volatile boolean connected;
   private volatile Optional<Channel> agentChannel = Optional.empty();
   private volatile boolean closed;
 
@@ -297,6 +299,7 @@ public final class Membership implements AutoCloseable {
   private final class SessionListener implements AgentListener {
     @Override
     public void registered(String sessionId) {
+      connected = true;
       registered.complete(null);
       var unused = checkAddresses();
       if (manager.awaitsRole()) {
@@ -306,6 +309,7 @@ public final class Membership implements AutoCloseable {
 
     @Override
     public void sessionLost(String cause, Duration retryIn) {
+      connected = false;
       if (cause.contains(AgentLink.COPY_OF_NODE)) {
         problem = cause;
         blocking.execute(manager::close); // it would ask for Raft votes in the original's name
@@ -376,8 +380,7 @@ public final class Membership implements AutoCloseable {
       Waits.await(
           manager.settled().thenCompose(unused -> registered),
           timeout,
-          "registration continues in the background (see 'swarm info'): this node did not register"
-              + " with the managers");
+          "registration continues in the background: this node did not register with the managers");
       return true;
     } catch (IOException e) {
       LOG.warn(e.getMessage());
@@ -401,6 +404,31 @@ public final class Membership implements AutoCloseable {
       var unused = worker.seek(before);
       throw e;
     }
+  }
+
+  /** Whether the agent has a session now. */
+  public boolean isConnected() {
+    return connected;
+  }
+
+  /** Whether the machine has lost an address that this node uses. */
+  public boolean hasLostAddress() {
+    return !AddressMonitor.now().gone(state).isEmpty();
+  }
+
+  /** Makes an agent without a session try the present addresses of these managers. */
+  public void seek(List<LocalNodeStatus.Peer> found) {
+    loop.execute(
+        () -> {
+          if (!connected && !state.managers().containsAll(found)) {
+            List<LocalNodeStatus.Peer> known = new ArrayList<>(state.managers());
+            known.removeIf(
+                old -> found.stream().anyMatch(peer -> peer.nodeId().equals(old.nodeId())));
+            known.addAll(0, found);
+            state = state.withManagers(known);
+            var unused = worker.seek(state.managerAddresses());
+          }
+        });
   }
 
   public ManagerRole manager() {

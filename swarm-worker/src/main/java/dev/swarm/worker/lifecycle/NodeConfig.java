@@ -7,6 +7,7 @@ import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.LeasedEngine;
 import dev.swarm.worker.runtime.DockerRuntime;
+import docker.swarmkit.v1.PluginDescription;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class NodeConfig {
   final Path dataDir;
   final List<EngineFactory> engines = new ArrayList<>();
   Supplier<List<NodeCondition>> conditions = List::of;
+  List<PluginDescription> plugins = List.of();
   final List<Engine> borrowed = new ArrayList<>();
   DockerRuntime docker = DockerRuntime.withoutEngine().build();
   AddressDefaults addresses = new AddressDefaults(AddressDefaults.STANDARD_LISTEN, "");
@@ -73,6 +75,11 @@ public final class NodeConfig {
       throw new InvalidRequestException("the node's host name must not be empty");
     }
     hostname = Optional.of(name);
+  }
+
+  /** Sets the plugins that the node advertises in addition to its engines'. */
+  public void setPlugins(List<PluginDescription> plugins) {
+    this.plugins = plugins;
   }
 
   public void setConditions(Supplier<List<NodeCondition>> conditions) {

@@ -78,7 +78,9 @@ public final class NodeLifecycle implements AutoCloseable {
       throw e;
     }
     try {
-      runtime = new NodeRuntime(config.dataDir, config.docker, config.engines, config.conditions);
+      runtime =
+          new NodeRuntime(
+              config.dataDir, config.docker, config.engines, config.conditions, config.plugins);
     } catch (IOException | RuntimeException | LinkageError e) {
       engines.close();
       lock.close();

@@ -70,8 +70,9 @@ final class SwarmJoiner {
     }
     Duration left = timeout.minusNanos(clock.nanoTime() - startNanos);
     if (!joined || !machine.membership().map(now -> now.awaitRegistered(left)).orElse(false)) {
-      throw SwarmException.withJavaRemedy(
-          "status()",
+      throw SwarmException.withJavaMessage(
+          "Timeout was reached before node joined. The attempt to join the swarm will continue in"
+              + " the background. Call status() to see its progress.",
           new UnavailableException(
               "Timeout was reached before node joined. The attempt to join the swarm will continue"
                   + " in the background. Use the \"docker info\" command to see the current swarm"

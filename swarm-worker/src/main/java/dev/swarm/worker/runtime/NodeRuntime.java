@@ -19,6 +19,7 @@ import dev.swarm.worker.engine.docker.NodeCredentials;
 import dev.swarm.worker.identity.NodeDirectory;
 import dev.swarm.worker.libc.CLibrary;
 import dev.swarm.worker.secret.SecretFiles;
+import docker.swarmkit.v1.PluginDescription;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ public final class NodeRuntime implements AutoCloseable {
   private final DockerRuntime docker;
   private final List<EngineFactory> factories;
   private final Supplier<List<NodeCondition>> conditions;
+  private final List<PluginDescription> advertised;
   private final Optional<EnginePlugin> plugin;
   private final Optional<OverlayNetworking> networks;
   private Optional<NodeCondition> startFailure = Optional.empty();
@@ -52,9 +54,11 @@ public final class NodeRuntime implements AutoCloseable {
       Path dataDir,
       DockerRuntime docker,
       List<EngineFactory> factories,
-      Supplier<List<NodeCondition>> conditions)
+      Supplier<List<NodeCondition>> conditions,
+      List<PluginDescription> advertised)
       throws IOException {
     this.conditions = conditions;
+    this.advertised = advertised;
     this.dataDir = dataDir;
     this.docker = docker;
     this.factories = List.copyOf(factories);
@@ -103,7 +107,10 @@ public final class NodeRuntime implements AutoCloseable {
         return super.describe()
             .thenApply(
                 offer ->
-                    offer
+                    new EngineOffer(
+                            offer.platform(),
+                            offer.resources(),
+                            offer.engine().toBuilder().addAllPlugins(advertised).build())
                         .withConditions(startFailure.stream().toList())
                         .withConditions(conditions.get()));
       }

@@ -56,7 +56,7 @@ final class BootstrapFlags {
   private static Bootstrap peers(List<String> peers, Path secretFile) {
     String secret = secret(secretFile);
     try {
-      return Bootstrap.of(peers, secret);
+      return Bootstrap.of(peers, secret).forDaemon();
     } catch (BootstrapMessageCipher.TooShortException e) {
       throw invalid("--bootstrap-secret-file " + secretFile + ": " + e.getMessage());
     } catch (IllegalArgumentException e) {

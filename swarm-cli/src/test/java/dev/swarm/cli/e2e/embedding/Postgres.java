@@ -17,7 +17,18 @@ final class Postgres implements AutoCloseable {
     ExternalCommands.run(List.of("chmod", "711", "" + directory)).ok();
     ExternalCommands.run(List.of("install", "-d", "-o", "postgres", "" + data)).ok();
     control("initdb", "--no-sync", "--auth=trust");
-    control("pg_ctl", "start", "-l", data + "/log", "-o", "-F -h 127.0.0.1 -k '' -p " + port);
+    control(
+        "pg_ctl",
+        "start",
+        "-l",
+        data + "/log",
+        "-o",
+        "-F -h 127.0.0.1 -k %s -p %d".formatted(data, port));
+  }
+
+  /** Returns a psql command that also works in another network namespace. */
+  List<String> client() {
+    return List.of(program("psql"), "-qAtX", "-h" + data, "-p" + port, "-Upostgres");
   }
 
   static String query(int port, String sql) {

@@ -99,22 +99,14 @@ final class BootstrapIT {
       first.daemon().start("--config-file", file);
       Poller.assertStaysTrue("it founds no second swarm", A_WHILE, () -> isOutside(first));
       first.heal();
-      awaitRole(first, false);
 
       testEnvironment.journal().step("it takes the place of the manager that it was");
-      String lost = "{{.Hostname}} {{.Status}} {{.ID}}";
-      String id =
-          second
-              .swarm("node", "ls", "--format", lost)
-              .ok()
-              .lines()
-              .filter(line -> line.startsWith("first Down "))
-              .map(line -> line.substring("first Down ".length()))
-              .findFirst()
-              .orElseThrow();
-      second.swarm("node", "demote", id).ok();
       awaitRole(first, true);
       assertEquals(swarm, clusterOf(first));
+      Poller.await(
+          "its former node is removed",
+          LIMIT,
+          () -> !second.swarm("node", "ls").ok().contains("Down"));
     }
   }
 }

@@ -180,7 +180,7 @@ public final class NodeControl {
           .map(Verdict::<RemoveNodeResponse>reject)
           .orElseGet(
               () -> {
-                List<Change> changes = removal(node, draft, context);
+                List<Change> changes = removal(node, draft, context.now());
                 List<String> warnings = DataGate.warnings(draft, changes, node, context.now());
                 return Verdict.accept(
                     changes,
@@ -194,7 +194,7 @@ public final class NodeControl {
     return (draft, context) -> {
       Optional<Node> node = draft.nodes().find(id).filter(RoleDecisions::isUnfinishedJoin);
       return Verdict.accept(
-          node.map(found -> removal(found, draft, context)).orElse(List.of()),
+          node.map(found -> removal(found, draft, context.now())).orElse(List.of()),
           snapshot -> node.isPresent());
     };
   }
@@ -236,13 +236,12 @@ public final class NodeControl {
   }
 
   /** Returns the changes that remove a node, without any check. */
-  public static List<Change> removal(Node node, Snapshot draft, Decision.Context context) {
+  public static List<Change> removal(Node node, Snapshot draft, Instant now) {
     List<Change> changes = new ArrayList<>();
-    draft.cluster().ifPresent(cluster -> changes.add(banned(cluster, node, context)));
+    draft.cluster().ifPresent(cluster -> changes.add(banned(cluster, node, now)));
     // No agent will report on these tasks again. Orphaning them frees their resources.
     TaskStatus givenUp =
-        TaskStatus.of(
-            TaskState.ORPHANED, context.now(), "task belonged to a node that has been removed");
+        TaskStatus.of(TaskState.ORPHANED, now, "task belonged to a node that has been removed");
     draft
         .tasksOnInOrder(node.id())
         .filter(task -> !task.state().isTerminal())
@@ -252,8 +251,7 @@ public final class NodeControl {
         draft, changes, Volumes.on(draft, node.id()).stream().map(NodeVolume::name).toList());
   }
 
-  private static Change banned(Cluster cluster, Node node, Decision.Context context) {
-    return new Change.PutCluster(
-        cluster.withObject(Blacklist.with(cluster.object(), node, context.now())));
+  private static Change banned(Cluster cluster, Node node, Instant now) {
+    return new Change.PutCluster(cluster.withObject(Blacklist.with(cluster.object(), node, now)));
   }
 }

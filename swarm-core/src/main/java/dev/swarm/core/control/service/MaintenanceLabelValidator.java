@@ -7,6 +7,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.AutoRebalance;
+import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.store.Snapshot;
@@ -15,17 +16,30 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Validates the labels behind {@code --system} and {@code --rebalance-after}. */
+/** Validates the labels behind {@code --system}, {@code --rebalance-after} and sharding. */
 final class MaintenanceLabelValidator {
   private static final String SYSTEM = "--system (the label " + SystemService.LABEL + ")";
   private static final String REBALANCE =
       "--rebalance-after (the label " + AutoRebalance.LABEL + ")";
 
+  private static final String SHARDED = "the label " + EmbeddedService.SHARDED;
+
   private MaintenanceLabelValidator() {}
 
   static Optional<Rejection> check(SpecFieldChange<ServiceSpec> spec) {
     return label(spec, SystemService.LABEL, value -> system(value, spec.requested()))
-        .or(() -> label(spec, AutoRebalance.LABEL, value -> rebalance(value, spec.requested())));
+        .or(() -> label(spec, AutoRebalance.LABEL, value -> rebalance(value, spec.requested())))
+        .or(
+            () ->
+                label(
+                    spec,
+                    EmbeddedService.SHARDED,
+                    value ->
+                        Checks.refuseIf(
+                            !value.equals("false") && !EmbeddedService.isSharded(spec.requested()),
+                            SHARDED
+                                + " must be false, or true for an embedded service in replicated"
+                                + " mode")));
   }
 
   private static Optional<Rejection> label(
@@ -59,6 +73,9 @@ final class MaintenanceLabelValidator {
     int level = snapshot.featureLevel();
     if (level < FeatureLevel.SYSTEM_SERVICES && turnsOn.test(SystemService::isSet)) {
       return tooLow(SYSTEM, FeatureLevel.SYSTEM_SERVICES, level);
+    }
+    if (level < FeatureLevel.DECLARATIONS && turnsOn.test(EmbeddedService::isSharded)) {
+      return tooLow(SHARDED, FeatureLevel.DECLARATIONS, level);
     }
     return level < FeatureLevel.TASK_MOVES
             && turnsOn.test(any -> AutoRebalance.delay(any).isPresent())

@@ -16,6 +16,7 @@ import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.Declaration;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.CreateServiceResponse;
 import docker.swarmkit.v1.RemoveServiceRequest;
@@ -27,6 +28,7 @@ import docker.swarmkit.v1.UpdateServiceResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** Handles requests to create, update, roll back and remove services. */
 public final class ServiceControl {
@@ -47,14 +49,20 @@ public final class ServiceControl {
       CreateServiceRequest request, Origin origin) {
     ServiceSpec spec = HostAddressValidator.withStoredAddresses(List.of(), request.getSpec());
     return Refuse.unless(
-        ServiceSpecValidator.check(request.hasSpec(), spec),
-        () -> (draft, context) -> create(spec, origin, draft, context));
+        ServiceSpecValidator.check(request.hasSpec(), spec)
+            .or(() -> Declarations.check(request.getDeclaration())),
+        () -> (draft, context) -> create(spec, request.getDeclaration(), origin, draft, context));
   }
 
   private static Verdict<CreateServiceResponse> create(
-      ServiceSpec spec, Origin origin, Snapshot draft, Decision.Context context) {
+      ServiceSpec spec,
+      Declaration declared,
+      Origin origin,
+      Snapshot draft,
+      Decision.Context context) {
     return admit(
         new SpecChange(draft, context, origin, Optional.empty(), spec),
+        declared,
         (admitted, stored) ->
             CreateServiceResponse.newBuilder()
                 .setRollout(admitted.service().specVersion())
@@ -82,7 +90,8 @@ public final class ServiceControl {
                 () ->
                     Checks.refuseIf(
                         request.getRollback() == Rollback.UNRECOGNIZED,
-                        "the rollback option of a service update must be none or previous"));
+                        "the rollback option of a service update must be none or previous"))
+            .or(() -> Declarations.check(request.getDeclaration()));
     // Validation runs here, off the control loop. It is repeated against the stored spec only if it
     // fails, or if filling in host IPs changes the requested spec.
     boolean valid =
@@ -128,6 +137,16 @@ public final class ServiceControl {
       return Verdict.reject(
           Refuse.precondition("service %s does not have a previous spec".formatted(old.name())));
     }
+    Declaration declared = request.getDeclaration();
+    if (Declarations.keepsSpec(draft, old, spec, declared)) {
+      return Verdict.accept(
+          Declarations.record(draft, old.id(), declared),
+          snapshot ->
+              UpdateServiceResponse.newBuilder()
+                  .setService(ToWire.service(snapshot.services().find(old.id()).orElse(old)))
+                  .setRollout(Rollouts.idOf(old))
+                  .build());
+    }
     SpecChange change;
     if (rollback) {
       change = new SpecChange(draft, context, Origin.ROLLBACK, found, old.previous().orElseThrow());
@@ -139,6 +158,7 @@ public final class ServiceControl {
     }
     return admit(
         change,
+        declared,
         (admitted, stored) ->
             UpdateServiceResponse.newBuilder()
                 .setService(stored)
@@ -175,6 +195,7 @@ public final class ServiceControl {
 
   private static <R> Verdict<R> admit(
       SpecChange change,
+      Declaration declared,
       BiFunction<ServiceAdmission.Admitted, docker.swarmkit.v1.Service, R> reply) {
     try {
       ServiceAdmission.Admitted admitted = ServiceAdmission.admit(change);
@@ -182,7 +203,10 @@ public final class ServiceControl {
       Meta touched =
           made.meta().touched(change.context().index(), change.context().now().toEpochMilli());
       return Verdict.accept(
-          admitted.changes(),
+          Stream.concat(
+                  admitted.changes().stream(),
+                  Declarations.record(change.state(), made.id(), declared).stream())
+              .toList(),
           // A later request of the same batch may have removed it again.
           snapshot ->
               reply.apply(

@@ -3,9 +3,11 @@ package dev.swarm.cli.client.command.spec;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.spec.AutoRebalance;
+import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.text.InvalidValueException;
 import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.ServiceSpec;
 
 /**
  * The service flags {@code --system} and {@code --rebalance-after}. They are stored as service
@@ -38,6 +40,15 @@ final class MaintenanceFlags {
             delay ->
                 SchedulingLabelFlags.setLabel(
                     spec, AutoRebalance.LABEL, delay.equals("never") ? "" : delay));
+  }
+
+  /** Without the label, an embedded service may be rebalanced by default. */
+  static void keepNever(ParsedFlags flags, ServiceSpec.Builder spec) {
+    if (flags.has("rebalance-after")
+        && flags.text("rebalance-after").equals("never")
+        && EmbeddedService.isReplicated(spec.build())) {
+      spec.getAnnotationsBuilder().putLabels(AutoRebalance.LABEL, "never");
+    }
   }
 
   private static String delay(String text) {

@@ -77,6 +77,7 @@ public final class ServiceSpecUpdater {
   private void apply(ServiceSpec.Builder spec) throws IOException {
     String onDisconnect = spec.getAnnotations().getLabelsMap().get(OnDisconnect.LABEL);
     new ServicePolicyFlagApplier(flags).apply(spec);
+    MaintenanceFlags.keepNever(flags, spec);
     TaskSpec.Builder task = spec.getTaskBuilder();
     // A task keeps the labels that it was created with, so this label's change needs new tasks.
     if (flags.on("force")

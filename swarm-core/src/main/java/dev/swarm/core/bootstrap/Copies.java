@@ -1,0 +1,75 @@
+package dev.swarm.core.bootstrap;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.store.ReplacementPolicy;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.Volumes;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.NodeSpec;
+import docker.swarmkit.v1.PluginDescription;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The rules for copies of an application that bootstrap their swarm, and have no operator. */
+public final class Copies {
+  /** Marks the node of such a copy, which joins again by itself if it was removed. */
+  public static final PluginDescription PLUGIN =
+      PluginDescription.newBuilder().setType("Bootstrap").setName("embedded").build();
+
+  /** How long the copies must be stable before tasks spread. */
+  public static final Duration SPREAD_AFTER = Duration.ofSeconds(30);
+
+  /** The label of a former manager whose listed peer is now the node with this ID. */
+  static final String REPLACED_BY = "dev.swarm.replaced-by";
+
+  private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
+
+  private Copies() {}
+
+  public static boolean isCopy(Node node) {
+    return node.description().getEngine().getPluginsList().contains(PLUGIN);
+  }
+
+  /**
+   * Returns since when no copy has started or stopped; {@link Instant#MAX} while one restarts, and
+   * empty if the swarm has no copies.
+   */
+  public static Optional<Instant> stableSince(Snapshot state) {
+    return state.nodes().stream()
+        .filter(Copies::isCopy)
+        .map(
+            node ->
+                node.isReady()
+                    ? node.status().since()
+                    : node.isDown() ? Instant.EPOCH : Instant.MAX)
+        .max(Comparator.naturalOrder());
+  }
+
+  /** Returns when a Down worker is removed; never if it has data, or an operator's settings. */
+  public static Optional<Instant> forgottenAt(Snapshot state, Node node) {
+    NodeSpec spec = node.spec();
+    if (!node.isDown()
+        || node.role() != NodeRole.WORKER
+        || spec.getDesiredRole() != NodeRole.WORKER) {
+      return Optional.empty();
+    }
+    boolean replaced = spec.getAnnotations().containsLabels(REPLACED_BY);
+    boolean untouched =
+        isCopy(node) && node.isActive() && spec.getAnnotations().getLabelsCount() == 0;
+    if (!(replaced || untouched) || Volumes.hasData(state, node.id())) {
+      return Optional.empty();
+    }
+    // A removal would end the wait of an at-most-one task's replacement.
+    return Stream.concat(
+            Stream.of(node.status().since().plus(replaced ? Duration.ZERO : FORGET_AFTER)),
+            state
+                .tasksOnInOrder(node.id())
+                .filter(Task::occupiesNode)
+                .flatMap(task -> ReplacementPolicy.fencedUntil(task, node).stream()))
+        .max(Comparator.naturalOrder());
+  }
+}

@@ -1,0 +1,88 @@
+package dev.swarm.core.bootstrap;
+
+import dev.swarm.core.control.node.Voters;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.NodeSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Demotes the former node of a listed peer that has lost its disk, so that the peer can become a
+ * manager again.
+ *
+ * @param listed the number of listed peers
+ * @param answering the nodes that the listed names lead to now
+ * @param candidates those of them that have never been managers
+ */
+public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> candidates) {
+  /** Outlasts a restart of a second copy under the same name. */
+  private static final Duration GONE_AFTER = Duration.ofSeconds(30);
+
+  /** Replies with the demoted node, if any. */
+  public Decision<Optional<Node>> decide(Voters voters, Predicate<NodeId> reachable) {
+    return (draft, context) -> {
+      List<Node> managers =
+          draft.nodes().stream()
+              .filter(PeerReplacement::isToBeManager)
+              .sorted(Comparator.comparing(Node::id))
+              .toList();
+      List<Node> absent =
+          managers.stream()
+              .filter(node -> (node.isDown() || node.isOnBreak()) && !answering.contains(node.id()))
+              .filter(node -> !reachable.test(node.id()) && voters.canDoWithout(node.id()))
+              .toList();
+      // If every name leads to another node, the absent manager can only be a peer's former node.
+      boolean unlisted = answering.size() == listed && managers.size() == listed;
+      for (Node peer :
+          candidates.stream().sorted().flatMap(id -> draft.nodes().find(id).stream()).toList()) {
+        // Several copies on one machine share its name and address.
+        List<Node> namesakes =
+            managers.stream().filter(node -> node.hostname().equals(peer.hostname())).toList();
+        Optional<Node> former =
+            absent.stream()
+                .filter(
+                    node ->
+                        namesakes.equals(List.of(node))
+                            ? peer.address().equals(node.address()) || isGone(node, context.now())
+                            : unlisted && namesakes.size() != 1 && isGone(node, context.now()))
+                .findFirst();
+        if (former.isPresent() && peer.isReady() && !isToBeManager(peer) && !draft.holdsStill()) {
+          return Verdict.accept(replace(former.get(), peer), snapshot -> former);
+        }
+      }
+      return Verdict.accept(List.of(), snapshot -> Optional.empty());
+    };
+  }
+
+  private static boolean isToBeManager(Node node) {
+    return node.spec().getDesiredRole() == NodeRole.MANAGER;
+  }
+
+  private static boolean isGone(Node node, Instant now) {
+    return node.isDown() && !now.isBefore(node.status().since().plus(GONE_AFTER));
+  }
+
+  /** The peer inherits the labels that constraints may need. */
+  private static List<Change> replace(Node former, Node peer) {
+    NodeSpec.Builder demoted = former.spec().toBuilder().setDesiredRole(NodeRole.WORKER);
+    demoted.getAnnotationsBuilder().putLabels(Copies.REPLACED_BY, peer.id().value());
+    NodeSpec.Builder successor = peer.spec().toBuilder();
+    successor
+        .getAnnotationsBuilder()
+        .putAllLabels(former.spec().getAnnotations().getLabelsMap())
+        .putAllLabels(peer.spec().getAnnotations().getLabelsMap());
+    return List.of(
+        new Change.PutNode(former.withSpec(demoted.build())),
+        new Change.PutNode(peer.withSpec(successor.build())));
+  }
+}

@@ -1,0 +1,71 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceDeclaration;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.Declaration;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides whether the spec that an application declares at each start replaces the stored one. */
+final class Declarations {
+  private static final int DIGEST_BYTES = 32;
+
+  private Declarations() {}
+
+  static Optional<Rejection> check(Declaration declared) {
+    return Checks.refuseIf(
+        !declared.equals(Declaration.getDefaultInstance())
+            && (declared.getDigest().size() != DIGEST_BYTES || declared.getVersion() < 0),
+        "a declaration needs a SHA-256 digest, and a version that is not negative");
+  }
+
+  /** Whether the service keeps its spec, including what an operator has changed since. */
+  static boolean keepsSpec(
+      Snapshot state, Service service, ServiceSpec spec, Declaration declared) {
+    Declaration stored = stored(state, service.id());
+    return !declared.getDigest().isEmpty()
+        && (declared.getDigest().equals(stored.getDigest())
+            || isOutdated(declared, stored)
+            || spec.equals(service.spec()));
+  }
+
+  /** Returns the change that records the declaration, if it is news. */
+  static List<Change> record(Snapshot state, ServiceId service, Declaration declared) {
+    Declaration stored = stored(state, service);
+    Declaration next =
+        Declaration.newBuilder()
+            .setDigest(declared.getDigest())
+            .setVersion(Math.max(declared.getVersion(), stored.getVersion()))
+            .build();
+    return declared.getDigest().isEmpty()
+            || isOutdated(declared, stored)
+            || next.equals(stored)
+            || state.featureLevel() < FeatureLevel.DECLARATIONS
+        ? List.of()
+        : List.of(
+            new Change.Put<>(
+                StoredKinds.DECLARATIONS,
+                new ServiceDeclaration(service.value(), Meta.NONE, next)));
+  }
+
+  private static boolean isOutdated(Declaration declared, Declaration stored) {
+    return declared.getVersion() != 0 && declared.getVersion() < stored.getVersion();
+  }
+
+  private static Declaration stored(Snapshot state, ServiceId service) {
+    return state
+        .table(StoredKinds.DECLARATIONS)
+        .find(service.value())
+        .map(ServiceDeclaration::declaration)
+        .orElse(Declaration.getDefaultInstance());
+  }
+}

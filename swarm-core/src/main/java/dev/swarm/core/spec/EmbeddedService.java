@@ -1,0 +1,31 @@
+package dev.swarm.core.spec;
+
+import docker.swarmkit.v1.ServiceSpec;
+
+/** The services whose tasks an application's own engine runs. */
+public final class EmbeddedService {
+  /** The service label, {@code true} or {@code false}, that tells each task the replica count. */
+  public static final String SHARDED = "dev.swarm.sharded";
+
+  private EmbeddedService() {}
+
+  /** Whether the service is embedded and in replicated mode. */
+  public static boolean isReplicated(ServiceSpec spec) {
+    return spec.getTask().hasGeneric()
+        && !spec.getTask().getGeneric().getKind().equalsIgnoreCase(SecretVariables.PROCESS)
+        && ServiceMode.parse(spec) instanceof ServiceMode.Replicated;
+  }
+
+  public static boolean isSharded(ServiceSpec spec) {
+    return spec.getAnnotations().getLabelsOrDefault(SHARDED, "").equals("true")
+        && isReplicated(spec);
+  }
+
+  /** Returns the count that new tasks get; 0 unless the service is sharded. */
+  public static int shards(ServiceSpec spec) {
+    return isSharded(spec)
+            && ServiceMode.parse(spec) instanceof ServiceMode.Replicated(int replicas)
+        ? replicas
+        : 0;
+  }
+}

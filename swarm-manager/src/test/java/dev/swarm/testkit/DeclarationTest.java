@@ -1,0 +1,101 @@
+package dev.swarm.testkit;
+
+import static dev.swarm.node.client.Specs.generic;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.swarm.node.client.ServiceBuilder;
+import dev.swarm.node.client.Services;
+import dev.swarm.node.client.Specs;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.SimpleEngine;
+import dev.swarm.worker.engine.TaskContext;
+import docker.swarmkit.v1.Service;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class DeclarationTest {
+  private final BlockingQueue<TaskContext> started = new LinkedBlockingQueue<>();
+
+  @AutoClose
+  private final TestCluster cluster =
+      TestCluster.start(
+          1,
+          node ->
+              SimpleEngine.of(
+                  "work",
+                  task -> {
+                    started.add(task);
+                    new CountDownLatch(1).await();
+                  }));
+
+  private final Services services = cluster.client().services();
+
+  private static ServiceBuilder app(int replicas) {
+    return generic("app", "work", "").replicas(replicas);
+  }
+
+  private long replicas() {
+    return services.get("app").getSpec().getReplicated().getReplicas();
+  }
+
+  @Test
+  void unchangedDeclarationKeepsAnUpdateAndARollbackAndAChangedOneReplacesThem() {
+    services.apply(app(1).label("a", "1").label("b", "2"));
+    services.scale("app", 3);
+    services.apply(app(1).label("b", "2").label("a", "1"));
+    assertEquals(3, replicas());
+
+    services.apply(app(2));
+    assertEquals(app(2).build(), services.get("app").getSpec());
+    services.rollback("app");
+    services.apply(app(2));
+    assertEquals(3, replicas());
+  }
+
+  @Test
+  void serviceThatWasNotDeclaredTakesAnEqualDeclarationWithoutAChange() {
+    Service created = services.create(app(1)).service();
+    assertEquals(created.getMeta(), services.apply(app(1)).service().getMeta());
+    services.scale("app", 3);
+    services.apply(app(1));
+    assertEquals(3, replicas());
+
+    services.remove("app");
+    services.apply(app(1));
+    assertEquals(1, replicas());
+  }
+
+  @Test
+  void olderVersionIsIgnoredButADeclarationWithoutAVersionIsNot() {
+    services.apply(app(1), 1);
+    services.apply(app(2), 2);
+    services.apply(app(1), 1);
+    assertEquals(2, replicas());
+
+    services.apply(app(4));
+    services.apply(app(1), 1);
+    assertEquals(4, replicas());
+    assertThrows(IllegalArgumentException.class, () -> services.apply(app(1), 0));
+  }
+
+  @Test
+  void onlyATaskOfAShardedServiceLearnsTheCount() throws InterruptedException {
+    services.apply(app(1));
+    assertThrows(EngineException.class, started.take()::shards);
+
+    services.apply(app(2).sharded());
+    TaskContext first = started.take();
+    TaskContext second = started.take();
+    assertEquals(
+        List.of(2, 2, 3), List.of(first.shards(), second.shards(), first.slot() + second.slot()));
+    assertThrows(
+        InvalidRequestException.class,
+        () -> services.apply(Specs.container("web", "nginx").sharded()));
+  }
+}
