@@ -73,6 +73,8 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <gson.version>2.14.0</gson.version>
+    <acme4j.version>4.0.0</acme4j.version>
+    <spotbugs.version>4.9.8</spotbugs.version>
     <caffeine.version>3.3.1</caffeine.version>
     <kotlinx-collections.version>0.4.0</kotlinx-collections.version>
     <pcollections.version>5.0.0</pcollections.version>
@@ -175,6 +177,16 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.spotbugs</groupId>
+        <artifactId>spotbugs-annotations</artifactId>
+        <version>${spotbugs.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.shredzone.acme4j</groupId>
+        <artifactId>acme4j-client</artifactId>
+        <version>${acme4j.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
@@ -397,10 +409,12 @@
                 <!-- Only the compiler looks at these. -->
                 <ignored>org.jspecify:jspecify</ignored>
                 <ignored>org.immutables:value-annotations</ignored>
+                <ignored>com.github.spotbugs:spotbugs-annotations</ignored>
                 <!-- Loaded by name. -->
                 <ignored>software.amazon.cryptools:AmazonCorrettoCryptoProvider</ignored>
                 <ignored>io.netty:netty-tcnative-boringssl-static</ignored>
                 <ignored>io.netty:netty-codec-http2</ignored>
+                <ignored>org.shredzone.acme4j:acme4j-client</ignored>
                 <!-- Optional in swarm-core, and supplied by swarm-manager. -->
                 <ignored>org.snakeyaml:snakeyaml-engine</ignored>
               </ignoredUnusedDeclaredDependencies>

@@ -144,3 +144,11 @@ groups:
         annotations:
           summary: "The swarm reports {{ $labels.kind }}"
           description: "'swarm health' gives the remedy."
+      - alert: SwarmDomainFailed
+        expr: max by (kind) (swarm_health_problem{job="swarm", kind=~"DomainFailed|DomainCertificateExpiring|ProxyOutdated"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The swarm reports {{ $labels.kind }}"
+          description: "'swarm health' gives the remedy."

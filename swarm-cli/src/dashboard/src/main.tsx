@@ -2,6 +2,7 @@ import { render } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { signOut } from "./api";
 import { Dialog } from "./dialog";
+import { Domains } from "./domains";
 import { NodePage, Nodes } from "./nodes";
 import { Events, Networks, StoredObjects } from "./others";
 import { Overview } from "./overview";
@@ -18,6 +19,7 @@ const VIEWS: [string, string][] = [
   ["nodes", "Nodes"],
   ["stacks", "Stacks"],
   ["networks", "Networks"],
+  ["domains", "Domains"],
   ["volumes", "Volumes"],
   ["secrets", "Secrets"],
   ["configs", "Configs"],
@@ -36,6 +38,8 @@ function View({ route: [view = "", id, tab] }: { route: string[] }) {
       return id ? <StackPage key={id} stack={id} /> : <Stacks />;
     case "networks":
       return <Networks />;
+    case "domains":
+      return <Domains />;
     case "volumes":
       return <Volumes />;
     case "secrets":

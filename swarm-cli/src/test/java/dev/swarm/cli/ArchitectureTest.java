@@ -200,6 +200,7 @@ class ArchitectureTest {
               "health",
               Set.of(
                   "allocator",
+                  "proxy",
                   "backup",
                   "text",
                   "codec",
@@ -324,6 +325,9 @@ class ArchitectureTest {
                   "volume",
                   "wire")),
           Map.entry("bootstrap", Set.of("control", "model", "plan", "store", "volume")),
+          Map.entry(
+              "proxy",
+              Set.of("control", "model", "pki", "plan", "port", "spec", "store", "text", "wire")),
           Map.entry("template", Set.of()),
           Map.entry("docker", Set.of()),
           Map.entry("net", Set.of()),

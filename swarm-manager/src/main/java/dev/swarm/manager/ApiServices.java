@@ -11,6 +11,7 @@ import static dev.swarm.manager.tls.Access.NODE;
 import dev.swarm.core.control.cluster.ClusterSecrets;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.access.SocketReadsService;
 import dev.swarm.manager.alert.AlertSender;
 import dev.swarm.manager.alert.AlertsService;
@@ -45,6 +46,8 @@ import dev.swarm.manager.maintenance.LeaderMaintenanceFacts;
 import dev.swarm.manager.maintenance.MaintenanceService;
 import dev.swarm.manager.members.LogVoters;
 import dev.swarm.manager.metrics.Measured;
+import dev.swarm.manager.proxy.ProxyHost;
+import dev.swarm.manager.proxy.ProxyService;
 import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.manager.servicelogs.LogsService;
 import dev.swarm.manager.stats.StatsService;
@@ -59,7 +62,10 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Registers the gRPC services for API clients, each with the roles that may call its methods. */
 record ApiServices(
@@ -76,6 +82,8 @@ record ApiServices(
     MoveRunner volumeMoves,
     RecoveryService recovery,
     BackupRunner backups,
+    ProxyHost proxy,
+    Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when,
     ClusterImages images,
     ImageStorage pushedImages,
     Checkup checkup,
@@ -92,7 +100,7 @@ record ApiServices(
     Collections.addAll(
         services,
         GrpcService.of(
-                measured.reads(new ControlService(measured.requests(control), settings)),
+                measured.reads(new ControlService(measured.requests(control), settings, when)),
                 MANAGER,
                 OF_PEOPLE)
             .allow(
@@ -181,6 +189,9 @@ record ApiServices(
                 "RunBackup",
                 "RestoreVolume",
                 "ContinueRestore"),
+        GrpcService.of(new ProxyService(control, proxy, clock), MANAGER, OF_PEOPLE)
+            .allow(VIEWER, "GetProxy")
+            .allowAudited(ADMIN, "EnableProxy", "DisableProxy", "UpdateDomain"),
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES)
             .allow(ADMIN, "ListInvitations")
             .allowAudited(ADMIN, "CreateInvitation", "RemoveInvitation"),

@@ -82,6 +82,9 @@ import dev.swarm.manager.members.UnlockKeySync;
 import dev.swarm.manager.metrics.Failovers;
 import dev.swarm.manager.metrics.Measured;
 import dev.swarm.manager.metrics.Measures;
+import dev.swarm.manager.proxy.NetworkProxyHost;
+import dev.swarm.manager.proxy.ProxyHost;
+import dev.swarm.manager.proxy.ProxyRunner;
 import dev.swarm.manager.raft.RatisLog;
 import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.manager.servicelogs.LogBrokerService;
@@ -178,6 +181,8 @@ public final class Manager implements AutoCloseable {
   private final MoveRunner volumeMoves;
   private final RecoveryService recovery;
   private final BackupRunner backups;
+  private final ProxyHost proxyHost;
+  private final ProxyRunner proxy;
   private final ClusterImages images;
   private final ImagePruner imagePruner;
   private final ImageStorage pushedImages;
@@ -314,6 +319,9 @@ public final class Manager implements AutoCloseable {
             logEvents,
             clock);
     control.listen(backups);
+    proxyHost = new NetworkProxyHost(options.advertise().host(), random, clock, blocking);
+    proxy = new ProxyRunner(control, proxyHost, logEvents, clock);
+    control.listen(proxy);
     imagePruner = new ImagePruner(images, control::snapshot, memberEvents, blocking);
     control.listen(imagePruner);
     watch = new WatchService(blocking);
@@ -481,6 +489,8 @@ public final class Manager implements AutoCloseable {
                 volumeMoves,
                 recovery,
                 backups,
+                proxyHost,
+                stateConditionNotifier::when,
                 images,
                 pushedImages,
                 checkup,
@@ -904,6 +914,7 @@ public final class Manager implements AutoCloseable {
     transferLeadership();
     volumeMoves.leading(false);
     backups.leading(false);
+    proxy.leading(false);
     imagePruner.leading(false);
     pushedImages.close();
     transfers.close();

@@ -110,7 +110,7 @@ class GrpcAuthorizationTest {
           Revisions/ListRevisions Deploys/GetDeploy Deploys/GetServiceProgress
           Drains/GetDrainStatus TaskMoves/ListMoves Jobs/ListRuns Users/GetCaller
           Alerts/ListProblems PushedImages/ListPushedImages
-          Backups/GetBackups Backups/GetBackupOperation
+          Backups/GetBackups Backups/GetBackupOperation Proxy/GetProxy
           """);
 
   private static final Set<String> FOR_DEPLOYERS =
@@ -141,6 +141,7 @@ class GrpcAuthorizationTest {
           Alerts/AddReceiver Alerts/ListReceivers Alerts/RemoveReceiver Alerts/TestReceiver
           Alerts/SilenceReceivers Recovery/RecordBackup Backups/EnableBackups
           Backups/DisableBackups Backups/RunBackup Backups/RestoreVolume Backups/ContinueRestore
+          Proxy/EnableProxy Proxy/DisableProxy Proxy/UpdateDomain
           TaskMoves/Rebalance Users/GetUserAccess Users/SetUserAccess Users/CreateUser
           Users/ListUsers Users/UpdateUser Users/RenewUser Users/RemoveUser
           """);

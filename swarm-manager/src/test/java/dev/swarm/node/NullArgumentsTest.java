@@ -74,6 +74,7 @@ class NullArgumentsTest {
               client.drains(),
               client.volumes(),
               client.backups(),
+              client.proxy(),
               client.images(),
               client.whatIf(),
               client.stats(),

@@ -38,6 +38,7 @@ enum Feature {
   BAD_VERSIONS,
   PUSHED_IMAGES,
   BACKUPS,
+  PROXY,
 
   // The cluster.
   OLD_LEVEL,
@@ -104,7 +105,10 @@ enum Feature {
     if (SimRandom.of(seed + 1).split().percent(25)) {
       enabled.add(BACKUPS);
     }
-    for (Feature feature : EnumSet.complementOf(EnumSet.of(ALERTS, BACKUPS))) {
+    if (SimRandom.of(seed + 3).split().percent(10)) {
+      enabled.add(PROXY);
+    }
+    for (Feature feature : EnumSet.complementOf(EnumSet.of(ALERTS, BACKUPS, PROXY))) {
       int percent =
           switch (feature) {
             case OLD_LEVEL, DRILL, CLIENTS -> 12;

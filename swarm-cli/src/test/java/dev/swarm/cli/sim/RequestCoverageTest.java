@@ -80,6 +80,7 @@ class RequestCoverageTest {
     return switch (method.replaceAll(".*\\.|/.*", "")) {
       case "Alerts" -> Set.of(Feature.ALERTS);
       case "Backups" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.BACKUPS);
+      case "Proxy" -> Set.of(Feature.SERVICES, Feature.NETWORKS, Feature.PROXY);
       case "Maintenance" -> Set.of(Feature.MAINTENANCE);
       case "Volumes" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.VOLUME_COMMANDS);
       case "PushedImages" -> Set.of(Feature.STACKS, Feature.PUSHED_IMAGES);

@@ -21,6 +21,7 @@ final class ScriptGenerator {
   private final FaultGenerator faults;
   private final ImageGenerator images;
   private final BackupGenerator backups;
+  private final Choices proxy;
   private final Optional<AlertGenerator> alerts;
   private final List<Feature> requestKinds = new ArrayList<>();
   private final List<Feature> faultKinds;
@@ -42,6 +43,7 @@ final class ScriptGenerator {
     operator = new OperatorGenerator(choose);
     faults = new FaultGenerator(choose);
     images = new ImageGenerator(SimRandom.of(~seed).split().split());
+    proxy = new Choices(SimRandom.of(seed + 4), features, choose.setup());
     backups = new BackupGenerator(new Choices(SimRandom.of(seed + 2), features, choose.setup()));
     alerts =
         Optional.of(
@@ -127,6 +129,9 @@ final class ScriptGenerator {
     }
     if (choose.has(Feature.BACKUPS) && !state.services().isEmpty()) {
       text.insert(0, backups.before(state));
+    }
+    if (choose.has(Feature.PROXY) && choose.has(Feature.NETWORKS) && !state.services().isEmpty()) {
+      text.insert(0, ProxyCommands.before(proxy, state));
     }
     for (Feature kind : faultKinds) {
       if (choose.random().percent(faultKinds.size() < 3 ? 35 : 12)) {

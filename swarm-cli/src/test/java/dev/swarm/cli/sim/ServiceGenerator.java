@@ -46,7 +46,11 @@ final class ServiceGenerator {
 
   private Optional<Service> pick(Snapshot state, Predicate<Service> suitable) {
     return choose
-        .among(state.services().stream().filter(suitable).map(Service::name))
+        .among(
+            state.services().stream()
+                .filter(suitable)
+                .filter(service -> service.spec().getTask().getContainer().getArgsCount() > 0)
+                .map(Service::name))
         .flatMap(state::serviceNamed);
   }
 

@@ -26,6 +26,8 @@ import dev.swarm.manager.backup.BackupsService;
 import dev.swarm.manager.backup.RecoveryService;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.maintenance.MaintenanceService;
+import dev.swarm.manager.proxy.ProxyHost;
+import dev.swarm.manager.proxy.ProxyService;
 import dev.swarm.v1.DescribeRestoreResponse;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
@@ -59,6 +61,7 @@ final class SimApi {
       SimManager.Process process,
       ReplicatedLog log,
       BackupRunner backups,
+      ProxyHost proxy,
       Clock clock) {
     this.simulation = simulation;
     this.process = process;
@@ -95,6 +98,7 @@ final class SimApi {
             new SimPushedImagesService(control),
             new BackupsService(
                 control, backups::withProgress, simulation.ids(), new SecureRandom()),
+            new ProxyService(control, proxy, clock),
             new JobsService(control, direct),
             new TaskMovesService(control, clock, direct),
             new MaintenanceService(control, Facts::new, clock, simulation.ids(), direct),

@@ -61,6 +61,9 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
     if (line.isFault()) {
       return sleep(simulation.faults().inject(line)).thenApply(_ -> Result.ACCEPTED);
     }
+    if (ProxyCommands.handles(line)) {
+      return new ProxyCommands(this).run();
+    }
     if (BackupCommands.handles(line)) {
       return new BackupCommands(this).run();
     }

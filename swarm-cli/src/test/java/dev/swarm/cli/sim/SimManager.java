@@ -16,6 +16,7 @@ import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.members.RoleKeeper;
+import dev.swarm.manager.proxy.ProxyRunner;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.Peer;
 import docker.swarmkit.v1.WeightedPeer;
@@ -246,7 +247,9 @@ final class SimManager {
       SimBackupHost backupHost = new SimBackupHost(simulation, control, simulation.repository());
       BackupRunner backups = new BackupRunner(backupHost.requests(), backupHost, port, clock);
       control.listen(backups);
-      api = new SimApi(simulation, this, log, backups, clock);
+      SimProxyHost proxy = new SimProxyHost(port, clock);
+      control.listen(new ProxyRunner(control, proxy, port, clock));
+      api = new SimApi(simulation, this, log, backups, proxy, clock);
       control.listen(
           new AlertMonitor(
               control,

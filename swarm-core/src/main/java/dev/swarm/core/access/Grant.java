@@ -26,6 +26,7 @@ public enum Grant {
           "cap_add",
           "deploy.labels",
           "devices",
+          "domains",
           "generic_resources",
           "gpus",
           "logging.driver",

@@ -219,6 +219,9 @@ public final class LostChanges {
     if (!current.table(StoredKinds.BACKUPS).isEmpty()) {
       add(Kind.CLUSTER, "backup settings", "will be deleted, so that no more backups are taken");
     }
+    if (!current.table(StoredKinds.PROXY).isEmpty()) {
+      add(Kind.CLUSTER, "proxy settings", "will be deleted, so that no certificate is renewed");
+    }
     if (!current.stackRevisions().isEmpty()) {
       add(Kind.CLUSTER, "stack revisions", "will be deleted");
     }

@@ -71,6 +71,7 @@ public final class HealthRules {
     ManagerHealthRules.judgeImageSpace(images, state, problems);
     LastBackup.judge(state, facts.at(), problems);
     BackupHealthRules.judge(state, problems);
+    ProxyHealthRules.judge(state, facts.at(), problems);
     judgeReceivers(state, problems);
 
     Status status =

@@ -55,6 +55,9 @@ public enum ProblemKind {
   BACKUP_FAILED("BackupFailed", "swarm", Severity.WARNING, 0),
   BACKUP_DAMAGED("BackupDamaged", "swarm", Severity.CRITICAL, 0),
   VOLUME_BACKUP_FAILED("VolumeBackupFailed", "volume", Severity.WARNING, 0),
+  DOMAIN_FAILED("DomainFailed", "domain", Severity.WARNING, 300),
+  DOMAIN_CERTIFICATE_EXPIRING("DomainCertificateExpiring", "domain", Severity.WARNING, 300),
+  PROXY_OUTDATED("ProxyOutdated", "service", Severity.WARNING, 60),
   NO_BACKUP("NoBackup", "swarm", Severity.INFO, 0),
   NO_ALERT_RECEIVER("NoAlertReceiver", "swarm", Severity.INFO, 0),
   LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0);

@@ -6,6 +6,7 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.VersionNames;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.StackLabel;
@@ -42,6 +43,7 @@ record ServiceRules(Scope scope) {
         SpecRules.all(
             restricted(after),
             ports(before, after),
+            domains(before, after),
             placementRules(before, after),
             before.stream().flatMap(old -> RegistryCredentials.misuse(old, after))),
         "service " + after.getAnnotations().getName());
@@ -174,6 +176,19 @@ record ServiceRules(Scope scope) {
                         || port == vxlan
                         || port == users))
         .map(port -> Setting.of("ports", "endpoint.ports.published_port", port.toString()));
+  }
+
+  /** A service keeps the domains that an administrator gave it. */
+  private static Stream<Setting> domains(Optional<ServiceSpec> before, ServiceSpec spec) {
+    List<String> kept =
+        before.stream()
+            .flatMap(old -> DomainRoute.of(old).stream())
+            .map(DomainRoute::domain)
+            .toList();
+    return DomainRoute.of(spec).stream()
+        .map(DomainRoute::domain)
+        .filter(domain -> !kept.contains(domain))
+        .map(domain -> Setting.of("domains", DomainRoute.LABEL, domain));
   }
 
   /** These rules also constrain and move the services that they name. */

@@ -6,6 +6,7 @@ import dev.swarm.core.model.Payload;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.PlacementRules;
@@ -81,6 +82,7 @@ final class SpecRules {
                   .flatMap(option -> Stream.of(option.label(), option.deferredLabel())),
               Stream.of(
                   HostAddresses.LABEL,
+                  DomainRoute.LABEL,
                   PlacementRules.WITH_LABEL,
                   PlacementRules.CONFLICTS_LABEL,
                   OnDisconnect.LABEL,

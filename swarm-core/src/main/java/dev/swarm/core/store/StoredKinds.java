@@ -10,6 +10,7 @@ import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.model.RolloutHistory;
@@ -32,6 +33,7 @@ import dev.swarm.log.v1.DeployPartRecord;
 import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
+import dev.swarm.log.v1.ProxyRecord;
 import dev.swarm.log.v1.PushedImageRecord;
 import dev.swarm.log.v1.RequestReceiptRecord;
 import dev.swarm.log.v1.RolloutHistoryRecord;
@@ -420,6 +422,23 @@ public final class StoredKinds {
                   Change.Builder::setRemoveDeclaration),
               ImageHeader::getDeclarations,
               ImageHeader.Builder::setDeclarations));
+
+  public static final StoredKind<ProxyObject> PROXY =
+      define(
+          ProxyObject.class,
+          FeatureLevel.PROXY,
+          ProxyObject::id,
+          ProxyObject::meta,
+          ProxyObject::withMeta,
+          new KindCodec<>(
+              ProxyRecord.parser(),
+              ProxyObjectCodec::encode,
+              ProxyObjectCodec::decode,
+              new Field<>(KindCase.PUT_PROXY, Change::getPutProxy, Change.Builder::setPutProxy),
+              new Field<>(
+                  KindCase.REMOVE_PROXY, Change::getRemoveProxy, Change.Builder::setRemoveProxy),
+              ImageHeader::getProxyObjects,
+              ImageHeader.Builder::setProxyObjects));
 
   private StoredKinds() {}
 

@@ -512,6 +512,14 @@ class DeployerRulesTest {
         "ports=443",
         spec ->
             spec.getEndpointBuilder().addPortsBuilder().setTargetPort(80).setPublishedPort(443));
+    String front = shop.network("shop_front", "shop");
+    assertNeedsGrant(
+        Grant.SETTING,
+        "domains=shop.example.com",
+        spec -> {
+          spec.getAnnotationsBuilder().putLabels("dev.swarm.domain", "Shop.example.com/api:81");
+          spec.getTaskBuilder().addNetworksBuilder().setTarget(front);
+        });
   }
 
   private static VolumeFrame export(String volume) {

@@ -10,6 +10,7 @@ import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.model.RolloutHistory;
@@ -28,8 +29,10 @@ import dev.swarm.v1.DataVersion;
 import dev.swarm.v1.Declaration;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
+import dev.swarm.v1.DomainRecord;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
+import dev.swarm.v1.ProxyData;
 import dev.swarm.v1.ReceiverInfo;
 import dev.swarm.v1.ReceiverSpec;
 import dev.swarm.v1.ServiceRollout;
@@ -165,6 +168,15 @@ final class RandomObjectChanges {
                         Meta.NONE,
                         Declaration.newBuilder().setVersion(dice.nextInt(9)).build()))
                 : new Change.Remove(StoredKinds.DECLARATIONS, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.PROXY,
+                    new ProxyObject(
+                        Meta.NONE,
+                        ProxyData.newBuilder()
+                            .setDomain(DomainRecord.newBuilder().setName(id))
+                            .build()))
+                : new Change.Remove(StoredKinds.PROXY, id),
             new Change.SetDataVersion(
                 dice.nextBoolean() ? DataKind.DATA_KIND_SECRET : DataKind.DATA_KIND_CONFIG,
                 id,

@@ -10,6 +10,8 @@ import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.control.service.ServiceQueries;
 import dev.swarm.core.control.task.TaskControl;
 import dev.swarm.core.plan.Requests;
+import dev.swarm.core.proxy.ProxyDeployment;
+import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.CreateConfigResponse;
 import docker.swarmkit.v1.CreateNetworkRequest;
@@ -70,19 +72,37 @@ import docker.swarmkit.v1.UpdateSecretRequest;
 import docker.swarmkit.v1.UpdateSecretResponse;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.UpdateServiceResponse;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Implements the Control gRPC service for operators. Writes are submitted to the control loop, and
  * reads are served from the latest committed state.
  */
 public final class ControlService extends UnsupportedControlMethods {
+  private static final int PROXY_LEAVE_SECONDS_MAX = 25;
+
+  private final Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when;
   private final Requests requests;
   private final LinearizableReader linearizableReader;
   private final ControlSettings settings;
 
   public ControlService(Requests requests, ControlSettings settings) {
+    this(requests, settings, condition -> CompletableFuture.completedStage(requests.snapshot()));
+  }
+
+  /** {@code when} completes with the first state that meets a condition. */
+  public ControlService(
+      Requests requests,
+      ControlSettings settings,
+      Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when) {
+    this.when = when;
     this.requests = requests;
     this.linearizableReader = new LinearizableReader(requests, settings.answers());
     this.settings = settings;
@@ -178,7 +198,21 @@ public final class ControlService extends UnsupportedControlMethods {
   @Override
   public void removeNetwork(
       RemoveNetworkRequest request, StreamObserver<RemoveNetworkResponse> observer) {
-    Replies.submit(requests, NetworkControl.remove(request), observer);
+    String network = request.getNetworkId().isEmpty() ? request.getName() : request.getNetworkId();
+    Snapshot now = requests.snapshot();
+    if (!ProxyDeployment.isLeaving(now, network)) {
+      Replies.submit(requests, NetworkControl.remove(request), observer);
+      return;
+    }
+    // Clients remove a stack's networks right after its services.
+    var unused =
+        when.apply(state -> !ProxyDeployment.isLeaving(state, network))
+            .toCompletableFuture()
+            .completeOnTimeout(now, PROXY_LEAVE_SECONDS_MAX, TimeUnit.SECONDS)
+            .whenCompleteAsync(
+                (state, failure) ->
+                    Replies.submit(requests, NetworkControl.remove(request), observer),
+                Context.currentContextExecutor(settings.answers()));
   }
 
   @Override

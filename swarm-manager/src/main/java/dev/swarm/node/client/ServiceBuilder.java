@@ -9,6 +9,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.spec.PlacementRules;
@@ -112,6 +113,15 @@ public final class ServiceBuilder {
    */
   public ServiceBuilder sharded() {
     return label(EmbeddedService.SHARDED, "true");
+  }
+
+  /**
+   * Sets the {@linkplain HttpsProxy proxy}'s routes to the service, like {@code
+   * shop.example.com/api:9000}.
+   */
+  public ServiceBuilder domain(String... routes) {
+    Arguments.notNull("routes", routes);
+    return label(DomainRoute.LABEL, String.join(",", routes));
   }
 
   /**

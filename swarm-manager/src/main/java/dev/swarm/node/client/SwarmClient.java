@@ -205,6 +205,11 @@ public final class SwarmClient implements AutoCloseable {
     return new Backups(retryingManagerConnection);
   }
 
+  /** Returns the operations on the HTTPS proxy. */
+  public HttpsProxy proxy() {
+    return new HttpsProxy(retryingManagerConnection);
+  }
+
   /** Returns the operations on the container images of all nodes. */
   public Images images() {
     return new Images(this, retryingManagerConnection, "");

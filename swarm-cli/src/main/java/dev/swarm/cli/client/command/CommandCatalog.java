@@ -79,6 +79,7 @@ import dev.swarm.cli.client.command.system.DialStdioCommand;
 import dev.swarm.cli.client.command.system.DoctorCommand;
 import dev.swarm.cli.client.command.system.HealthCommand;
 import dev.swarm.cli.client.command.system.InfoCommand;
+import dev.swarm.cli.client.command.system.ProxyCommands;
 import dev.swarm.cli.client.command.system.StatsCommand;
 import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.client.command.system.WhatIfCommand;
@@ -225,6 +226,11 @@ final class CommandCatalog {
           "compose pull",
           "compose ls",
           "compose cp",
+          "proxy enable",
+          "proxy ls",
+          "proxy renew",
+          "proxy certificate",
+          "proxy disable",
           "context create",
           "context import",
           "context use",
@@ -236,7 +242,7 @@ final class CommandCatalog {
   static final List<String> GROUPS =
       List.of(
           "node", "service", "task", "secret", "config", "network", "volume", "image", "stack",
-          "compose", "alert", "user", "context");
+          "compose", "proxy", "alert", "user", "context");
 
   /**
    * A section of {@code swarm --help}, such as "Backup" with {@code backup} and {@code restore}.
@@ -257,6 +263,7 @@ final class CommandCatalog {
                   "exec",
                   "rebalance",
                   "network",
+                  "proxy",
                   "volume",
                   "image",
                   "secret",
@@ -296,6 +303,11 @@ final class CommandCatalog {
           case "whatif" -> WhatIfCommand.command();
           case "doctor" -> DoctorCommand.command();
           case "backup" -> BackupCommand.command();
+          case "proxy enable" -> ProxyCommands.enable();
+          case "proxy ls" -> ProxyCommands.ls();
+          case "proxy renew" -> ProxyCommands.renew();
+          case "proxy certificate" -> ProxyCommands.certificate();
+          case "proxy disable" -> ProxyCommands.disable();
           case "backup enable" -> BackupEnableCommand.command();
           case "backup run" -> RepositoryBackupCommands.run();
           case "backup ls" -> RepositoryBackupCommands.ls();

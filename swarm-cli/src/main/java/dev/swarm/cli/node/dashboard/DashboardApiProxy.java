@@ -45,7 +45,8 @@ final class DashboardApiProxy {
           AllowedRoute.of("GET", "info|events|nodes|services|tasks|networks|secrets|configs"),
           AllowedRoute.of("GET", "(services|tasks)/ID/logs|services/ID/(progress|runs)"),
           AllowedRoute.of(
-              "GET", "swarm/(backups|health|stats|volumes|whoami)|stacks/NAME/(revisions|deploy)"),
+              "GET",
+              "swarm/(backups|health|proxy|stats|volumes|whoami)|stacks/NAME/(revisions|deploy)"),
           AllowedRoute.of("POST", "swarm/whatif|swarm/volumes/NAME/(move|cancel-move|resolve)"),
           AllowedRoute.of("POST", "(services|nodes)/ID/update|nodes/ID/drain|services/ID/runs"),
           AllowedRoute.of("POST", "services/ID/(promote|pause|resume|restart)"),

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Builds images from the Traefik, nginx, Postgres and restic installed on this machine, so that no
- * registry is needed. Each image is configured like the official one, as far as the example stack
- * needs.
+ * Builds images from the Caddy, Traefik, nginx, Postgres and restic installed on this machine, so
+ * that no registry is needed. Each image is configured like the official one, as far as the example
+ * stack needs.
  */
 public final class RealImages {
   /** Starts a script that fills the directory $root, with a shell in it. */
@@ -86,6 +86,17 @@ public final class RealImages {
       """;
 
   private RealImages() {}
+
+  /** Gets the name of the proxy's default image. */
+  public static void caddy(List<Host> hosts) {
+    build(
+        "caddy:2.11.2",
+        hosts,
+        "cp \"$(command -v caddy)\" \"$root/bin/\"; ln -s busybox \"$root/bin/wget\";"
+            + " add_with_libraries /bin/true",
+        "",
+        "ENV PATH=/bin");
+  }
 
   /** Gets the name of the default image for backups. */
   public static void restic(List<Host> hosts) {

@@ -8,6 +8,8 @@ final class RealProgramsCondition extends HostsCondition {
         List.of(
             "traefik",
             "restic",
+            "caddy",
+            "pebble",
             "rclone",
             "ssh",
             "nginx",

@@ -90,6 +90,10 @@ class ApiAuthorizationTest {
           POST /swarm/backups/run
           GET /swarm/backups/operations/{id}
           POST /swarm/volumes/{name}/restore
+          GET /swarm/proxy
+          POST /swarm/proxy/enable
+          POST /swarm/proxy/disable
+          POST /swarm/proxy/certificate
           POST /swarm/exec
           POST /swarm/update
           GET /nodes

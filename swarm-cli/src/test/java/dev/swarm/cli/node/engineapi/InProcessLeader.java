@@ -31,6 +31,8 @@ import dev.swarm.manager.ca.ClusterKeys;
 import dev.swarm.manager.ca.InvitationsService;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.manager.loop.ControlLoop;
+import dev.swarm.manager.proxy.NetworkProxyHost;
+import dev.swarm.manager.proxy.ProxyService;
 import dev.swarm.manager.raft.MemoryLog;
 import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.manager.servicelogs.LogsService;
@@ -123,6 +125,11 @@ final class InProcessLeader implements AutoCloseable {
                     new RandomIds(new SecureRandom()),
                     Runnable::run))
             .addService(whatIf)
+            .addService(
+                new ProxyService(
+                    control,
+                    new NetworkProxyHost("", new SecureRandom(), clock, Runnable::run),
+                    clock))
             .addService(
                 new BackupsService(control, operation -> operation, ids, new SecureRandom()))
             .addService(

@@ -17,6 +17,7 @@ public record ScriptLine(List<String> words) {
   private static final Pattern PLAIN = Pattern.compile("[\\w=:,./&-]+");
   private static final Set<String> GROUPS =
       Set.of(
+          "proxy",
           "service",
           "stack",
           "node",

@@ -30,6 +30,7 @@ final class AdmissionRules {
           change -> CanaryLabelValidator.check(change.oldId(), change.spec(), change.state()),
           change -> ScheduleValidator.supported(change.oldId(), change.spec(), change.state()),
           change -> SchedulingLabelValidator.check(change.spec(), change.state()),
+          DomainAdmission::check,
           VolumeAdmission::check);
 
   private AdmissionRules() {}

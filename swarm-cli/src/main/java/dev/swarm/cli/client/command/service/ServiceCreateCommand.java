@@ -64,11 +64,12 @@ public final class ServiceCreateCommand {
     String id = ApiViews.Named.of(answer).id();
     commandContext.line(id);
     String name = parsedFlags.has("name") ? parsedFlags.text("name") : id;
-    return parsedFlags.on("detach")
-        ? 0
-        : ServiceWaiter.await(
-            commandContext,
-            List.of(ServiceWaiter.Watched.changed(id, name, 0)),
-            parsedFlags.on("quiet"));
+    int code =
+        ServiceUpdateCommand.wait(
+            commandContext, parsedFlags, ServiceWaiter.Watched.changed(id, name, 0));
+    if (code == 0 && !parsedFlags.on("detach") && !parsedFlags.on("quiet")) {
+      DomainWaiter.await(commandContext, List.of(spec.build()));
+    }
+    return code;
   }
 }

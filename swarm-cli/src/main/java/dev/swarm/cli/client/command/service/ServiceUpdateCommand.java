@@ -83,11 +83,20 @@ public final class ServiceUpdateCommand {
       warnings.forEach(commandContext::warn);
     }
     commandContext.line(reference);
-    return wait(
-        commandContext,
-        parsedFlags,
-        ServiceWaiter.Watched.changed(
-            updateResult.object().id(), reference, updateResult.object().version()));
+    int code =
+        wait(
+            commandContext,
+            parsedFlags,
+            ServiceWaiter.Watched.changed(
+                updateResult.object().id(), reference, updateResult.object().version()));
+    if (code == 0 && !parsedFlags.on("detach") && !parsedFlags.on("quiet")) {
+      DomainWaiter.await(
+          commandContext,
+          List.of(
+              ServiceJsonMappings.SERVICE_SPEC.readResponse(
+                  ServiceSpec.class, updateResult.object().spec())));
+    }
+    return code;
   }
 
   private static JsonNode send(

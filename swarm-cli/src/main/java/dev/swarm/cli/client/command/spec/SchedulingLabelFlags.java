@@ -9,6 +9,7 @@ import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.SeccompProfileReader;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.DeviceMapping;
+import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.GpuRequest;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.text.NumberParser;
@@ -47,6 +48,8 @@ final class SchedulingLabelFlags {
   static List<Flag> create() {
     return List.of(
         list("conflicts", "glob", "Never share a node with matching services (\"db*\")").notEmpty(),
+        list("domain", "route", "Serve over HTTPS through the proxy (\"shop.example.com:8000\")")
+            .notEmpty(),
         list("device", "list", "Host device for the containers (\"/dev/fuse\")" + OPT_IN)
             .notEmpty(),
         list(
@@ -61,6 +64,11 @@ final class SchedulingLabelFlags {
     return Stream.of(
             list("conflicts-add", "glob", "Never share a node with matching services (\"db*\")"),
             list("conflicts-rm", "glob", "Remove a --conflicts pattern"),
+            list(
+                "domain-add",
+                "route",
+                "Serve over HTTPS through the proxy (\"shop.example.com:8000\")"),
+            list("domain-rm", "route", "Remove a domain, or one of its routes"),
             list("device-add", "list", "Add a host device (\"/dev/fuse\")" + OPT_IN),
             list("device-rm", "list", "Remove a device by its path on the host"),
             list("security-opt-add", "list", "Add a security option (\"no-new-privileges\")"),
@@ -76,6 +84,7 @@ final class SchedulingLabelFlags {
     SchedulingLabelFlags flags = new SchedulingLabelFlags(parsedFlags, spec);
     flags.rule("conflicts", PlacementRules.CONFLICTS_LABEL);
     flags.rule("with", PlacementRules.WITH_LABEL);
+    flags.rule("domain", DomainRoute.LABEL);
     flags.edit("device", ContainerOption.DEVICES, SchedulingLabelFlags::device);
     flags.edit(
         "security-opt",
@@ -110,7 +119,15 @@ final class SchedulingLabelFlags {
     ListFlag flag = new ListFlag(parsedFlags, name);
     if (flag.isGiven()) {
       Set<String> entries = new LinkedHashSet<>(names(List.of(spec.getLabelsOrDefault(label, ""))));
-      names(flag.removed()).forEach(entries::remove);
+      // Only a domain's entry can continue with a path or a port.
+      names(flag.removed())
+          .forEach(
+              start ->
+                  entries.removeIf(
+                      entry ->
+                          entry.equals(start)
+                              || entry.startsWith(start + "/")
+                              || entry.startsWith(start + ":")));
       entries.addAll(names(flag.added()));
       setLabel(spec, label, String.join(",", entries));
     }

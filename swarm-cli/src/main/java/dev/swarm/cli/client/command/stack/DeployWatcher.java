@@ -43,6 +43,7 @@ final class DeployWatcher {
   private final ServiceProgressPrinter printer;
   private final ProgressDisplay waits;
   private final boolean detach;
+  private final boolean quiet;
   private final boolean brief;
   private final Set<String> announced = new HashSet<>();
   private final Set<String> shownWaits = new HashSet<>();
@@ -65,6 +66,7 @@ final class DeployWatcher {
     this.poller = new DaemonPoller(context, "the deploy");
     this.printer = new ServiceProgressPrinter(context, quiet || brief, true);
     this.detach = detach;
+    this.quiet = quiet;
   }
 
   /** Follows a deploy that the managers run, and returns the command's exit code. */
@@ -230,5 +232,10 @@ final class DeployWatcher {
     if (announced.add(line)) {
       context.line(line);
     }
+  }
+
+  /** Whether the command has waited for the end of the deploy, and may print more about it. */
+  boolean reportsOutcome() {
+    return !detach && !quiet && !awaitsUser;
   }
 }

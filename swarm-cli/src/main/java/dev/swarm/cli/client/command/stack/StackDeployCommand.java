@@ -5,11 +5,13 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DataPrompt;
+import dev.swarm.cli.client.command.service.DomainWaiter;
 import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.core.deploy.DryRun;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
+import dev.swarm.v1.StackService;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashSet;
@@ -58,7 +60,13 @@ public final class StackDeployCommand {
       DeployResponse response =
           DeployJsonMappings.RESPONSE.readResponse(DeployResponse.class, reply.get());
       response.getWarningsList().forEach(warnings);
-      return watcher.follow(response.getStatus());
+      int code = watcher.follow(response.getStatus());
+      if (code == 0 && watcher.reportsOutcome()) {
+        DomainWaiter.await(
+            context,
+            request.getSpec().getServicesList().stream().map(StackService::getSpec).toList());
+      }
+      return code;
     }
     try {
       Set<String> warned = new HashSet<>();

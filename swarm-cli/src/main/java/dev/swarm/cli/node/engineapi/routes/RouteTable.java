@@ -12,6 +12,7 @@ import dev.swarm.cli.node.engineapi.routes.backend.LocalSwarmOperations;
 import dev.swarm.cli.node.engineapi.routes.cluster.AdoptionRoutes;
 import dev.swarm.cli.node.engineapi.routes.cluster.BackupRestoreRoutes;
 import dev.swarm.cli.node.engineapi.routes.cluster.JoinTokenRoutes;
+import dev.swarm.cli.node.engineapi.routes.cluster.ProxyRoutes;
 import dev.swarm.cli.node.engineapi.routes.cluster.RepositoryBackupRoutes;
 import dev.swarm.cli.node.engineapi.routes.cluster.SwarmRoutes;
 import dev.swarm.cli.node.engineapi.routes.cluster.SystemRoutes;
@@ -99,6 +100,7 @@ public final class RouteTable {
     NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client));
     DrainRoutes drains = new DrainRoutes(client);
     RepositoryBackupRoutes backups = new RepositoryBackupRoutes(node, client);
+    ProxyRoutes proxy = new ProxyRoutes(client);
     VolumeRoutes volumes = new VolumeRoutes(client);
     ImageRoutes images = new ImageRoutes(client);
     PushedImageRoutes pushed = new PushedImageRoutes(client);
@@ -182,6 +184,10 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/backups/run", ADMIN, backups::run),
         Route.extension("GET", "/swarm/backups/operations/{id}", VIEWER, backups::operation),
         Route.extension("POST", "/swarm/volumes/{name}/restore", ADMIN, backups::restoreVolume),
+        Route.extension("GET", "/swarm/proxy", VIEWER, proxy::status),
+        Route.extension("POST", "/swarm/proxy/enable", ADMIN, proxy::enable),
+        Route.extension("POST", "/swarm/proxy/disable", ADMIN, proxy::disable),
+        Route.extension("POST", "/swarm/proxy/certificate", ADMIN, proxy::updateDomain),
         Route.extension("POST", "/swarm/adopt/check", ADMIN, adoption::check),
         Route.extension(
             "POST", "/swarm/adopt", ADMIN, local(watched(adoption::adopt, swarmEventWatcher))),

@@ -97,6 +97,10 @@ class ServiceFlagsTest {
         c("--cap-add net_admin,x", C + "/CapabilityAdd", "['CAP_NET_ADMIN,X']"),
         c("--cap-add ALL --cap-add CAP_CHOWN --cap-drop chown", C + "/CapabilityAdd", "['ALL']"),
         c("--conflicts db* --conflicts a,b", "/Labels", "{'dev.swarm.conflicts':'db*,a,b'}"),
+        c(
+            "--domain a.test:81 --domain b.test/x",
+            "/Labels",
+            "{'dev.swarm.domain':'a.test:81,b.test/x'}"),
         c("--with db", "/Labels", "{'dev.swarm.with':'db'}"),
         c("--shm-size 0.5g", "/Labels", "{'dev.swarm.shm-size':'512m'}"),
         c(
@@ -294,6 +298,11 @@ class ServiceFlagsTest {
             "/Labels",
             "{'dev.swarm.conflicts':'b,c'}",
             "{'dev.swarm.conflicts':'a, b'}"),
+        c(
+            "--domain-add c.test --domain-rm a.test",
+            "/Labels",
+            "{'dev.swarm.domain':'a.testing,c.test'}",
+            "{'dev.swarm.domain':'a.test:81,a.test/x,a.testing'}"),
         c(
             "--with-add b --with-rm a",
             "/Labels",

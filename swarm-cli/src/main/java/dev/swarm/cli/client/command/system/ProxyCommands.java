@@ -1,0 +1,163 @@
+package dev.swarm.cli.client.command.system;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.KeyReader;
+import dev.swarm.cli.client.command.service.DomainWaiter;
+import dev.swarm.cli.client.command.service.ServiceWaiter;
+import dev.swarm.cli.client.render.InspectOutputFormatter;
+import dev.swarm.cli.client.render.ProxyFormatter;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ProxyJsonMappings;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.text.TextDecoder;
+import dev.swarm.v1.DomainStatus;
+import dev.swarm.v1.ProxySettings;
+import dev.swarm.v1.ProxyStatus;
+import dev.swarm.v1.UpdateDomainRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@code swarm proxy}. */
+public final class ProxyCommands {
+  private static final int FILE_BYTES_MAX = 48 << 10;
+
+  private ProxyCommands() {}
+
+  private static ProxyStatus post(CommandContext context, String operation, @Nullable JsonNode body)
+      throws IOException {
+    context.requireFeatureLevel(FeatureLevel.PROXY, "manage the proxy");
+    return ProxyJsonMappings.STATUS.readResponse(
+        ProxyStatus.class, context.api().post(RequestTarget.of("swarm", "proxy", operation), body));
+  }
+
+  public static Command enable() {
+    return Command.of(
+        "proxy enable",
+        "",
+        0,
+        0,
+        "Serve the services' domains over HTTPS, and accept the CA's terms of service",
+        List.of(
+            Flag.value("acme-ca", "file", "CA certificates that the ACME server is verified with")
+                .notEmpty(),
+            Flag.value("acme-directory", "url", "ACME directory (default: Let's Encrypt)")
+                .notEmpty(),
+            Flag.value("email", "string", "Contact address for the CA").notEmpty(),
+            Flag.value("image", "string", "Image of Caddy (default \"caddy:2.11.2\")").notEmpty()),
+        (context, flags, _) -> {
+          ProxySettings.Builder settings =
+              ProxySettings.newBuilder()
+                  .setEmail(flags.text("email"))
+                  .setAcmeDirectory(flags.text("acme-directory"))
+                  .setImage(flags.text("image"));
+          if (flags.has("acme-ca")) {
+            try (InputStream in = KeyReader.open(Path.of(flags.text("acme-ca")))) {
+              settings.setAcmeCa(TextDecoder.read(in, flags.text("acme-ca"), FILE_BYTES_MAX));
+            }
+          }
+          ProxyStatus status =
+              post(context, "enable", ProxyJsonMappings.SETTINGS.write(settings.build()));
+          int code =
+              ServiceWaiter.await(
+                  context,
+                  List.of(ServiceWaiter.Watched.changed(status.getServiceId(), "swarm-proxy", 0)),
+                  false);
+          if (code == 0) {
+            context.line("The proxy listens on ports 80 and 443 of every node.");
+            var _ =
+                DomainWaiter.await(
+                    context,
+                    status.getDomainsList().stream().map(DomainStatus::getName).toList(),
+                    false);
+          }
+          return code;
+        });
+  }
+
+  public static Command disable() {
+    return Command.of(
+        "proxy disable",
+        "",
+        0,
+        0,
+        "Remove the proxy, and keep the certificates",
+        List.of(),
+        (context, _, _) -> {
+          var _ = post(context, "disable", null);
+          context.line("The proxy is disabled.");
+          return 0;
+        });
+  }
+
+  public static Command renew() {
+    return Command.of(
+        "proxy renew",
+        "DOMAIN",
+        1,
+        1,
+        "Order a certificate now, also instead of a supplied one",
+        List.of(),
+        (context, _, operands) ->
+            update(context, UpdateDomainRequest.newBuilder().setDomain(operands.getFirst())));
+  }
+
+  public static Command certificate() {
+    return Command.of(
+        "proxy certificate",
+        "DOMAIN CERTIFICATE_SECRET KEY_SECRET",
+        3,
+        3,
+        "Serve a domain with your own certificate",
+        List.of(),
+        (context, _, operands) ->
+            update(
+                context,
+                UpdateDomainRequest.newBuilder()
+                    .setDomain(operands.getFirst())
+                    .setCertificateSecret(operands.get(1))
+                    .setKeySecret(operands.get(2))));
+  }
+
+  private static int update(CommandContext context, UpdateDomainRequest.Builder request)
+      throws IOException {
+    ProxyStatus status =
+        post(context, "certificate", ProxyJsonMappings.UPDATE.write(request.build()));
+    if (!status.hasSettings()
+        || status.getDomainsList().stream()
+            .noneMatch(domain -> domain.getName().equalsIgnoreCase(request.getDomain()))) {
+      context.line("The certificate is stored for when the proxy serves this domain.");
+      return 0;
+    }
+    return DomainWaiter.await(context, List.of(request.getDomain()), true) ? 0 : 1;
+  }
+
+  public static Command ls() {
+    return Command.of(
+        "proxy ls",
+        "",
+        0,
+        0,
+        "List the domains, with their services and certificates",
+        List.of(Flag.value("format", "string", "\"json\" or a Go template")),
+        (context, flags, _) -> {
+          context.requireFeatureLevel(FeatureLevel.PROXY, "list the domains");
+          JsonNode status = context.api().get(RequestTarget.of("swarm", "proxy"));
+          context.print(
+              switch (flags.text("format")) {
+                case "" ->
+                    ProxyFormatter.table(
+                        ProxyJsonMappings.STATUS.readResponse(ProxyStatus.class, status));
+                case "json" -> Json.text(status) + "\n";
+                case String template -> InspectOutputFormatter.render(List.of(status), template);
+              });
+          return 0;
+        });
+  }
+}

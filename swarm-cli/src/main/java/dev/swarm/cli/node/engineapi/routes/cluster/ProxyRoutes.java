@@ -1,0 +1,44 @@
+package dev.swarm.cli.node.engineapi.routes.cluster;
+
+import dev.swarm.cli.json.ProxyJsonMappings;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
+import dev.swarm.cli.node.engineapi.routes.backend.LeaderRoutes;
+import dev.swarm.v1.DisableProxyRequest;
+import dev.swarm.v1.GetProxyRequest;
+import dev.swarm.v1.ProxyGrpc;
+import dev.swarm.v1.ProxySettings;
+import dev.swarm.v1.ProxyStatus;
+import dev.swarm.v1.UpdateDomainRequest;
+import java.io.IOException;
+
+/** Serves {@code /swarm/proxy}. */
+public final class ProxyRoutes extends LeaderRoutes<ProxyGrpc.ProxyBlockingStub> {
+  public ProxyRoutes(LeaderGrpcClient swarm) {
+    super(swarm, ProxyGrpc::newBlockingStub);
+  }
+
+  public void status(ApiExchange exchange) throws IOException {
+    reply(exchange, leader().getProxy(GetProxyRequest.getDefaultInstance()));
+  }
+
+  public void enable(ApiExchange exchange) throws IOException {
+    reply(
+        exchange,
+        leader().enableProxy(exchange.body(ProxyJsonMappings.SETTINGS, ProxySettings.class)));
+  }
+
+  public void disable(ApiExchange exchange) throws IOException {
+    reply(exchange, leader().disableProxy(DisableProxyRequest.getDefaultInstance()));
+  }
+
+  public void updateDomain(ApiExchange exchange) throws IOException {
+    reply(
+        exchange,
+        leader().updateDomain(exchange.body(ProxyJsonMappings.UPDATE, UpdateDomainRequest.class)));
+  }
+
+  private static void reply(ApiExchange exchange, ProxyStatus status) throws IOException {
+    exchange.reply(200, ProxyJsonMappings.STATUS.write(status));
+  }
+}

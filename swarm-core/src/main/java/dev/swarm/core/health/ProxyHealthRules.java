@@ -1,0 +1,74 @@
+package dev.swarm.core.health;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.proxy.ProxyCatalog;
+import dev.swarm.core.proxy.ProxyDeployment;
+import dev.swarm.core.proxy.ProxyReport;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DomainStatus;
+import dev.swarm.v1.ProxyStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Reports domains without a good certificate, and proxies that serve an old one. */
+final class ProxyHealthRules {
+  private static final Duration NOTICE = Duration.ofDays(14);
+
+  private ProxyHealthRules() {}
+
+  static void judge(Snapshot state, Instant now, ProblemList problems) {
+    if (!ProxyCatalog.plan(state).getEnabled()) {
+      return;
+    }
+    ProxyStatus proxy = ProxyReport.status(state, now);
+    if (!proxy.getError().isEmpty()) {
+      problems.add(
+          ProblemKind.PROXY_OUTDATED,
+          "swarm-proxy",
+          "the proxy cannot be updated: " + proxy.getError(),
+          "; ",
+          "remove the cause");
+    }
+    List<NodeId> outdated = ProxyDeployment.outdatedNodes(state, now);
+    if (!outdated.isEmpty()) {
+      problems.add(
+          ProblemKind.PROXY_OUTDATED,
+          "swarm-proxy",
+          "the proxy on node %s%s serves old certificates or routes"
+              .formatted(
+                  state.nodeName(outdated.getFirst()),
+                  outdated.size() == 1 ? "" : " and %d more".formatted(outdated.size() - 1)),
+          "for the reason, run 'swarm service ps swarm-proxy'");
+    }
+    proxy.getDomainsList().forEach(domain -> judge(domain, now, problems));
+  }
+
+  private static void judge(DomainStatus domain, Instant now, ProblemList problems) {
+    boolean supplied = !domain.getCertificateSecret().isEmpty();
+    Instant end = Durations.toJava(domain.getExpiresAt());
+    String rotate = "rotate the secret %s and its key".formatted(domain.getCertificateSecret());
+    if (!domain.getError().isEmpty()) {
+      problems.add(
+          ProblemKind.DOMAIN_FAILED,
+          domain.getName(),
+          (domain.getState() == DomainStatus.State.SERVING
+                  ? "the certificate of %s expires at %s, and was not renewed: "
+                      .formatted(domain.getName(), end)
+                  : "https://%s is not served: ".formatted(domain.getName()))
+              + domain.getError(),
+          "; ",
+          supplied
+              ? "check its DNS record, or " + rotate
+              : "remove the cause; to retry now, run 'swarm proxy renew %s'"
+                  .formatted(domain.getName()));
+    } else if (supplied && end.isBefore(now.plus(NOTICE))) {
+      problems.add(
+          ProblemKind.DOMAIN_CERTIFICATE_EXPIRING,
+          domain.getName(),
+          "the certificate of %s expires at %s".formatted(domain.getName(), end),
+          rotate);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package dev.swarm.core.progress;
+
+import dev.swarm.v1.DomainStatus;
+import dev.swarm.v1.Progress;
+import dev.swarm.v1.ProxyStatus;
+
+/** Decides when a wait for a domain ends. */
+public final class DomainProgress {
+  private DomainProgress() {}
+
+  /**
+   * Succeeds once the domain is served with its present routes.
+   *
+   * @param renewal whether to wait for a running order too, and fail with it
+   */
+  public static Progress of(ProxyStatus proxy, String name, boolean renewal) {
+    DomainStatus domain =
+        proxy.getDomainsList().stream()
+            .filter(one -> one.getName().equalsIgnoreCase(name))
+            .findFirst()
+            .orElse(null);
+    if (!proxy.hasSettings() || domain == null) {
+      return Progresses.failed(
+          domain == null ? "no service has this domain" : "the proxy is disabled");
+    }
+    if (!proxy.getError().isEmpty()) {
+      return Progresses.failed("cannot update the proxy: " + proxy.getError());
+    }
+    boolean ordering = !domain.hasNextOrderAt() && domain.getCertificateSecret().isEmpty();
+    if (ordering && (renewal || domain.getState() != DomainStatus.State.SERVING)) {
+      return Progresses.waiting("ordering a certificate");
+    }
+    if (domain.getState() == DomainStatus.State.FAILED
+        || (renewal && !domain.getError().isEmpty())) {
+      return Progresses.failed(domain.getError());
+    }
+    return domain.getState() == DomainStatus.State.SERVING && !proxy.getUpdating()
+        ? Progresses.done().toBuilder().setMessage(domain.getError()).build()
+        : Progresses.waiting("waiting for the tasks of service swarm-proxy");
+  }
+}

@@ -1,0 +1,129 @@
+package dev.swarm.core.proxy;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import docker.swarmkit.v1.IPAMConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+
+/** Writes Caddy's JSON configuration. Caddy keeps no state, and never contacts a CA. */
+final class CaddyConfig {
+  static final String FILE = "/etc/caddy/swarm.json";
+  static final String HEALTH_ADDRESS = "127.0.0.1:2020";
+  static final Duration GRACE_PERIOD = Duration.ofSeconds(25);
+
+  private CaddyConfig() {}
+
+  static String certificateFile(String domain) {
+    return "/run/secrets/" + domain;
+  }
+
+  /** {@code domains} must all have certificates. */
+  static String of(SortedMap<String, List<Backend>> domains, String thumbprint) {
+    ObjectNode root = JsonNodeFactory.instance.objectNode();
+    root.putObject("admin").put("disabled", true).putObject("config").put("persist", false);
+    ObjectNode apps = root.putObject("apps");
+    ArrayNode files = apps.putObject("tls").putObject("certificates").putArray("load_files");
+    domains
+        .keySet()
+        .forEach(
+            domain ->
+                files
+                    .addObject()
+                    .put("certificate", certificateFile(domain))
+                    .put("key", certificateFile(domain)));
+    ObjectNode servers =
+        apps.putObject("http")
+            .put("grace_period", GRACE_PERIOD.toSeconds() + "s")
+            .putObject("servers");
+    respond(server(servers, "health", HEALTH_ADDRESS).addObject(), 200);
+
+    ArrayNode plain = server(servers, "http", ":80");
+    ArrayNode secure = server(servers, "https", ":443");
+    servers.withObject("/https").putArray("tls_connection_policies").addObject();
+    List<String> subnets =
+        domains.values().stream()
+            .flatMap(List::stream)
+            .flatMap(backend -> backend.network().object().getIpam().getConfigsList().stream())
+            .map(IPAMConfig::getSubnet)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!subnets.isEmpty()) {
+      // A backend must not reach another stack through the proxy's address on its own network.
+      for (ArrayNode routes : List.of(plain, secure)) {
+        ObjectNode route = routes.addObject();
+        subnets.forEach(match(route).putObject("remote_ip").putArray("ranges")::add);
+        respond(route, 403);
+      }
+    }
+
+    // The answer helps only this swarm's account, and lets a first order start without a rollout.
+    ObjectNode challenge = plain.addObject();
+    match(challenge)
+        .putObject("path_regexp")
+        .put("name", "token")
+        .put("pattern", "^/\\.well-known/acme-challenge/([A-Za-z0-9_-]+)$");
+    respond(challenge, 200)
+        .put("body", "{http.regexp.token.1}." + thumbprint)
+        .putObject("headers")
+        .putArray("Content-Type")
+        .add("text/plain");
+    if (!domains.isEmpty()) {
+      ObjectNode redirect = plain.addObject();
+      domains.keySet().forEach(match(redirect).putArray("host")::add);
+      respond(redirect, 308)
+          .putObject("headers")
+          .putArray("Location")
+          .add("https://{http.request.host}{http.request.uri}");
+    }
+    domains.values().stream()
+        .flatMap(List::stream)
+        .forEach(backend -> forward(secure.addObject(), backend));
+    respond(plain.addObject(), 404);
+    respond(secure.addObject(), 404);
+    return root.toString();
+  }
+
+  private static ArrayNode server(ObjectNode servers, String name, String address) {
+    ObjectNode server = servers.putObject(name).put("read_header_timeout", "30s");
+    server.putArray("listen").add(address);
+    server.putArray("protocols").add("h1").add("h2");
+    server.putObject("automatic_https").put("disable", true);
+    return server.putArray("routes");
+  }
+
+  private static ObjectNode match(ObjectNode route) {
+    return route.putArray("match").addObject();
+  }
+
+  private static ObjectNode handle(ObjectNode route, String handler) {
+    return route.put("terminal", true).putArray("handle").addObject().put("handler", handler);
+  }
+
+  private static ObjectNode respond(ObjectNode route, int status) {
+    return handle(route, "static_response").put("status_code", status);
+  }
+
+  private static void forward(ObjectNode route, Backend backend) {
+    ObjectNode match = match(route);
+    match.putArray("host").add(backend.route().domain());
+    String path = backend.route().path();
+    if (!path.isEmpty()) {
+      match.putArray("path").add(path).add(path + "/*");
+    }
+    ObjectNode proxy = handle(route, "reverse_proxy");
+    proxy
+        .putArray("upstreams")
+        .addObject()
+        .put("dial", backend.address() + ":" + backend.route().port());
+    // Holds requests while a backend's only task is replaced.
+    proxy.putObject("load_balancing").put("try_duration", "20s");
+    proxy
+        .withObject("/headers/request/set")
+        .putArray("X-Real-Ip")
+        .add("{http.request.remote.host}");
+  }
+}

@@ -1,0 +1,313 @@
+package dev.swarm.core.proxy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.Secret;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.SiteCertificate;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.text.Printable;
+import dev.swarm.v1.DomainRecord;
+import docker.swarmkit.v1.SecretSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides when each domain's certificate is ordered and checked, and records the results. The times
+ * are in the Raft log, so that elections and restarts cannot exhaust a CA's rate limits.
+ */
+public final class CertificateOrders {
+  /** Let's Encrypt allows five failed validations an hour, and five certificates a week. */
+  private static final int PER_WINDOW_MAX = 4;
+
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final Duration WEEK = Duration.ofDays(7);
+  private static final List<Duration> RETRIES =
+      Stream.of(1, 5, 15, 30, 60, 60, 120, 240, 480).map(Duration::ofMinutes).toList();
+  private static final int ERROR_CHARS_MAX = 500;
+
+  /**
+   * What the leader must do now.
+   *
+   * @param handshakes the domains whose certificates the proxy should serve by now
+   * @param next when another order is due
+   */
+  public record Work(
+      List<String> orders, List<String> imports, List<String> handshakes, Instant next) {}
+
+  private CertificateOrders() {}
+
+  public static Work due(Snapshot state, Instant now) {
+    List<String> orders = new ArrayList<>();
+    List<String> imports = new ArrayList<>();
+    List<String> handshakes = new ArrayList<>();
+    Instant next = Instant.MAX;
+    ProxyDeployment proxy = new ProxyDeployment(state);
+    if (!ProxyCatalog.plan(state).getEnabled() || state.holdsStill()) {
+      return new Work(orders, imports, handshakes, next);
+    }
+    boolean running = proxy.isRunning();
+    boolean updating = proxy.isUpdating(now);
+    for (String name : Backend.byDomain(state).keySet()) {
+      DomainRecord domain = ProxyCatalog.domain(state, name);
+      Instant at = nextOrder(state, domain);
+      if (ProxyCatalog.isSupplied(domain)) {
+        if (!origin(state, domain).equals(domain.getOrigin())) {
+          imports.add(name);
+        }
+      } else if (at.isAfter(now)) {
+        next = at.isBefore(next) ? at : next;
+      } else if (running) {
+        orders.add(name);
+      }
+      if (!updating
+          && !domain.getVerified()
+          && ProxyCatalog.certificate(state, domain).isPresent()) {
+        handshakes.add(name);
+      }
+    }
+    return new Work(orders, imports, handshakes, next);
+  }
+
+  /** An order that a former leader left unfinished is due immediately. */
+  static Instant nextOrder(Snapshot state, DomainRecord domain) {
+    Instant at = Instant.EPOCH;
+    if (!domain.getOrdering()) {
+      boolean has =
+          ProxyCatalog.certificate(state, domain).isPresent()
+              && domain.getOrigin().equals(origin(state, domain));
+      at =
+          Collections.max(
+              List.of(has ? renewal(domain) : at, Durations.toJava(domain.getNotAgainBefore())));
+    }
+    return domain.getAttemptsCount() < PER_WINDOW_MAX
+        ? at
+        : Collections.max(List.of(at, Durations.toJava(domain.getAttempts(0)).plus(HOUR)));
+  }
+
+  static Instant renewal(DomainRecord domain) {
+    Instant end = Durations.toJava(domain.getNotAfter());
+    return end.minus(Duration.between(Durations.toJava(domain.getNotBefore()), end).dividedBy(3));
+  }
+
+  static boolean isWorthKeeping(DomainRecord domain, Instant now) {
+    return ProxyCatalog.isSupplied(domain)
+        || Durations.toJava(domain.getNotAfter()).isAfter(now)
+        || !within(domain.getAttemptsList(), HOUR, now).isEmpty();
+  }
+
+  private static String origin(Snapshot state, DomainRecord domain) {
+    return ProxyCatalog.isSupplied(domain)
+        ? Stream.of(domain.getCertificateSecret(), domain.getKeySecret())
+            .map(name -> supplied(state, name).map(Secret::id).orElse("-"))
+            .collect(Collectors.joining(" "))
+        : ProxyCatalog.plan(state).getSettings().getAcmeDirectory();
+  }
+
+  /** A rotation adds a version. */
+  private static Optional<Secret> supplied(Snapshot state, String name) {
+    return state.secrets().stream()
+        .filter(secret -> secret.originalName().equalsIgnoreCase(name))
+        .max(Comparator.comparingInt(Secret::versionNumber));
+  }
+
+  private static List<Timestamp> within(List<Timestamp> times, Duration window, Instant now) {
+    return times.stream().filter(time -> Durations.toJava(time).plus(window).isAfter(now)).toList();
+  }
+
+  /** Rejects an extra order that could use up what the regular renewal needs. */
+  static void requireRoom(DomainRecord domain, Instant now) throws RejectedException {
+    if (within(domain.getIssuedList(), WEEK, now).size() >= PER_WINDOW_MAX
+        || within(domain.getAttemptsList(), HOUR, now).size() >= PER_WINDOW_MAX) {
+      throw new RejectedException(
+          Refuse.precondition(
+              "cannot order another certificate for %s yet: CAs limit a domain to about %d failures an hour and %2$d certificates a week"
+                  .formatted(domain.getName(), PER_WINDOW_MAX)));
+    }
+  }
+
+  private interface Step {
+    List<Change> changes(Snapshot draft, Decision.Context context, DomainRecord.Builder domain);
+  }
+
+  private static Decision<Snapshot> step(String name, Step step) {
+    return (draft, context) -> {
+      DomainRecord before = ProxyCatalog.domain(draft, name);
+      DomainRecord.Builder domain = before.toBuilder();
+      List<Change> changes = new ArrayList<>(step.changes(draft, context, domain));
+      if (!domain.build().equals(before)) {
+        changes.add(ProxyCatalog.put(domain));
+      }
+      return Verdict.accept(changes, snapshot -> snapshot);
+    };
+  }
+
+  /** Must be committed before the CA is contacted. */
+  public static Decision<Snapshot> started(String name) {
+    return step(
+        name,
+        (draft, context, domain) -> {
+          List<Timestamp> recent = within(domain.getAttemptsList(), HOUR, context.now());
+          domain
+              .setOrdering(true)
+              .clearAttempts()
+              .addAllAttempts(recent)
+              .addAttempts(Durations.toWire(context.now()));
+          return List.of();
+        });
+  }
+
+  /** {@code retryAt} is the earliest time that the CA allows. */
+  public static Decision<Snapshot> failed(String name, String why, Instant retryAt) {
+    return step(
+        name,
+        (draft, context, domain) -> {
+          if (domain.getOrdering()) {
+            Instant again =
+                context.now().plus(RETRIES.get(Math.min(domain.getFailures(), RETRIES.size() - 1)));
+            Instant allowed = Collections.min(List.of(retryAt, context.now().plus(WEEK)));
+            domain
+                .setOrdering(false)
+                .setError(shortened(why))
+                .setFailures(domain.getFailures() + 1)
+                .setNotAgainBefore(Durations.toWire(Collections.max(List.of(again, allowed))));
+          }
+          return List.of();
+        });
+  }
+
+  private static String shortened(String text) {
+    return Printable.of(text.substring(0, Math.min(text.length(), ERROR_CHARS_MAX)));
+  }
+
+  /** Ignored if an administrator has supplied a certificate meanwhile. */
+  public static Decision<Snapshot> issued(
+      String name, String directory, SiteCertificate certificate) {
+    return step(
+        name,
+        (draft, context, domain) -> {
+          if (!domain.getOrdering()) {
+            return List.of();
+          }
+          List<Timestamp> recent = within(domain.getIssuedList(), WEEK, context.now());
+          domain
+              .clearIssued()
+              .addAllIssued(
+                  recent.subList(Math.max(0, recent.size() - PER_WINDOW_MAX), recent.size()))
+              .addIssued(Durations.toWire(context.now()));
+          // A wrong clock, or a backdated certificate, must not cause one order after another.
+          Duration rest =
+              Duration.between(certificate.notBefore(), certificate.notAfter()).dividedBy(3);
+          domain
+              .clearAttempts()
+              .setNotAgainBefore(Durations.toWire(context.now().plus(rest)))
+              .setOrigin(directory);
+          return List.of(install(domain, certificate, context));
+        });
+  }
+
+  private static Change install(
+      DomainRecord.Builder domain, SiteCertificate certificate, Decision.Context context) {
+    String id = context.ids().next();
+    domain
+        .setSecretId(id)
+        .setFingerprint(certificate.fingerprint())
+        .setNotBefore(Durations.toWire(certificate.notBefore()))
+        .setNotAfter(Durations.toWire(certificate.notAfter()))
+        .clearOrdering()
+        .clearFailures()
+        .clearError()
+        .clearVerified()
+        .clearHandshakeError();
+    return new Change.PutSecret(
+        Secret.of(
+                SecretSpec.newBuilder()
+                    .setAnnotations(
+                        ProxyCatalog.annotations(ProxyCatalog.SERVICE + "-" + id, domain.getName()))
+                    .setData(ByteString.copyFrom(certificate.pem()))
+                    .build())
+            .withId(id));
+  }
+
+  /** Copies the supplied secrets, so that a wrong version never reaches the proxy. */
+  static Change copySupplied(Snapshot state, DomainRecord.Builder domain, Decision.Context context)
+      throws RejectedException {
+    domain.setOrigin(origin(state, domain.build()));
+    try {
+      return install(
+          domain,
+          SiteCertificate.of(
+              domain.getName(),
+              data(state, domain.getCertificateSecret()),
+              data(state, domain.getKeySecret()),
+              context.now()),
+          context);
+    } catch (CredentialException e) {
+      throw new RejectedException(
+          Refuse.invalid(
+              "cannot use the secrets %s and %s: %s"
+                  .formatted(
+                      domain.getCertificateSecret(), domain.getKeySecret(), e.getMessage())));
+    }
+  }
+
+  private static byte[] data(Snapshot state, String name) throws RejectedException {
+    return supplied(state, name)
+        .orElseThrow(() -> new RejectedException(Refuse.notFound("secret", name)))
+        .data()
+        .toByteArray();
+  }
+
+  /** Follows a rotation of the supplied secrets. */
+  public static Decision<Snapshot> imported(String name) {
+    return step(
+        name,
+        (draft, context, domain) -> {
+          try {
+            return ProxyCatalog.isSupplied(domain.build())
+                ? List.of(copySupplied(draft, domain, context))
+                : List.of();
+          } catch (RejectedException e) {
+            domain.setError(shortened(e.rejection().message()));
+            return List.of();
+          }
+        });
+  }
+
+  /** Whether a CA has reached the proxy under this name, so that its DNS record is right. */
+  public static boolean isValidated(Snapshot state, String name) {
+    return !ProxyCatalog.isSupplied(ProxyCatalog.domain(state, name));
+  }
+
+  public static String fingerprint(Snapshot state, String name) {
+    return ProxyCatalog.domain(state, name).getFingerprint();
+  }
+
+  /**
+   * Records a handshake for the certificate with this fingerprint; {@code error} is empty on
+   * success.
+   */
+  public static Decision<Snapshot> checked(String name, String fingerprint, String error) {
+    return step(
+        name,
+        (draft, context, domain) -> {
+          if (domain.getFingerprint().equals(fingerprint)) {
+            domain.setVerified(error.isEmpty()).setHandshakeError(shortened(error));
+          }
+          return List.of();
+        });
+  }
+}

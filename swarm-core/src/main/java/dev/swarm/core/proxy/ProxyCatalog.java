@@ -1,0 +1,99 @@
+package dev.swarm.core.proxy;
+
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.ProxyObject;
+import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.DomainRecord;
+import dev.swarm.v1.ProxyData;
+import dev.swarm.v1.ProxyPlan;
+import docker.swarmkit.v1.Annotations;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads and writes the proxy's stored state. */
+public final class ProxyCatalog {
+  /** Marks the service, secrets and configs that the leader manages. */
+  static final String LABEL = "dev.swarm.proxy";
+
+  static final String SERVICE = "swarm-proxy";
+
+  private ProxyCatalog() {}
+
+  public static ProxyPlan plan(Snapshot state) {
+    return data(state, ProxyObject.PLAN_ID).getPlan();
+  }
+
+  private static ProxyData data(Snapshot state, String id) {
+    return state
+        .table(StoredKinds.PROXY)
+        .find(id)
+        .map(ProxyObject::data)
+        .orElse(ProxyData.getDefaultInstance());
+  }
+
+  static DomainRecord domain(Snapshot state, String name) {
+    return data(state, name).getDomain().toBuilder().setName(name).build();
+  }
+
+  static Stream<DomainRecord> domains(Snapshot state) {
+    return state.table(StoredKinds.PROXY).stream()
+        .map(ProxyObject::data)
+        .filter(ProxyData::hasDomain)
+        .map(ProxyData::getDomain)
+        .sorted(Comparator.comparing(DomainRecord::getName));
+  }
+
+  static Optional<Secret> certificate(Snapshot state, DomainRecord domain) {
+    return state.secrets().find(domain.getSecretId());
+  }
+
+  static boolean isSupplied(DomainRecord domain) {
+    return !domain.getCertificateSecret().isEmpty();
+  }
+
+  public static Optional<Service> service(Snapshot state) {
+    return state
+        .serviceNamed(SERVICE)
+        .filter(service -> isManaged(service.spec().getAnnotations()));
+  }
+
+  static Stream<Task> tasks(Snapshot state) {
+    return service(state).stream()
+        .flatMap(
+            service ->
+                state.tasksOf(service.id()).slots().keys().stream()
+                    .sorted()
+                    .flatMap(slot -> state.tasksIn(service.id(), slot).stream()));
+  }
+
+  static boolean isManaged(Annotations object) {
+    return object.containsLabels(LABEL) && object.getName().startsWith(SERVICE);
+  }
+
+  static Annotations annotations(String name, String label) {
+    return Annotations.newBuilder().setName(name).putLabels(LABEL, label).build();
+  }
+
+  static Change put(ProxyPlan.Builder plan) {
+    return put(ProxyData.newBuilder().setPlan(plan));
+  }
+
+  static Change put(DomainRecord.Builder domain) {
+    return put(ProxyData.newBuilder().setDomain(domain));
+  }
+
+  private static Change put(ProxyData.Builder data) {
+    return new Change.Put<>(StoredKinds.PROXY, new ProxyObject(Meta.NONE, data.build()));
+  }
+
+  static Snapshot after(Snapshot state, List<Change> changes) {
+    return state.apply(state.index() + 1, state.at(), changes).snapshot();
+  }
+}

@@ -1,0 +1,177 @@
+package dev.swarm.core.proxy;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.pki.CertificateChain;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.OrchestrationPause;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.AcmeAccount;
+import dev.swarm.v1.DomainRecord;
+import dev.swarm.v1.ProxyPlan;
+import dev.swarm.v1.ProxySettings;
+import dev.swarm.v1.ProxyStatus;
+import dev.swarm.v1.UpdateDomainRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Handles the requests that enable and disable the proxy, and choose a domain's certificate. */
+public final class ProxyControl {
+  private static final String DIRECTORY = "https://acme-v02.api.letsencrypt.org/directory";
+  private static final String IMAGE = "caddy:2.11.2";
+  private static final int SETTINGS_BYTES_MAX = 64 << 10;
+
+  private ProxyControl() {}
+
+  private interface Request {
+    List<Change> changes(Snapshot draft, Decision.Context context) throws RejectedException;
+  }
+
+  private static Decision<ProxyStatus> decide(Request request) {
+    return (draft, context) -> {
+      try {
+        return Verdict.accept(
+            request.changes(draft, context),
+            snapshot -> ProxyReport.status(snapshot, context.now()));
+      } catch (RejectedException e) {
+        return Verdict.reject(e.rejection());
+      }
+    };
+  }
+
+  private static void requireLevel(Snapshot state) throws RejectedException {
+    if (state.featureLevel() < FeatureLevel.PROXY) {
+      throw new RejectedException(
+          Refuse.precondition(
+              "the proxy needs feature level %d, but the swarm is at level %d: upgrade all managers"
+                  .formatted(FeatureLevel.PROXY, state.featureLevel())));
+    }
+  }
+
+  /** {@code fresh} becomes the account, unless the swarm has one. */
+  public static Decision<ProxyStatus> enable(ProxySettings requested, AcmeAccount fresh) {
+    ProxySettings.Builder settings = requested.toBuilder();
+    settings.setAcmeDirectory(
+        requested.getAcmeDirectory().isEmpty() ? DIRECTORY : requested.getAcmeDirectory());
+    settings.setImage(requested.getImage().isEmpty() ? IMAGE : requested.getImage());
+    return Refuse.unless(
+        check(settings.build()),
+        () ->
+            decide(
+                (draft, context) -> {
+                  requireLevel(draft);
+                  Refuse.ifPresent(
+                      OrchestrationPause.of(draft)
+                          .map(pause -> Refuse.precondition(pause.refusal("start the proxy"))));
+                  ProxyPlan old = ProxyCatalog.plan(draft);
+                  List<Change> changes = new ArrayList<>();
+                  changes.add(
+                      ProxyCatalog.put(
+                          ProxyPlan.newBuilder()
+                              .setEnabled(true)
+                              .setSettings(settings)
+                              .setAccount(old.hasAccount() ? old.getAccount() : fresh)));
+                  if (!old.getSettings().equals(settings.build())) {
+                    // Other settings may be the remedy, and another CA has other limits.
+                    ProxyCatalog.domains(draft)
+                        .forEach(
+                            domain ->
+                                changes.add(
+                                    ProxyCatalog.put(
+                                        domain.toBuilder().clearNotAgainBefore().clearFailures())));
+                  }
+                  changes.addAll(
+                      new ProxyDeployment(ProxyCatalog.after(draft, changes)).changes(context));
+                  return changes;
+                }));
+  }
+
+  private static Optional<Rejection> check(ProxySettings settings) {
+    return Checks.size(settings, SETTINGS_BYTES_MAX, "proxy's settings")
+        .or(
+            () ->
+                Checks.refuseIf(
+                    !settings.getEmail().matches("|[\\w.+-]{1,64}@[A-Za-z0-9.-]{1,253}"),
+                    "the email address must be like ops@example.com"))
+        .or(
+            () ->
+                Checks.refuseIf(
+                    !settings
+                        .getAcmeDirectory()
+                        .matches("https://[A-Za-z0-9][A-Za-z0-9.-]*(:\\d{1,5})?(/[\\w./~-]*)?"),
+                    "the ACME directory must be a URL like " + DIRECTORY))
+        .or(
+            () -> {
+              try {
+                if (!settings.getAcmeCa().isEmpty()) {
+                  var unused = CertificateChain.parse(settings.getAcmeCaBytes().toByteArray());
+                }
+                return Checks.OK;
+              } catch (CredentialException e) {
+                return Optional.of(
+                    Refuse.invalid("cannot read the ACME directory's CA: " + e.getMessage()));
+              }
+            });
+  }
+
+  public static Decision<ProxyStatus> disable() {
+    return decide(
+        (draft, context) -> {
+          ProxyPlan plan = ProxyCatalog.plan(draft);
+          List<Change> changes = new ArrayList<>();
+          if (plan.getEnabled()) {
+            changes.add(ProxyCatalog.put(plan.toBuilder().setEnabled(false).clearError()));
+            ProxyCatalog.service(draft)
+                .ifPresent(service -> changes.add(new Change.RemoveService(service.id())));
+          }
+          return changes;
+        });
+  }
+
+  public static Decision<ProxyStatus> update(UpdateDomainRequest request) {
+    String name = request.getDomain().toLowerCase(Locale.ROOT);
+    boolean supplies = !request.getCertificateSecret().isEmpty();
+    Optional<Rejection> wrong =
+        Checks.refuseIf(
+                !DomainRoute.isDomain(name), "the domain must be a name like shop.example.com")
+            .or(
+                () ->
+                    Checks.refuseIf(
+                        supplies == request.getKeySecret().isEmpty(),
+                        "name a secret for both the certificate and the key"));
+    return Refuse.unless(
+        wrong,
+        () ->
+            decide(
+                (draft, context) -> {
+                  requireLevel(draft);
+                  DomainRecord.Builder domain =
+                      ProxyCatalog.domain(draft, name).toBuilder()
+                          .setCertificateSecret(request.getCertificateSecret())
+                          .setKeySecret(request.getKeySecret());
+                  if (supplies) {
+                    Change secret = CertificateOrders.copySupplied(draft, domain, context);
+                    return List.of(secret, ProxyCatalog.put(domain));
+                  }
+                  if (!ProxyCatalog.plan(draft).getEnabled()) {
+                    throw new RejectedException(
+                        Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
+                  }
+                  if (!Backend.byDomain(draft).containsKey(name)) {
+                    throw new RejectedException(
+                        Refuse.missing("no service has the domain " + name));
+                  }
+                  CertificateOrders.requireRoom(domain.build(), context.now());
+                  return List.of(ProxyCatalog.put(domain.setOrdering(true)));
+                }));
+  }
+}

@@ -1,0 +1,336 @@
+package dev.swarm.core.proxy;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.core.control.Networks;
+import dev.swarm.core.control.References;
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.model.Config;
+import dev.swarm.core.model.Network;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.ProxyPlan;
+import docker.swarmkit.v1.ConfigSpec;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.FileTarget;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateConfig;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the proxy's service, config and secrets in line with the domains. Other changes that an
+ * operator makes to the service, such as constraints, stay.
+ */
+public final class ProxyDeployment {
+  /** After this time, a task that has not been replaced is a problem. */
+  private static final Duration ROLLOUT_MAX = Duration.ofMinutes(2);
+
+  private static final int OWNER_READS = 0400;
+
+  private final Snapshot state;
+  private final ProxyPlan plan;
+  private final Optional<Service> service;
+  private final SortedMap<String, List<Backend>> served;
+
+  public ProxyDeployment(Snapshot state) {
+    this.state = state;
+    plan = ProxyCatalog.plan(state);
+    service = ProxyCatalog.service(state);
+    served = plan.getEnabled() ? Backend.byDomain(state) : new TreeMap<>();
+    served
+        .keySet()
+        .removeIf(
+            name -> ProxyCatalog.certificate(state, ProxyCatalog.domain(state, name)).isEmpty());
+  }
+
+  /** Takes the next step, and records a rejection as the proxy's error. */
+  public static Decision<Snapshot> update() {
+    return (draft, context) -> {
+      ProxyPlan plan = ProxyCatalog.plan(draft);
+      List<Change> changes = new ArrayList<>();
+      String error = "";
+      try {
+        changes.addAll(new ProxyDeployment(draft).changes(context));
+      } catch (RejectedException e) {
+        error = e.rejection().message();
+      }
+      if (!error.equals(plan.getError())) {
+        changes.add(ProxyCatalog.put(plan.toBuilder().setError(error)));
+      }
+      return Verdict.accept(changes, snapshot -> snapshot);
+    };
+  }
+
+  List<Change> changes(Decision.Context context) throws RejectedException {
+    if (state.holdsStill()) {
+      return List.of();
+    }
+    if (!plan.getEnabled() && service.isPresent()) {
+      return List.of(new Change.RemoveService(service.get().id()));
+    }
+    if (!plan.getEnabled() || isCurrent()) {
+      return unused(context.now());
+    }
+    ByteString json = json();
+    List<Change> changes = new ArrayList<>();
+    Config config = config(json).orElse(null);
+    if (config == null) {
+      String id = context.ids().next();
+      config =
+          Config.of(
+                  ConfigSpec.newBuilder()
+                      .setAnnotations(ProxyCatalog.annotations(ProxyCatalog.SERVICE + "-" + id, ""))
+                      .setData(json)
+                      .build())
+              .withId(id);
+      changes.add(new Change.PutConfig(config));
+    }
+    ServiceSpec spec = spec(config);
+    Decision<?> write =
+        service.isEmpty()
+            ? ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build())
+            : ServiceControl.update(
+                UpdateServiceRequest.newBuilder()
+                    .setServiceId(service.get().id().value())
+                    .setServiceVersion(ToWire.version(service.get().meta().version()))
+                    .setSpec(spec)
+                    .build());
+    switch (write.decide(ProxyCatalog.after(state, changes), context)) {
+      case Verdict.Accepted<?> accepted -> changes.addAll(accepted.changes());
+      case Verdict.Rejected<?>(Rejection rejection) -> throw new RejectedException(rejection);
+    }
+    return changes;
+  }
+
+  private ByteString json() {
+    return ByteString.copyFromUtf8(CaddyConfig.of(served, plan.getAccount().getThumbprint()));
+  }
+
+  private Optional<Config> config(ByteString json) {
+    return service.stream()
+        .flatMap(one -> TaskFiles.configs(one.spec().getTask()).stream())
+        .flatMap(reference -> state.configs().find(reference.getConfigId()).stream())
+        .filter(config -> config.data().equals(json))
+        .findFirst();
+  }
+
+  private boolean isCurrent() {
+    return config(json())
+        .filter(config -> spec(config).equals(service.orElseThrow().spec()))
+        .isPresent();
+  }
+
+  private ServiceSpec spec(Config config) {
+    ServiceSpec.Builder spec =
+        service.map(Service::spec).orElseGet(ProxyDeployment::initialSpec).toBuilder();
+    ContainerSpec.Builder container =
+        spec.getTaskBuilder().clearNetworks().getContainerBuilder().clearConfigs().clearSecrets();
+    // An update may have pinned the image to a digest.
+    if (!container.getImage().startsWith(plan.getSettings().getImage() + "@")) {
+      container.setImage(plan.getSettings().getImage());
+    }
+    container
+        .addConfigsBuilder()
+        .setConfigId(config.id())
+        .setConfigName(config.name())
+        .setFile(file(CaddyConfig.FILE));
+    for (String domain : served.keySet()) {
+      Secret secret =
+          ProxyCatalog.certificate(state, ProxyCatalog.domain(state, domain)).orElseThrow();
+      container
+          .addSecretsBuilder()
+          .setSecretId(secret.id())
+          .setSecretName(secret.name())
+          .setFile(file(CaddyConfig.certificateFile(domain)));
+    }
+    served.values().stream()
+        .flatMap(List::stream)
+        .map(backend -> backend.network().id())
+        .distinct()
+        .sorted()
+        .forEach(network -> spec.getTaskBuilder().addNetworksBuilder().setTarget(network));
+    return spec.build();
+  }
+
+  private static FileTarget.Builder file(String name) {
+    return FileTarget.newBuilder().setName(name).setUid("0").setGid("0").setMode(OWNER_READS);
+  }
+
+  private static ServiceSpec initialSpec() {
+    ServiceSpec.Builder spec =
+        ServiceSpec.newBuilder().setAnnotations(ProxyCatalog.annotations(ProxyCatalog.SERVICE, ""));
+
+    spec.getGlobalBuilder();
+    // Each old task serves until its replacement is healthy, so all nodes can change at once.
+    spec.getUpdateBuilder()
+        .setOrder(UpdateConfig.UpdateOrder.START_FIRST)
+        .setFailureAction(UpdateConfig.FailureAction.CONTINUE);
+    for (int port : List.of(80, 443)) {
+      spec.getEndpointBuilder().addPortsBuilder().setPublishedPort(port).setTargetPort(port);
+    }
+    spec.getTaskBuilder()
+        .getContainerBuilder()
+        .addAllCommand(List.of("caddy", "run", "--config", CaddyConfig.FILE))
+        .addCapabilityDrop("ALL")
+        .addCapabilityAdd("CAP_NET_BIND_SERVICE")
+        .putSysctls("net.ipv4.ip_forward", "0")
+        .setStopGracePeriod(Durations.toWire(CaddyConfig.GRACE_PERIOD.plusSeconds(5)))
+        .getHealthcheckBuilder()
+        .addAllTest(
+            List.of(
+                "CMD",
+                "wget",
+                "-q",
+                "-Y",
+                "off",
+                "-O",
+                "/dev/null",
+                "http://" + CaddyConfig.HEALTH_ADDRESS))
+        .setInterval(Durations.toWire(Duration.ofSeconds(3)))
+        .setRetries(10);
+    return spec.build();
+  }
+
+  /** A certificate outlives its services until it expires, so that a new deploy orders none. */
+  private List<Change> unused(Instant now) {
+    List<Change> changes = new ArrayList<>();
+    Set<String> wanted = Backend.byDomain(state).keySet();
+    Set<String> used = new HashSet<>();
+    ProxyCatalog.domains(state)
+        .forEach(
+            domain -> {
+              if (wanted.contains(domain.getName())
+                  || CertificateOrders.isWorthKeeping(domain, now)) {
+                used.add(domain.getSecretId());
+              } else {
+                changes.add(new Change.Remove(StoredKinds.PROXY, domain.getName()));
+              }
+            });
+    Stream.concat(
+            service.map(Service::template).stream(),
+            ProxyCatalog.tasks(state)
+                .filter(task -> !task.state().isTerminal())
+                .map(Task::template))
+        .map(TaskTemplate::spec)
+        .distinct()
+        .forEach(
+            spec -> {
+              TaskFiles.secrets(spec).forEach(reference -> used.add(reference.getSecretId()));
+              TaskFiles.configs(spec).forEach(reference -> used.add(reference.getConfigId()));
+            });
+    unused(state.secrets().stream(), used, References::usesSecret)
+        .map(Change.RemoveSecret::new)
+        .forEach(changes::add);
+    unused(state.configs().stream(), used, References::usesConfig)
+        .map(Change.RemoveConfig::new)
+        .forEach(changes::add);
+    return changes;
+  }
+
+  private Stream<String> unused(
+      Stream<? extends Payload<?>> all, Set<String> used, BiPredicate<ServiceSpec, String> uses) {
+    return all.filter(one -> ProxyCatalog.isManaged(one.annotations()))
+        .map(Payload::id)
+        .filter(
+            id ->
+                !used.contains(id)
+                    && state.services().stream().noneMatch(other -> uses.test(other.spec(), id)))
+        .sorted();
+  }
+
+  /** Whether some task can answer the CA's challenge. */
+  boolean isRunning() {
+    return ProxyCatalog.tasks(state).anyMatch(this::serves);
+  }
+
+  private boolean serves(Task task) {
+    return task.isRunnable()
+        && task.state() == TaskState.RUNNING
+        && state.nodes().find(task.node()).filter(Node::isReady).isPresent();
+  }
+
+  private Stream<Task> outdated() {
+    return ProxyCatalog.tasks(state)
+        .filter(task -> serves(task) && !service.orElseThrow().template().isCurrent(task));
+  }
+
+  private boolean isOverdue(Instant now) {
+    return service
+        .filter(one -> one.meta().updatedAt().plus(ROLLOUT_MAX).isBefore(now))
+        .isPresent();
+  }
+
+  /** Whether a client may still reach a task without the latest routes, or none. */
+  boolean isUpdating(Instant now) {
+    return plan.getEnabled()
+        && plan.getError().isEmpty()
+        && (!isCurrent() || !isRunning() || (outdated().findAny().isPresent() && !isOverdue(now)));
+  }
+
+  /** Returns the nodes that keep serving old certificates or routes. */
+  public static List<NodeId> outdatedNodes(Snapshot state, Instant now) {
+    ProxyDeployment proxy = new ProxyDeployment(state);
+    return proxy.isOverdue(now) ? proxy.outdated().map(Task::node).distinct().toList() : List.of();
+  }
+
+  /** Whether the proxy is about to leave the network, which cannot be removed until then. */
+  public static boolean isLeaving(Snapshot state, String networkIdOrName) {
+    Service proxy = ProxyCatalog.service(state).orElse(null);
+    String id = Networks.find(networkIdOrName, state).map(Network::id).orElse("");
+    return proxy != null
+        && Stream.concat(
+                Stream.of(proxy.template()),
+                ProxyCatalog.tasks(state).filter(Task::isRunnable).map(Task::template))
+            .flatMap(template -> template.spec().getNetworksList().stream())
+            .anyMatch(attachment -> attachment.getTarget().equals(id))
+        && Backend.byDomain(state).values().stream()
+            .flatMap(List::stream)
+            .noneMatch(backend -> backend.network().id().equals(id));
+  }
+
+  /** Whether a change can affect the proxy's configuration, or what its tasks serve. */
+  public static boolean dependsOn(Snapshot now, Delta delta) {
+    ServiceId proxy = ProxyCatalog.service(now).map(Service::id).orElse(ServiceId.NONE);
+    return !delta.of(StoredKinds.PROXY).isEmpty()
+        || !delta.of(StoredKinds.SECRETS).isEmpty()
+        || !delta.clusters().isEmpty()
+        || delta.services().stream()
+            .flatMap(changed -> Stream.concat(changed.before().stream(), changed.after().stream()))
+            .map(service -> service.spec().getAnnotations())
+            .anyMatch(
+                service ->
+                    service.containsLabels(DomainRoute.LABEL) || ProxyCatalog.isManaged(service))
+        || delta.tasks().stream().anyMatch(changed -> changed.latest().serviceId().equals(proxy))
+        || delta.nodes().stream().anyMatch(Delta::concernsTasks);
+  }
+}

@@ -1,0 +1,170 @@
+package dev.swarm.manager.proxy;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.core.pki.CertificateChain;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.PrivateKeys;
+import dev.swarm.core.pki.SiteCertificate;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.v1.AcmeAccount;
+import dev.swarm.v1.ProxyPlan;
+import dev.swarm.v1.ProxySettings;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyStore;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.shredzone.acme4j.AccountBuilder;
+import org.shredzone.acme4j.Authorization;
+import org.shredzone.acme4j.Order;
+import org.shredzone.acme4j.Problem;
+import org.shredzone.acme4j.Session;
+import org.shredzone.acme4j.Status;
+import org.shredzone.acme4j.challenge.Http01Challenge;
+import org.shredzone.acme4j.connector.NetworkSettings;
+import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeRateLimitedException;
+import org.shredzone.acme4j.provider.GenericAcmeProvider;
+import org.shredzone.acme4j.toolbox.JoseUtils;
+
+/** Orders certificates. This is the only class that needs acme4j. Blocks. */
+final class AcmeClient {
+  private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
+
+  private AcmeClient() {}
+
+  static AcmeAccount newAccount(SecureRandom random) {
+    KeyPair key = PrivateKeys.generate(random);
+    return AcmeAccount.newBuilder()
+        .setPrivateKey(ByteString.copyFrom(PrivateKeys.encode(key.getPrivate())))
+        .setPublicKey(ByteString.copyFrom(key.getPublic().getEncoded()))
+        .setThumbprint(
+            Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(JoseUtils.thumbprint(key.getPublic())))
+        .build();
+  }
+
+  static SiteCertificate order(ProxyPlan plan, String domain, SecureRandom random, Clock clock)
+      throws IOException {
+    HttpClient http = client(plan.getSettings());
+    try {
+      Session session =
+          new Session(
+              URI.create(plan.getSettings().getAcmeDirectory()),
+              new GenericAcmeProvider() {
+                @Override
+                public HttpClient createHttpClient(NetworkSettings settings) {
+                  return http;
+                }
+              });
+      AccountBuilder account =
+          new AccountBuilder().agreeToTermsOfService().useKeyPair(keyOf(plan.getAccount()));
+      if (!plan.getSettings().getEmail().isEmpty()) {
+        account.addEmail(plan.getSettings().getEmail());
+      }
+      Order order = account.createLogin(session).newOrder().domain(domain).create();
+      for (Authorization authorization : order.getAuthorizations()) {
+        authorize(authorization);
+      }
+      KeyPair key = PrivateKeys.generate(random);
+      order.waitUntilReady(STEP_TIMEOUT);
+      order.execute(key);
+      if (order.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
+        throw refusal(order.getError());
+      }
+      StringWriter chain = new StringWriter();
+      order.getCertificate().writeCertificate(chain);
+      return SiteCertificate.of(
+          domain,
+          chain.toString().getBytes(StandardCharsets.US_ASCII),
+          PrivateKeys.encode(key.getPrivate()),
+          clock.now());
+    } catch (AcmeRateLimitedException e) {
+      throw new ProxyHost.RateLimitedException(
+          "the CA says: " + e.getMessage(), e.getRetryAfter().orElse(Instant.EPOCH));
+    } catch (AcmeException | CredentialException | GeneralSecurityException e) {
+      throw new IOException(
+          "cannot order from "
+              + plan.getSettings().getAcmeDirectory()
+              + ": "
+              + e.getMessage()
+              + (e.getCause() == null ? "" : ": " + Reason.of(e.getCause())),
+          e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the manager is stopping");
+    } finally {
+      http.shutdownNow();
+    }
+  }
+
+  /** Every proxy can already answer, because the answer follows from the token and the account. */
+  private static void authorize(Authorization authorization)
+      throws IOException, AcmeException, InterruptedException {
+    if (authorization.getStatus() == Status.VALID) {
+      return;
+    }
+    Http01Challenge challenge =
+        authorization
+            .findChallenge(Http01Challenge.class)
+            .orElseThrow(() -> new IOException("the CA offers no HTTP challenge"));
+    if (challenge.getStatus() == Status.PENDING) {
+      challenge.trigger();
+    }
+    if (challenge.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
+      throw refusal(challenge.getError());
+    }
+  }
+
+  private static IOException refusal(Optional<Problem> problem) {
+    return new IOException(
+        "the CA says: " + problem.map(Problem::toString).orElse("the order is invalid"));
+  }
+
+  private static KeyPair keyOf(AcmeAccount account)
+      throws GeneralSecurityException, CredentialException {
+    return new KeyPair(
+        KeyFactory.getInstance("EC")
+            .generatePublic(new X509EncodedKeySpec(account.getPublicKey().toByteArray())),
+        PrivateKeys.decode(account.getPrivateKey().toByteArray()));
+  }
+
+  private static HttpClient client(ProxySettings settings) throws IOException {
+    HttpClient.Builder http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(30));
+    if (settings.getAcmeCa().isEmpty()) {
+      return http.build();
+    }
+    try {
+      KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
+      roots.load(null, null);
+      for (X509Certificate root :
+          CertificateChain.parse(settings.getAcmeCaBytes().toByteArray()).certificates()) {
+        roots.setCertificateEntry(SiteCertificate.fingerprint(root), root);
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(roots);
+      SSLContext tls = SSLContext.getInstance("TLS");
+      tls.init(null, trust.getTrustManagers(), null);
+      return http.sslContext(tls).build();
+    } catch (GeneralSecurityException | CredentialException e) {
+      throw new IOException("cannot use the ACME directory's CA: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package dev.swarm.node.client;
+
+import dev.swarm.core.Arguments;
+import dev.swarm.core.PublicApi;
+import dev.swarm.core.progress.DomainProgress;
+import dev.swarm.v1.DisableProxyRequest;
+import dev.swarm.v1.GetProxyRequest;
+import dev.swarm.v1.ProxyGrpc;
+import dev.swarm.v1.ProxySettings;
+import dev.swarm.v1.ProxyStatus;
+import dev.swarm.v1.UpdateDomainRequest;
+import dev.swarm.worker.api.SwarmException;
+import java.time.Duration;
+
+/**
+ * Manages the HTTPS proxy, like {@code swarm proxy}. A service gets a domain from {@link
+ * ServiceBuilder#domain}.
+ */
+@PublicApi
+public final class HttpsProxy {
+  private final RetryingManagerConnection connection;
+
+  HttpsProxy(RetryingManagerConnection connection) {
+    this.connection = connection;
+  }
+
+  /**
+   * Starts the proxy, or replaces its settings. This accepts the CA's terms of service.
+   *
+   * @throws AlreadyExistsException if a service publishes port 80 or 443
+   */
+  public ProxyStatus enable(ProxySettings settings) {
+    Arguments.notNull("settings", settings);
+    return connection.callService(ProxyGrpc::newBlockingStub, stub -> stub.enableProxy(settings));
+  }
+
+  /** Removes the proxy's service. The certificates stay. */
+  public void disable() {
+    var unused =
+        connection.callService(
+            ProxyGrpc::newBlockingStub,
+            stub -> stub.disableProxy(DisableProxyRequest.getDefaultInstance()));
+  }
+
+  /** Returns the settings, and each domain's services and certificate. */
+  public ProxyStatus status() {
+    return connection.callService(
+        ProxyGrpc::newBlockingStub, stub -> stub.getProxy(GetProxyRequest.getDefaultInstance()));
+  }
+
+  /** Orders a new certificate now, also instead of a supplied one. */
+  public void renew(String domain) {
+    useCertificate(domain, "", "");
+  }
+
+  /** Serves the PEM chain and key in two secrets, and follows their rotations. */
+  public void useCertificate(String domain, String certificateSecret, String keySecret) {
+    Arguments.notNull(
+        "domain", domain, "certificateSecret", certificateSecret, "keySecret", keySecret);
+    var request =
+        UpdateDomainRequest.newBuilder()
+            .setDomain(domain)
+            .setCertificateSecret(certificateSecret)
+            .setKeySecret(keySecret)
+            .build();
+    var unused =
+        connection.callService(ProxyGrpc::newBlockingStub, stub -> stub.updateDomain(request));
+  }
+
+  /**
+   * Waits until a handshake has shown the domain's latest certificate.
+   *
+   * @throws SwarmException with the CA's reason, if the last order has failed
+   * @throws WaitTimeoutException if the timeout expires
+   */
+  public void awaitServing(String domain, Duration timeout) {
+    Arguments.notNull("domain", domain, "timeout", timeout);
+    var unused =
+        ConditionPoller.await(
+            connection,
+            timeout,
+            "https://" + domain,
+            poll -> new HttpsProxy(poll).status(),
+            status -> DomainProgress.of(status, domain, true),
+            SwarmException::new);
+  }
+}
