@@ -426,6 +426,7 @@ public final class Membership implements AutoCloseable {
                 old -> found.stream().anyMatch(peer -> peer.nodeId().equals(old.nodeId())));
             known.addAll(0, found);
             state = state.withManagers(known);
+            blocking.execute(Membership.this::storeState);
             var unused = worker.seek(state.managerAddresses());
           }
         });
