@@ -38,6 +38,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +98,7 @@ final class SimApi {
                 clock),
             new SimPushedImagesService(control),
             new BackupsService(
-                control, backups::withProgress, simulation.ids(), new SecureRandom()),
+                control, backups::withProgress, simulation.ids(), new ConstantRandom()),
             new ProxyService(control, proxy, clock),
             new JobsService(control, direct),
             new TaskMovesService(control, clock, direct),
@@ -242,6 +243,16 @@ final class SimApi {
     @Override
     public MethodDescriptor<Q, R> getMethodDescriptor() {
       return method;
+    }
+  }
+
+  /** Keys are in the Raft log, which must be equal when a run is repeated. */
+  private static final class ConstantRandom extends SecureRandom {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public void nextBytes(byte[] bytes) {
+      Arrays.fill(bytes, (byte) 1);
     }
   }
 }

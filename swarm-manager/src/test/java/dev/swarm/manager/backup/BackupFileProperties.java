@@ -12,6 +12,7 @@ import dev.swarm.core.backup.DamagedBackupException;
 import dev.swarm.core.backup.SummedInput;
 import dev.swarm.core.backup.SummedOutput;
 import dev.swarm.core.codec.ImageWriter;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.store.Change;
@@ -152,7 +153,8 @@ class BackupFileProperties {
   void backupFromNewerVersionIsRejectedAsNewer() throws IOException {
     String text = new String(FILE, StandardCharsets.ISO_8859_1);
     byte[] newer =
-        text.replaceFirst("Format: \\d", "Format: 9").getBytes(StandardCharsets.ISO_8859_1);
+        text.replaceFirst("Format: \\d", "Format: " + (FeatureLevel.known() + 1))
+            .getBytes(StandardCharsets.ISO_8859_1);
     ByteArrayOutputStream summed = new ByteArrayOutputStream();
     SummedOutput out = new SummedOutput(summed);
     out.write(newer, 0, newer.length - 32);
