@@ -92,9 +92,13 @@ public final class AlertDelivery {
       rejected.addAll(sent);
       retriesPerMessage = Math.max(1, sent.size() / 2);
     }
-    // Ends that the receiver never accepts would fill the outbox.
+    // Ends that the receiver never accepts would fill the outbox. A message has only the end after
+    // a failure; before, it repeats the open alerts, which may have made it too large.
     boolean givesUp =
-        INVALID.contains(response.status()) && sent.size() == 1 && sent.getFirst().hasEndedAt();
+        !outbox.getFailure().isEmpty()
+            && INVALID.contains(response.status())
+            && sent.size() == 1
+            && sent.getFirst().hasEndedAt();
     return delivered(outbox, givesUp ? sent : List.of()).setFailure(response.failure()).build();
   }
 

@@ -102,4 +102,13 @@ class AlertDeliveryTest {
     run(61, names -> status(200));
     assertEquals(List.of(0L, waited), requestSeconds.subList(0, 2));
   }
+
+  @Test
+  void endIsRetriedAloneIfTheRepeatedAlertsMadeItsMessageTooLarge() {
+    add("open", false);
+    run(1, names -> status(200));
+    add("ended", true);
+    run(1, names -> status(outbox.getFailure().isEmpty() ? 413 : 200));
+    assertEquals(List.of("open", "ended"), accepted);
+  }
 }
