@@ -43,6 +43,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -421,6 +422,18 @@ class EngineApiServerTest {
     assertEquals("default", spec.getAnnotations().getName());
     node.status = FakeNode.MANAGER;
     assertEquals(503, client.post("/swarm/init", "{\"ListenAddr\":\"eth0\"}").status());
+  }
+
+  @Test
+  void initWithLabelsKeepsTheOtherDefaultLabels() throws IOException {
+    node.status = LocalNodeStatus.inactive();
+    String body = "{'ListenAddr':'127.0.0.1:2377','Spec':{'Labels':{'a':'own','team':'x'}}}";
+    assertEquals(200, client.post("/swarm/init", body.replace('\'', '"')).status());
+    ClusterSpec.Builder defaults = ClusterSpec.newBuilder();
+    defaults.getAnnotationsBuilder().putLabels("a", "default").putLabels("b", "default");
+    ClusterSpec spec = ((InitRequest) node.requests.remove()).settings().apply(defaults.build());
+    assertEquals(
+        Map.of("a", "own", "b", "default", "team", "x"), spec.getAnnotations().getLabelsMap());
   }
 
   @Test

@@ -74,7 +74,7 @@ public final class SwarmRoutes {
                 AddressRules.specific("DataPathAddr", "data path address", in.dataPathAddr()),
                 dataPathPort,
                 in.forceNewCluster(),
-                defaults -> settings(spec, defaults),
+                defaults -> withLabelsOf(defaults, settings(spec, defaults)),
                 in.autoLockManagers(),
                 availability(in.availability(), body),
                 pool,
@@ -86,6 +86,15 @@ public final class SwarmRoutes {
     ClusterSpec.Builder spec = defaults.toBuilder();
     in.ifPresent(json -> ClusterJsonMappings.CLUSTER_SPEC.merge(json, spec));
     return normalized(spec, defaults.getRaft());
+  }
+
+  /** The limits on logs and images are labels, which a client cannot read before an init. */
+  private static ClusterSpec withLabelsOf(ClusterSpec defaults, ClusterSpec asked) {
+    ClusterSpec.Builder spec = asked.toBuilder();
+    spec.getAnnotationsBuilder()
+        .putAllLabels(defaults.getAnnotations().getLabelsMap())
+        .putAllLabels(asked.getAnnotations().getLabelsMap());
+    return spec.build();
   }
 
   private static ClusterSpec normalized(ClusterSpec.Builder spec, RaftConfig before) {
