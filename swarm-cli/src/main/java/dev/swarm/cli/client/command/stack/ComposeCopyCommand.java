@@ -49,6 +49,10 @@ public final class ComposeCopyCommand {
     if (from.matches() == to.matches()) {
       throw UsageError.conflict("exactly one of the two paths must be SERVICE:PATH");
     }
+    if (paths.contains("-")) {
+      throw UsageError.conflict(
+          "cannot copy from or to \"-\"; use 'swarm compose exec -T' with tar");
+    }
     ComposeInvocation compose = new ComposeInvocation(context, flags);
     if (from.matches()) {
       return download(
@@ -134,20 +138,9 @@ public final class ComposeCopyCommand {
             ? given.resolve(lastName(path))
             : given;
     if (!isDirectory(context, target, path)) {
-      // A failure must not empty an existing file.
-      Path part = Path.of(destination + ".part-" + ProcessHandle.current().pid());
-      try {
-        int code;
-        try (PrintStream out = new PrintStream(Files.newOutputStream(part))) {
-          code = exec(context, InputStream.nullInputStream(), out, target, "cat", path);
-        }
-        if (code == 0) {
-          Files.move(part, destination, StandardCopyOption.REPLACE_EXISTING);
-        }
-        return code;
-      } finally {
-        Files.deleteIfExists(part);
-      }
+      return save(
+          destination,
+          out -> exec(context, InputStream.nullInputStream(), out, target, "cat", path));
     }
     Process tar =
         new ProcessBuilder(
@@ -170,6 +163,39 @@ public final class ComposeCopyCommand {
               ".");
     }
     return Math.max(code, tar.onExit().join().exitValue());
+  }
+
+  /** Writes a file's content, and returns an exit code. */
+  interface Download {
+    int writeTo(PrintStream out) throws IOException;
+  }
+
+  /** An existing file keeps its permissions and, after a failure, its content. */
+  static int save(Path destination, Download content) throws IOException {
+    boolean exists = Files.exists(destination);
+    if (exists && !Files.isRegularFile(destination)) {
+      throw new IOException("cannot copy to " + destination + ": it is not a regular file");
+    }
+    Path file = exists ? destination.toRealPath() : destination;
+    Path part = Path.of(file + ".part-" + ProcessHandle.current().pid());
+    try {
+      int code;
+      try (PrintStream out = new PrintStream(Files.newOutputStream(part))) {
+        if (exists && LocalTree.isUnix(file)) {
+          Files.setPosixFilePermissions(part, Files.getPosixFilePermissions(file));
+        }
+        code = content.writeTo(out);
+        if (out.checkError()) {
+          throw new IOException("cannot write " + destination + ": check for a full disk");
+        }
+      }
+      if (code == 0) {
+        Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
+      }
+      return code;
+    } finally {
+      Files.deleteIfExists(part);
+    }
   }
 
   private static int exec(
