@@ -182,4 +182,22 @@ class ProjectInputsTest {
       assertEquals(service, edited.build());
     }
   }
+
+  @Test
+  void serviceThatAnotherCommandStartedCanBeStoppedAndRestarted() throws IOException {
+    for (String deploy : List.of("replicas: 3", "mode: global")) {
+      ServiceSpec service =
+          spec("services: {a: {image: a, deploy: {" + deploy + "}}}").getServices(0).getSpec();
+      ServiceSpec.Builder stopped = service.toBuilder();
+      ProjectStops.stop(stopped);
+      ServiceSpec.Builder scaled = service.toBuilder();
+      scaled.getAnnotationsBuilder().putLabels(ProjectLabels.STOPPED, "1");
+      ServiceSpec.Builder restarted = scaled.clone();
+      ProjectStops.stop(scaled);
+      assertEquals(stopped.build(), scaled.build());
+      ProjectStops.start(restarted);
+      assertEquals(1, restarted.getTask().getForceUpdate());
+      assertEquals(service.getReplicated(), restarted.getReplicated());
+    }
+  }
 }

@@ -10,6 +10,7 @@ import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.client.command.task.TaskListPrinter;
 import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ProjectStops;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.progress.NodeProgress;
@@ -19,7 +20,9 @@ import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -132,22 +135,48 @@ public final class ComposeServiceCommands {
         "Stop a project's services, and keep them with their volumes",
         List.of(ComposeInvocation.timeoutFlag()),
         (compose, stack, all) -> {
-          List<Service> services = stoppable(all);
-          compose.setStopTimeout(services);
-          for (Service service : services) {
-            var _ = compose.edit(service, ProjectStops::stop);
+          for (List<Service> stage : stages(compose, stack, all).reversed()) {
+            stopStage(compose, stack, stage);
           }
-          DaemonPoller poller = new DaemonPoller(compose.context(), "tasks to stop");
-          ProgressDisplay display = ProgressDisplay.of(compose.context(), false);
-          var _ =
-              poller.await(
-                  () ->
-                      TaskJsonMappings.TASK.readResponses(
-                          Task.class, compose.tasks(stack, services, true)),
-                  tasks -> poller.explain(display, NodeProgress.stopped(tasks)));
-          services.forEach(service -> report(compose, stack, service, "stopped"));
           return 0;
         });
+  }
+
+  private static void stopStage(ComposeInvocation compose, String stack, List<Service> services)
+      throws IOException {
+    compose.setStopTimeout(services);
+    for (Service service : services) {
+      var _ = compose.edit(service, ProjectStops::stop);
+    }
+    DaemonPoller poller = new DaemonPoller(compose.context(), "tasks to stop");
+    ProgressDisplay display = ProgressDisplay.of(compose.context(), false);
+    var _ =
+        poller.await(
+            () ->
+                TaskJsonMappings.TASK.readResponses(
+                    Task.class, compose.tasks(stack, services, true)),
+            tasks -> poller.explain(display, NodeProgress.stopped(tasks)));
+    services.forEach(service -> report(compose, stack, service, "stopped"));
+  }
+
+  /** Groups the services that can be stopped, with dependencies before their users. */
+  private static List<List<Service>> stages(
+      ComposeInvocation compose, String stack, List<Service> services) {
+    Map<String, Integer> order = startOrder(compose);
+    Map<Integer, List<Service>> stages = new TreeMap<>();
+    for (Service service : stoppable(services)) {
+      String name = new StackNamespace(stack).descope(ComposeInvocation.nameOf(service));
+      stages.computeIfAbsent(order.getOrDefault(name, 0), _ -> new ArrayList<>()).add(service);
+    }
+    return List.copyOf(stages.values());
+  }
+
+  private static Map<String, Integer> startOrder(ComposeInvocation compose) {
+    try {
+      return ProjectStops.startOrder(compose.readLocally(compose.directory(), _ -> {}));
+    } catch (IOException | ComposeError e) {
+      return Map.of(); // with -p, these commands need no file
+    }
   }
 
   private static List<Service> stoppable(List<Service> services) {
@@ -167,17 +196,27 @@ public final class ComposeServiceCommands {
         "restart",
         "Restart a project's services, without deploying changes",
         List.of(ComposeInvocation.timeoutFlag()),
-        (compose, stack, services) -> {
-          compose.setStopTimeout(stoppable(services));
-          return start(compose, stack, services, true);
-        });
+        (compose, stack, services) -> start(compose, stack, services, true));
   }
 
   private static int start(
       ComposeInvocation compose, String stack, List<Service> services, boolean running)
       throws IOException {
+    int code = 0;
+    for (List<Service> stage : stages(compose, stack, services)) {
+      code |= startStage(compose, stack, stage, running);
+    }
+    return code;
+  }
+
+  private static int startStage(
+      ComposeInvocation compose, String stack, List<Service> services, boolean running)
+      throws IOException {
+    if (running) {
+      compose.setStopTimeout(services);
+    }
     List<ServiceWaiter.Watched> changed = new ArrayList<>();
-    for (Service service : stoppable(services)) {
+    for (Service service : services) {
       if (running
           || compose.tasks(stack, List.of(service), false).size()
               < Math.max(1, service.getSpec().getReplicated().getReplicas())) {
