@@ -5,15 +5,23 @@ import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;
 import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Driver;
+import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.HealthConfig;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
+import docker.swarmkit.v1.PluginDescription;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Derives the job of {@code swarm compose run} from a project's service. */
 public final class ProjectJob {
   private static final int NAME_LENGTH_MAX = 63;
+
+  /** Before Engine 23, the local log driver drops the line break after a line of over 16 KiB. */
+  private static final Pattern OLD_ENGINE = Pattern.compile("(1\\d?|20)\\..*");
 
   private ProjectJob() {}
 
@@ -43,6 +51,34 @@ public final class ProjectJob {
         .filter(mount -> ProjectLabels.isAnonymous(mount.build()))
         .forEach(mount -> mount.clearSource().clearVolumeOptions());
     return job;
+  }
+
+  /**
+   * Makes the job's log a complete copy of its output, which may be a database's dump. Rotation
+   * would drop lines, and {@code json-file} replaces the bytes that are not UTF-8. A driver that
+   * sends the log elsewhere stays.
+   */
+  public static void keepWholeOutput(TaskSpec.Builder job, List<EngineDescription> engines) {
+    List<EngineDescription> logging =
+        engines.stream().filter(engine -> !logDrivers(engine).isEmpty()).toList();
+    String driver =
+        logging.stream()
+                .map(EngineDescription::getEngineVersion)
+                .anyMatch(OLD_ENGINE.asMatchPredicate())
+            ? "json-file"
+            : "local";
+    if (Set.of("", "json-file", "local", "none").contains(job.getLogDriver().getName())
+        && !logging.isEmpty()
+        && logging.stream().allMatch(engine -> logDrivers(engine).contains(driver))) {
+      job.setLogDriver(Driver.newBuilder().setName(driver).putOptions("max-size", "1t"));
+    }
+  }
+
+  private static List<String> logDrivers(EngineDescription engine) {
+    return engine.getPluginsList().stream()
+        .filter(plugin -> plugin.getType().equals("Log"))
+        .map(PluginDescription::getName)
+        .toList();
   }
 
   /** Names are reused, because the managers remember each service that wrote a volume. */

@@ -188,6 +188,16 @@ final class ComposeUpIT {
     CommandResult job =
         compose("deployer", "run", "--rm", "web", "sh", "-c", "cat /data/new; exit 7");
     assertEquals("7 new\n", job.code() + " " + job.out());
+    String binary = "$0 --credential=$1 compose run --rm web printf '\\377\\n\\nx' | od -An -tx1";
+    assertEquals(
+        "ff 0a 0a 78",
+        inProject(
+                laptop,
+                List.of("sh", "-c", binary),
+                DaemonProcess.program().toString(),
+                credential("deployer").toString())
+            .ok()
+            .strip());
     compose("deployer", "cp", "www", "web:/named/copy").ok();
     compose("deployer", "cp", "web:/named/copy/sub", "fetched").ok();
     assertEquals("two\n", Files.readString(project.resolve("fetched/page")));

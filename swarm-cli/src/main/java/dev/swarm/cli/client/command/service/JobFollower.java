@@ -52,7 +52,12 @@ public final class JobFollower {
       try (InputStream whole = context.api().stream(logs(task))) {
         print(whole);
       } catch (IOException e) {
-        context.warn("the job's output may be incomplete: " + Reason.of(e));
+        context.warn(
+            Printable.of(
+                "the job's output may be incomplete: %s; the job is kept for 'swarm service logs --raw %s'"
+                    .formatted(Reason.of(e), service)));
+        int code = exitCode(task.getStatus());
+        return code == 0 ? NOT_RUN : code;
       }
       if (remove) {
         context.api().delete(RequestTarget.of("services", service));

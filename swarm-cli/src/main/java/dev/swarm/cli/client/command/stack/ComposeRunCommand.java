@@ -87,12 +87,15 @@ public final class ComposeRunCommand {
     if (service.isEmpty()) {
       return 1;
     }
-    ServiceSpec.Builder job =
-        ProjectJob.of(
-            service.get(),
-            new RemoteProjectCluster(
-                    context, StackLabel.of(service.get().getAnnotations()), flags, false)
-                .services());
+    RemoteProjectCluster cluster =
+        new RemoteProjectCluster(
+            context, StackLabel.of(service.get().getAnnotations()), flags, false);
+    ServiceSpec.Builder job = ProjectJob.of(service.get(), cluster.services());
+    if (!flags.on("detach")) {
+      ProjectJob.keepWholeOutput(
+          job.getTaskBuilder(),
+          cluster.nodes().stream().map(node -> node.description().getEngine()).toList());
+    }
     ContainerSpec.Builder container = job.getTaskBuilder().getContainerBuilder();
     Map<String, String> auth =
         flags.on("with-registry-auth")
