@@ -4,6 +4,7 @@ import dev.swarm.core.access.Grant;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.template.TaskContext;
 import dev.swarm.core.template.TemplateError;
 import docker.swarmkit.v1.Mount;
@@ -72,17 +73,21 @@ record VolumeRules(Scope scope) {
 
   Stream<Setting> of(ServiceSpec spec) {
     return volumes(spec)
-        .flatMap(
-            mount ->
-                problem(mount, spec)
-                    .map(
-                        why ->
-                            Setting.ofObject(
-                                Grant.VOLUME,
-                                "task.container.mounts.source",
-                                source(mount, spec),
-                                why))
-                    .stream());
+        .flatMap(mount -> problem(mount, spec).stream().flatMap(why -> foreign(mount, spec, why)));
+  }
+
+  /** A grant to mount a volume must not allow turning off its owner's backups. */
+  private static Stream<Setting> foreign(Mount mount, ServiceSpec spec, String why) {
+    return Stream.concat(
+        Stream.of(
+            Setting.ofObject(
+                Grant.VOLUME, "task.container.mounts.source", source(mount, spec), why)),
+        Stream.of(VolumeBackupLabel.KEY)
+            .filter(mount.getVolumeOptions()::containsLabels)
+            .map(
+                key ->
+                    Setting.of(
+                        "volumes.labels", "task.container.mounts.volume_options.labels", key)));
   }
 
   void requireOwn(String action, String name) throws RejectedException {

@@ -24,6 +24,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.DataKind;
@@ -546,5 +547,19 @@ class DeployerRulesTest {
       deniedCheck("may not", () -> ci.admit(Role.DEPLOYER, request, shop.api.snapshot));
     }
     assertEquals(export("shop_data"), admit(export("shop_data")));
+  }
+
+  @Test
+  void onlyAVolumesOwnerChoosesHowItIsBackedUp() {
+    Consumer<ServiceSpec.Builder> off =
+        spec ->
+            container(spec)
+                .getMountsBuilder(0)
+                .getVolumeOptionsBuilder()
+                .putLabels(VolumeBackupLabel.KEY, "off");
+    Permissions ci =
+        shop.user("ci", Map.of(Grant.STACK, List.of("shop"), Grant.VOLUME, List.of("media")));
+    shop.api.reject(ci.guard(create(web(volume("media").andThen(off)))));
+    shop.api.accept(ci.guard(create(web(volume("shop_data").andThen(off)))));
   }
 }
