@@ -80,7 +80,8 @@ public final class BackupEnableCommand {
             .build();
     // An interrupted command leaves the keys in this file.
     Path unfinished = file.resolveSibling(file.getFileName() + DurableFiles.UNFINISHED);
-    write(unfinished, "");
+    String earlier = Files.exists(unfinished) ? read(unfinished) : "";
+    write(unfinished, earlier);
     OperationFollower follower = new OperationFollower(context);
     BackupOperation last;
     try {
@@ -97,7 +98,7 @@ public final class BackupEnableCommand {
       if (last.getPhase() == BackupOperation.Phase.DONE) {
         DurableFiles.publish(unfinished, file);
       } else {
-        Files.delete(unfinished);
+        write(unfinished, earlier);
       }
     } finally {
       if (Files.exists(unfinished) && Files.size(unfinished) == 0) {

@@ -125,4 +125,14 @@ class BackupCommandTest {
     assertEquals(1, outcome.code());
     assertTrue(outcome.err().contains("not a swarm backup"), outcome.err());
   }
+
+  @Test
+  void failedEnableKeepsTheKeysOfAnInterruptedOne() throws IOException {
+    Path keys = Files.writeString(folder.resolve("recovery~"), "keys");
+    Outcome outcome =
+        new CommandRunner(folder, _ -> FakeDaemon.error(400, "a backup is running"))
+            .run("backup", "enable", "s3:store/bucket", "--recovery-file", folder + "/recovery");
+    assertEquals(1, outcome.code(), outcome.err());
+    assertEquals("keys", Files.readString(keys));
+  }
 }
