@@ -149,7 +149,10 @@ final class BackupJobs {
 
     private void report(BackupJobStatus.Builder now) {
       synchronized (BackupJobs.this) {
-        status = now.build();
+        // A stopped restic's last progress line can arrive after the job's failure.
+        if (status.getState() != State.FAILED) {
+          status = now.build();
+        }
         BackupJobs.this.notifyAll();
       }
     }

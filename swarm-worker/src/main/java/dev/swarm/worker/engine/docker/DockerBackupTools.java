@@ -187,11 +187,16 @@ public final class DockerBackupTools implements BackupTools {
           }
         };
     try {
-
       ids.forEach(id -> api.post("/containers/" + id + "/pause"));
       return pause;
     } catch (RuntimeException e) {
-      pause.close();
+      if (e instanceof ApiException call && call.isUnanswered()) {
+        // The engine may still carry out the pause, so the watchdog stays until the next job.
+        var unused = resume(ids);
+        watchdog.ifPresent(helper -> active.remove(helper.id));
+      } else {
+        pause.close();
+      }
       throw e;
     }
   }
@@ -282,7 +287,18 @@ public final class DockerBackupTools implements BackupTools {
       api.post("/containers/" + EngineApi.escape(id) + "/unpause");
       return true;
     } catch (ApiException e) {
-      return !e.isUnanswered(); // otherwise it is gone, or runs
+      return !e.isUnanswered() && !mayBePaused(id);
+    }
+  }
+
+  /** The engine has one status code for a container that runs and for one that it cannot resume. */
+  private boolean mayBePaused(String id) {
+    try {
+      return api.get("/containers/" + EngineApi.escape(id) + "/json")
+          .at("/State/Paused")
+          .asBoolean();
+    } catch (ApiException e) {
+      return e.isUnanswered();
     }
   }
 

@@ -1,0 +1,80 @@
+package dev.swarm.worker.engine.docker;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.host.NodeThreads;
+import dev.swarm.host.SystemClock;
+import dev.swarm.worker.engine.docker.FakeDocker.Reply;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class DockerBackupToolsTest {
+  private static final String PING = "HTTP/1.0 200 OK\n";
+
+  @TempDir Path directory = Path.of("");
+  private final AtomicInteger failingResumes = new AtomicInteger();
+  private volatile boolean answersPause = true;
+  private volatile boolean paused;
+  private volatile boolean watchdogRuns;
+
+  private Optional<Reply> answer(FakeDocker.Request request) {
+    String body = "{}";
+    switch (request.target().replaceAll("^/containers/|\\?.*", "")) {
+      case "json" -> body = "[{'Id':'db','State':'running','Mounts':[{'Name':'data','RW':true}]}]";
+      case "create" -> body = "{'Id':'helper'}";
+      case "helper/attach" -> body = "\1\0\0\0\0\0\0" + (char) PING.length() + PING;
+      case "helper/start" -> watchdogRuns = true;
+      case "helper/stop" -> watchdogRuns = false;
+      case "db/json" -> body = "{'State':{'Paused':" + paused + "}}";
+      case "db/pause" -> {
+        if (!answersPause) {
+          return Optional.empty();
+        }
+        paused = true;
+      }
+      case "db/unpause" -> {
+        if (!paused || failingResumes.getAndDecrement() > 0) {
+          return Optional.of(new Reply(500, "cannot unpause"));
+        }
+        paused = false;
+      }
+      default -> {}
+    }
+    return Optional.of(Reply.ok(body.replace('\'', '"')));
+  }
+
+  private void pauseAndResume() throws IOException {
+    try (FakeDocker docker = new FakeDocker(directory);
+        EngineApi api = new EngineApi(docker.address())) {
+      docker.answer = this::answer;
+      new DockerBackupTools(api, NodeThreads::start, new SystemClock())
+          .pauseWriters("restic", Set.of("data"), Duration.ofSeconds(30), lasted -> {})
+          .close();
+    }
+  }
+
+  @Test
+  void failedResumeIsRepeated() throws IOException {
+    failingResumes.set(1);
+    pauseAndResume();
+    assertFalse(paused);
+    assertFalse(watchdogRuns);
+  }
+
+  @Test
+  void watchdogOutlivesAPauseWhoseOutcomeIsUnknown() {
+    answersPause = false;
+    assertThrows(ApiException.class, this::pauseAndResume);
+    assertTrue(watchdogRuns);
+  }
+}
