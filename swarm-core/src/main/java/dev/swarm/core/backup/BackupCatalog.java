@@ -106,6 +106,11 @@ public final class BackupCatalog {
     return target.getSeries() + "-" + Generations.of(state);
   }
 
+  /** Whether the backup was taken since the swarm's last restore. */
+  static boolean isOfThisGeneration(Snapshot state, StoredBackup backup) {
+    return backup.getTag().endsWith("-" + Generations.of(state));
+  }
+
   static Change put(BackupPlan.Builder plan) {
     return put(BackupData.newBuilder().setPlan(plan));
   }

@@ -92,6 +92,12 @@ public record BackupControl(String requestId) {
                       saved.containsKey(name)
                           ? Checks.OK
                           : Optional.of(VolumeRestores.noBackup(name))));
+          List.copyOf(plan.getForgottenVolumesMap().keySet()).stream()
+              .filter(name -> !saved.containsKey(name))
+              .forEach(plan::removeForgottenVolumes);
+          request
+              .getForgetVolumesList()
+              .forEach(name -> plan.putForgottenVolumes(name, draft.index()));
           operation.getWorkBuilder().setRun(request);
         });
   }

@@ -1,8 +1,10 @@
 package dev.swarm.core.backup;
 
 import com.google.protobuf.UnknownFieldSet;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.move.VolumeGroup;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Storage;
@@ -75,13 +77,27 @@ public final class BackupCoverage {
         Stream.concat(
                 Volumes.users(state, copy.name()).stream().map(VolumeUsers.User::mount),
                 Volumes.services(state, copy).stream()
-                    .flatMap(service -> VolumeNames.local(service.template()).stream())
-                    .filter(mount -> mount.getSource().contains("{{.Node")))
+                    .flatMap(service -> mountsOf(state, copy, service)))
             .toList();
     return mounts.stream()
         .flatMap(mount -> VolumeBackupLabel.of(mount.getVolumeOptions().getLabelsMap()).stream())
         .min(Comparator.naturalOrder())
         .orElse(mounts.isEmpty() ? Mode.BY_LABEL : Mode.PAUSE);
+  }
+
+  /** Returns the service's mounts of a copy, also if their templates have the node's name. */
+  static Stream<Mount> mountsOf(Snapshot state, NodeVolume copy, Service service) {
+    Slot slot = slotOf(state, copy);
+    Node node = state.nodes().get(copy.node());
+    return VolumeNames.local(service.template()).stream()
+        .filter(mount -> VolumeNames.of(mount, service.template(), slot, node).equals(copy.name()));
+  }
+
+  static Slot slotOf(Snapshot state, NodeVolume copy) {
+    return Volumes.writers(state, copy).stream()
+        .<Slot>map(writer -> new Slot.Replica(writer.replica()))
+        .findFirst()
+        .orElse(new Slot.OnNode(copy.node()));
   }
 
   static VolumeBackup describe(Snapshot state, NodeVolume copy) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.plan.Decision;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -36,14 +37,13 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
 
   private static final int RECENT_MAX = 24;
 
-  List<Change> apply(List<String> forgotten, Instant now) {
+  List<Change> apply(Decision.Context context) {
     BackupPlan.Builder plan = BackupCatalog.plan(state).toBuilder();
     List<StoredBackup> stored = BackupCatalog.backups(state);
-    String tag = BackupCatalog.tag(state, plan.getTarget());
     // The swarm from before a restore may have expired some of its backups since.
     long missing =
         stored.stream()
-            .filter(backup -> backup.getTag().equals(tag))
+            .filter(backup -> BackupCatalog.isOfThisGeneration(state, backup))
             .flatMap(BackupRetention::snapshots)
             .filter(id -> !listed.containsKey(id))
             .distinct()
@@ -53,7 +53,7 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
         kept(
             present.stream().filter(StoredBackup::hasState).toList(),
             plan.getTarget().getSettings(),
-            now);
+            context.now());
     Map<String, List<VolumeBackup>> newer = new HashMap<>();
     Set<String> unused = new TreeSet<>(plan.getExpiredSnapshotsList());
     listed.forEach(
@@ -70,7 +70,9 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
         List<VolumeBackup> last =
             backup.getVolumesList().stream()
                 .filter(
-                    volume -> !forgotten.contains(volume.getName()) && isLastGood(volume, newer))
+                    volume ->
+                        backup.getIndex() > plan.getForgottenVolumesOrDefault(volume.getName(), 0)
+                            && isLastGood(volume, newer))
                 .toList();
         backup.clearState().clearVolumes().addAllVolumes(last);
       }
@@ -88,6 +90,8 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
     }
     if (missing > 0) {
       plan.setDamage("%d of its snapshots were deleted".formatted(missing));
+      // If the operator undeletes them, they must not pass for the remains of a failed run.
+      plan.getTargetBuilder().setSeries(context.ids().next());
     }
     unused.retainAll(listed.keySet());
     changes.add(BackupCatalog.put(plan.clearExpiredSnapshots().addAllExpiredSnapshots(unused)));

@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -151,20 +150,20 @@ public record BackupSteps(String id, Phase phase) {
   public Snapshot stateToSave(Snapshot state, Instant at) {
     BackupOperation.Builder operation = current(state).orElseThrow().toBuilder();
     List<Change> changes =
-        new ArrayList<>(recorded(state, operation, at, ResticSnapshot.getDefaultInstance()));
+        new ArrayList<>(recorded(state, operation, at, ResticSnapshot.getDefaultInstance(), ""));
     changes.addAll(end(state, operation, Phase.DONE, "", at));
     return BackupCatalog.after(state, changes);
   }
 
   /** Returns why a backup must not count, if the repository lacks one of its new snapshots. */
   public static Optional<String> unlisted(
-      BackupOperation operation, ResticSnapshot state, Set<String> listed) {
+      BackupOperation operation, ResticSnapshot state, Map<String, Boolean> listed) {
     return Stream.concat(
             Stream.of(state),
             operation.getWork().getSavedList().stream()
                 .filter(volume -> volume.hasSnapshot() && volume.getError().isEmpty())
                 .map(VolumeBackup::getSnapshot))
-        .filter(snapshot -> !listed.contains(snapshot.getId()))
+        .filter(snapshot -> !listed.getOrDefault(snapshot.getId(), false))
         .findFirst()
         .map(snapshot -> "the repository does not list the new snapshot " + snapshot.getId());
   }
@@ -177,7 +176,12 @@ public record BackupSteps(String id, Phase phase) {
   public Decision<Snapshot> stateSaved(Instant at, ResticSnapshot saved, List<String> lostImages) {
     return step(
         (draft, context, operation) -> {
-          List<Change> changes = new ArrayList<>(recorded(draft, operation, at, saved));
+          String failure =
+              lostImages.isEmpty()
+                  ? ""
+                  : "the last backup lacks pushed images that no reachable manager has: "
+                      + summary(lostImages);
+          List<Change> changes = recorded(draft, operation, at, saved, failure);
           lostImages.forEach(
               image ->
                   note(
@@ -204,7 +208,11 @@ public record BackupSteps(String id, Phase phase) {
   }
 
   private static List<Change> recorded(
-      Snapshot draft, BackupOperation.Builder operation, Instant at, ResticSnapshot saved) {
+      Snapshot draft,
+      BackupOperation.Builder operation,
+      Instant at,
+      ResticSnapshot saved,
+      String failure) {
     BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
     BackupTarget target = target(draft, operation.build());
     List<Change> changes = new ArrayList<>();
@@ -215,7 +223,7 @@ public record BackupSteps(String id, Phase phase) {
       }
       plan.setEnabled(true).setTarget(target).clearCandidate().clearFailures();
     }
-    changes.add(BackupCatalog.put(plan.clearFailure().setAttemptedAt(Durations.toWire(at))));
+    changes.add(BackupCatalog.put(plan.setFailure(failure).setAttemptedAt(Durations.toWire(at))));
     changes.add(
         BackupCatalog.put(
             StoredBackup.newBuilder()
@@ -264,10 +272,7 @@ public record BackupSteps(String id, Phase phase) {
    * @param listed as in {@link BackupJobStatus}
    */
   public Decision<Snapshot> expire(Map<String, Boolean> listed) {
-    return step(
-        (draft, context, operation) ->
-            new BackupRetention(draft, listed)
-                .apply(operation.getWork().getRun().getForgetVolumesList(), context.now()));
+    return step((draft, context, operation) -> new BackupRetention(draft, listed).apply(context));
   }
 
   public Decision<Snapshot> expired(boolean locked) {

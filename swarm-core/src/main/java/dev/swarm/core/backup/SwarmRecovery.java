@@ -218,7 +218,8 @@ public final class SwarmRecovery {
       return List.of();
     }
     String name = nameOn(draft, copy, next);
-    if (Volumes.find(draft, name, next.id()).filter(NodeVolume::isLatest).isPresent()) {
+    if (Volumes.find(draft, name, next.id()).filter(NodeVolume::isLatest).isPresent()
+        || yields(draft, copy, next, operation.getWork())) {
       BackupSteps.note(
           operation,
           "Node %1$s already has a copy of volume %2$s. To get that of %3$s too, run 'swarm volume restore --from %3$s --as NAME %2$s'."
@@ -244,22 +245,23 @@ public final class SwarmRecovery {
     return VolumeRestores.succeed(draft, restore, Optional.of(copy), VolumeMarks.NONE);
   }
 
+  /** Whether the successor must keep the volume's name free for the copy that tasks use. */
+  private static boolean yields(Snapshot state, NodeVolume copy, Node next, BackupWork work) {
+    List<NodeVolume> used = Volumes.withData(state, copy.name());
+    return !used.contains(copy)
+        && used.stream()
+            .anyMatch(
+                other ->
+                    next.id().value().equals(work.getSuccessorsMap().get(other.node().value())));
+  }
+
   /** Returns the copy's name on another node, which differs if a template has the node's name. */
   private static String nameOn(Snapshot state, NodeVolume copy, Node next) {
-    Node old = state.nodes().get(copy.node());
-    Slot slot =
-        Volumes.writers(state, copy).stream()
-            .<Slot>map(writer -> new Slot.Replica(writer.replica()))
-            .findFirst()
-            .orElse(new Slot.OnNode(copy.node()));
+    Slot slot = BackupCoverage.slotOf(state, copy);
     return Volumes.services(state, copy).stream()
         .flatMap(
             service ->
-                VolumeNames.local(service.template()).stream()
-                    .filter(
-                        mount ->
-                            VolumeNames.of(mount, service.template(), slot, old)
-                                .equals(copy.name()))
+                BackupCoverage.mountsOf(state, copy, service)
                     .map(mount -> VolumeNames.of(mount, service.template(), slot, next)))
         .findFirst()
         .orElse(copy.name());

@@ -28,6 +28,7 @@ import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.BackupWork;
 import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeBackup.Mode;
 import dev.swarm.v1.VolumeMark;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -144,20 +146,25 @@ public final class VolumeRestores {
     // The backups of a copy that has started empty are not what its owner is looking for.
     boolean lacksData =
         !request.hasAt() && Volumes.named(state, name).stream().anyMatch(NodeVolume::isUnresolved);
+    Set<String> unused = snapshotsOfUnusedCopies(name);
     List<VolumeBackup> saved =
         snapshots.getOrDefault(name, List.of()).stream()
             .filter(
                 one ->
                     !request.hasAt()
                         || one.getTakenAt().getSeconds() <= request.getAt().getSeconds())
-            .filter(one -> request.getFromNode().isEmpty() || isFrom(one, request.getFromNode()))
+            .filter(
+                one ->
+                    request.getFromNode().isEmpty()
+                        ? !unused.contains(one.getSnapshot().getId())
+                        : isFrom(one, request.getFromNode()))
             .sorted(Comparator.comparing(one -> lacksData && one.getLacksEarlierData()))
             .toList();
     if (saved.isEmpty()) {
       throw new RejectedException(noBackup(name));
     }
     List<String> nodes = saved.stream().map(VolumeBackup::getNodeName).distinct().sorted().toList();
-    if (nodes.size() == 1 || !isPerNode(saved.getFirst())) {
+    if (nodes.size() == 1 || !unused.isEmpty() || !isPerNode(saved.getFirst())) {
       return saved.getFirst();
     }
     return saved.stream()
@@ -169,6 +176,24 @@ public final class VolumeRestores {
                     Refuse.invalid(
                         "volume %s has backups from several nodes (%s): choose one with --from"
                             .formatted(name, String.join(", ", nodes)))));
+  }
+
+  /** Returns the snapshots of other nodes' volumes that only share a single volume's name. */
+  private Set<String> snapshotsOfUnusedCopies(String name) {
+    List<NodeVolume> copies = Volumes.withData(state, name);
+    if (copies.size() != 1
+        || !copies.getFirst().isLatest()
+        || !Volumes.isGuarded(state, copies.getFirst())) {
+      return Set.of();
+    }
+    VolumeBackup used = BackupCoverage.describe(state, copies.getFirst());
+    return BackupCatalog.backups(state).stream()
+        .map(StoredBackup::getVolumesList)
+        .filter(saved -> saved.stream().anyMatch(one -> BackupCatalog.isSameCopy(one, used)))
+        .flatMap(List::stream)
+        .filter(one -> one.getName().equals(name) && !BackupCatalog.isSameCopy(one, used))
+        .map(one -> one.getSnapshot().getId())
+        .collect(Collectors.toSet());
   }
 
   private static boolean isFrom(VolumeBackup backup, String node) {
@@ -341,12 +366,16 @@ public final class VolumeRestores {
               .formatted(restore.getName(), node.name());
     }
     Instant taken = Instant.ofEpochSecond(restore.getBackup().getTakenAt().getSeconds());
-    return "Restoring volume %s on node %s from the backup of %s, which is %s old."
+    return "Restoring volume %s on node %s from the backup of %s, which is %s old.%s"
         .formatted(
             restore.getName(),
             node.name(),
             taken,
-            DurationAndSizeFormatter.time(Duration.between(taken, context.now()).abs()));
+            DurationAndSizeFormatter.time(Duration.between(taken, context.now()).abs()),
+            restore.getBackup().getLacksEarlierData()
+                ? " Its tasks had started without their earlier data; see 'swarm backup ls %s'."
+                    .formatted(restore.getBackup().getName())
+                : "");
   }
 
   /** Whether no task should wait for a volume that has no backup. */
@@ -447,7 +476,12 @@ public final class VolumeRestores {
             if (!draft.nodes().contains(node)) {
               return BackupSteps.failure(draft, operation, "the node was removed", context.now());
             }
-            changes.addAll(succeed(draft, restore, source(draft, restore), restore.getMark()));
+            // A whole restore also installs unused copies, which must not succeed the used one.
+            Optional<NodeVolume> source =
+                operation.getKind() == BackupOperation.Kind.RESTORE_SWARM
+                    ? recordedSource(draft, restore)
+                    : source(draft, restore);
+            changes.addAll(succeed(draft, restore, source, restore.getMark()));
             if (kept.contains(restore.getName())) {
               BackupSteps.note(
                   operation,
@@ -494,7 +528,14 @@ public final class VolumeRestores {
     NodeId node = new NodeId(restore.getNodeId());
     List<Change> changes = new ArrayList<>();
     if (restore.hasBackup() || !isDispensable(state, restore)) {
-      changes.addAll(VolumeChanges.restored(state, source, restore.getName(), node, mark));
+      changes.addAll(
+          VolumeChanges.restored(
+              state,
+              source,
+              restore.getName(),
+              node,
+              mark,
+              restore.getBackup().getLacksEarlierData()));
     } else {
       source.stream()
           .flatMap(copy -> Volumes.writers(state, copy).stream())

@@ -46,6 +46,7 @@ abstract class BackupScenario extends VolumeScenario {
   /** The snapshots, and whether each has the swarm's tag. */
   final Map<String, Boolean> repository = new TreeMap<>();
 
+  List<String> lostImages = List.of();
   String recoveryFile = "";
   Snapshot savedState = Snapshot.EMPTY;
   ResticSnapshot stateSnapshot = ResticSnapshot.getDefaultInstance();
@@ -127,7 +128,7 @@ abstract class BackupScenario extends VolumeScenario {
     if (operation().getPhase() == Phase.SAVING_STATE) {
       savedState = steps().stateToSave(cluster.snapshot(), cluster.now());
       stateSnapshot = snapshot();
-      accept(steps().stateSaved(cluster.now(), stateSnapshot, List.of()));
+      accept(steps().stateSaved(cluster.now(), stateSnapshot, lostImages));
     }
   }
 

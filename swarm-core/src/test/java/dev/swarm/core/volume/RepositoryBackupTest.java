@@ -292,4 +292,57 @@ class RepositoryBackupTest extends BackupScenario {
     assertTrue(steps().predatesRestore(cluster.snapshot()));
     assertNotEquals(tag, BackupSteps.job(cluster.snapshot(), operation()).getTag());
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cache-{{.Node.Hostname}}", "cache-{{ .Node.ID }}"})
+  void labelOfAVolumeThatIsNamedAfterItsNodeAppliesToThatVolumeOnly(String cache) {
+    cluster.submit(
+        labelled(lastMount(writing(DB, "cache"), mount -> mount.setSource(cache)), "off"));
+    cluster.run();
+    assertEquals(
+        List.of("data"),
+        BackupCoverage.groups(cluster.snapshot()).stream()
+            .flatMap(List::stream)
+            .map(VolumeBackup::getName)
+            .toList());
+  }
+
+  @Test
+  void deletedSnapshotThatTheOperatorPutsBackIsNeverForgotten() {
+    enable();
+    String id = backupsOfData().getFirst().getSnapshot().getId();
+    String tag = BackupSteps.job(cluster.snapshot(), operation()).getTag();
+    repository.remove(id);
+    backUp();
+    repository.put(id, tag.equals(BackupSteps.job(cluster.snapshot(), operation()).getTag()));
+    assertEquals(Phase.DONE, backUp().getPhase());
+    assertTrue(repository.containsKey(id));
+    repository.remove(backupsOfData().getLast().getSnapshot().getId());
+    assertContains("1 of its snapshots were deleted", backUp().getMessage());
+  }
+
+  @Test
+  void volumeThatIsForgottenRightAfterItsRemovalExpiresWithItsBackup() {
+    enable();
+    accept(
+        ServiceControl.remove(
+            RemoveServiceRequest.newBuilder().setServiceId(service("db").id().value()).build()));
+    accept(new VolumeControl("data", a).removed());
+    backUp("data");
+    assertEquals(1, backupsOfData().size());
+    nights(2);
+    assertEquals(List.of(), backupsOfData());
+  }
+
+  @Test
+  void backupWithoutAPushedImageIsAProblemUntilOneIsComplete() {
+    lostImages = List.of("shop-web");
+    enable();
+    assertContains("BackupFailed", problems());
+    assertEquals(Phase.FAILED, backUp().getPhase());
+    assertContains("BackupFailed", problems());
+    lostImages = List.of();
+    backUp();
+    assertEquals("", problems());
+  }
 }

@@ -31,6 +31,9 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RepositoryRestoreTest extends BackupScenario {
   private static final Decision<Boolean> FINISH =
@@ -145,7 +148,9 @@ class RepositoryRestoreTest extends BackupScenario {
   }
 
   private void installAndResume() {
-    install();
+    for (VolumeRestore restore : operation().getWork().getRestoresList()) {
+      accept(VolumeRestores.installed(steps(), List.of(restore), List.of()));
+    }
     accept(steps().advance(Phase.RESUMING));
     accept(FINISH);
     assertEquals(Phase.DONE, operation().getPhase());
@@ -225,5 +230,84 @@ class RepositoryRestoreTest extends BackupScenario {
     assertEquals(
         List.of("cache-x", "data"),
         Volumes.all(cluster.snapshot()).stream().map(NodeVolume::name).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, x", "true, y", "false, x", "false, y"})
+  void unusedVolumeOfTheSameNameNeverTakesThePlaceOfTheUsedOne(
+      boolean usedFirst, String successorOfUnused) throws RejectedException {
+    if (!usedFirst) {
+      move(a, c);
+      report(c, "data", VolumeMark.newBuilder().setDataId(7).setGeneration(99).build());
+    }
+    report(b, "data", VolumeMark.newBuilder().setDataId(8).build());
+    enable();
+    loseAll(
+        ContinueRestoreRequest.newBuilder()
+            .setNodes(2)
+            .putNodeMap("a", "x")
+            .putNodeMap("b", successorOfUnused)
+            .putNodeMap("c", "x"));
+    NodeId x = node("x");
+    node("y");
+    replaceNodes();
+    installAndResume();
+    assertRunOn(x, "db");
+    assertEquals(7, Volumes.find(cluster.snapshot(), "data", x).orElseThrow().mark().getDataId());
+    assertFalse(problems().contains("Volume"), problems());
+  }
+
+  @Test
+  void restoredSwarmStillKnowsThatAVolumeLacksItsEarlierData() throws RejectedException {
+    enable();
+    String good = status().getVolumes(0).getSnapshot().getId();
+    lose(a);
+    pass(Duration.ofHours(1));
+    report(
+        task("db").node(),
+        "data",
+        VolumeMark.newBuilder().setDataId(7).setGeneration(99).setBranch(99).build());
+    backUp();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    NodeId x = node("x");
+    replaceNodes();
+    installAndResume();
+    pass(Duration.ofDays(2));
+    backUp();
+    assertTrue(repository.containsKey(good));
+    assertContains("swarm volume restore data", problems());
+    accept(restore(""));
+    assertEquals(good, operation().getWork().getRestores(0).getBackup().getSnapshot().getId());
+    accept(VolumeRestores.freeze(steps()));
+    install();
+    assertRunOn(x, "db");
+    assertFalse(problems().contains("Volume"), problems());
+  }
+
+  @Test
+  void restoreDoesNotWaitForTheTasksOfANodeThatIsLostWhileTheyStop() {
+    cluster.submit(
+        ServiceSpecFixtures.with(
+            DB, spec -> spec.getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, "never")));
+    enable();
+    accept(restore("c"));
+    cluster.accept(VolumeRestores.freeze(steps()));
+    cluster.settle();
+    assertFalse(VolumeRestores.isQuiet(cluster.snapshot(), operation().getId()));
+    cluster.state(a, Node.State.DOWN);
+    cluster.settle();
+    assertTrue(VolumeRestores.isQuiet(cluster.snapshot(), operation().getId()));
+    install();
+    assertRunOn(c, "db");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "b"})
+  void volumeRestoreIgnoresTheBackupOfAnUnusedVolumeOfTheSameName(String node) {
+    report(b, "data", VolumeMark.newBuilder().setDataId(8).build());
+    enable();
+    lose(a);
+    accept(restore(node));
+    assertEquals(7, operation().getWork().getRestores(0).getBackup().getDataId());
   }
 }

@@ -195,7 +195,7 @@ final class PhaseRun {
     return here(job(Kind.LIST))
         .thenCompose(
             listing ->
-                BackupSteps.unlisted(operation, saved, listing.getListedMap().keySet())
+                BackupSteps.unlisted(operation, saved, listing.getListedMap())
                     .map(PhaseRun::<ResticSnapshot>failed)
                     .orElseGet(
                         () ->

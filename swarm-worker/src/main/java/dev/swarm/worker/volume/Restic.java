@@ -28,10 +28,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,6 +55,10 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   private static final int IDS_PER_CALL = 1000;
   private static final int ERROR_LINES = 3;
   private static final int ERROR_LINE_BYTES_MAX = 300;
+
+  /** restic leaves a snapshot that it cannot read out of its list, and still exits with 0. */
+  private static final Pattern UNREADABLE =
+      Pattern.compile("Ignoring \"(\\p{XDigit}{%d})".formatted(ID_CHARS));
 
   /** restic would retry an unreachable store for 15 minutes. */
   private static final Duration REACH_LIMIT = Duration.ofSeconds(30);
@@ -91,6 +98,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   /** One run of restic. */
   private final class Run {
     private final Deque<String> errors = new ConcurrentLinkedDeque<>();
+    private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
     private volatile JsonNode result = JSON.missingNode();
     private final AtomicReference<String> lastCounts = new AtomicReference<>("");
     private final int exitCode;
@@ -147,6 +155,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
       JsonNode json = parse(line);
       String text =
           json.isObject() ? json.path("message").asText(json.at("/error/message").asText()) : line;
+      UNREADABLE.matcher(text).results().forEach(match -> unreadable.add(match.group(1)));
       for (String secret :
           List.of(
               repository.getPassword(),
@@ -298,6 +307,8 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     reach();
     JsonNode newest =
         snapshots()
+            .result()
+            .valueStream()
             .filter(snapshot -> hasTag(snapshot, STATE_TAG) && !time(snapshot).isAfter(at))
             .max(Comparator.comparing(Restic::time))
             .orElseThrow(() -> new IOException("the repository has no such backup of this swarm"));
@@ -319,20 +330,21 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     return snapshot.path("tags").valueStream().anyMatch(one -> one.asText().equals(tag));
   }
 
-  private Stream<JsonNode> snapshots() throws IOException {
+  private Run snapshots() throws IOException {
     Run listing = run("snapshots", "--no-lock", "--host", repository.getSwarmId());
     if (!listing.result().isArray()) {
       throw new IOException("restic did not list the snapshots" + listing.details());
     }
-    return listing.result().valueStream();
+    return listing;
   }
 
   /** Returns the IDs of the swarm's snapshots, and whether each has {@code tag}. */
   Map<String, Boolean> list(String tag) throws IOException {
-    return snapshots()
-        .collect(
-            Collectors.toMap(
-                one -> shortId(one.path("id")), one -> hasTag(one, tag), (one, other) -> one));
+    Run listing = snapshots();
+    Map<String, Boolean> listed = new TreeMap<>();
+    listing.unreadable.forEach(id -> listed.put(id, false));
+    listing.result().forEach(one -> listed.put(shortId(one.path("id")), hasTag(one, tag)));
+    return listed;
   }
 
   /** Checks the repository's structure and a part of its data, and describes any damage. */

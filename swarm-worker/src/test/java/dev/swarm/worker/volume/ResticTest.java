@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -110,5 +111,12 @@ class ResticTest {
     assertFails("exit code 1", () -> restic(1, "", "no route to host").verify("1/1"));
     assertFails("0.18", () -> restic(0, "no errors were found", "").verify("1/1"));
     assertThrows(Restic.LockedException.class, () -> restic(11, "", "").verify("1/1"));
+  }
+
+  @Test
+  void unreadableSnapshotDoesNotPassForADeletedOne() throws IOException {
+    assertEquals(
+        Map.of(ID.substring(0, 20), false),
+        restic(0, "[]", "Ignoring \"" + ID + "\": failed to load snapshot").list("tag"));
   }
 }

@@ -53,13 +53,21 @@ public final class VolumeChanges {
    * Makes a restored copy the successor of {@code old}, whose own record the caller changes.
    *
    * @param mark {@link VolumeMarks#NONE} if the data is not there yet, so that its tasks must wait
+   * @param lacksEarlierData whether the backup was taken after a loss, which then stays unresolved
    */
   public static List<Change> restored(
-      Snapshot snapshot, Optional<NodeVolume> old, String name, NodeId node, VolumeMark mark) {
+      Snapshot snapshot,
+      Optional<NodeVolume> old,
+      String name,
+      NodeId node,
+      VolumeMark mark,
+      boolean lacksEarlierData) {
     NodeVolume place = copy(snapshot, name, node);
+    NodeVolume heir = successor(snapshot, old.orElse(place), place);
+    NodeVolume unresolved =
+        heir.dataLeftOn().equals(node) ? heir.withLoss(NodeId.NONE, true) : heir;
     NodeVolume next =
-        successor(snapshot, old.orElse(place), place)
-            .resolved()
+        (lacksEarlierData ? unresolved : heir.resolved())
             .withMark(mark)
             .withState(mark.getDataId() == 0 ? State.MISSING : State.CURRENT);
     List<Change> changes = new ArrayList<>(List.of(put(next)));
