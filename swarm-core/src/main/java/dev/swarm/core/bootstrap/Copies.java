@@ -1,9 +1,11 @@
 package dev.swarm.core.bootstrap;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
@@ -63,13 +65,28 @@ public final class Copies {
     if (!(replaced || untouched) || Volumes.hasData(state, node.id())) {
       return Optional.empty();
     }
-    // A removal would end the wait of an at-most-one task's replacement.
+    // A removal would end the waits of --on-disconnect and --reschedule-after.
     return Stream.concat(
             Stream.of(node.status().since().plus(replaced ? Duration.ZERO : FORGET_AFTER)),
             state
                 .tasksOnInOrder(node.id())
                 .filter(Task::occupiesNode)
-                .flatMap(task -> ReplacementPolicy.fencedUntil(task, node).stream()))
+                .flatMap(
+                    task ->
+                        Stream.concat(
+                            ReplacementPolicy.fencedUntil(task, node).stream(),
+                            replaced ? Stream.empty() : awaitedUntil(state, task, node).stream())))
         .max(Comparator.naturalOrder());
+  }
+
+  private static Optional<Instant> awaitedUntil(Snapshot state, Task task, Node node) {
+    return state
+        .services()
+        .find(task.serviceId())
+        .filter(
+            service ->
+                task.isRunnable()
+                    && (task.slot() instanceof Slot.Replica || service.mode().isJob()))
+        .map(service -> VolumeRule.delay(state, service, task).endsAt(node.status().since()));
   }
 }

@@ -5,6 +5,7 @@ import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
@@ -38,6 +39,18 @@ public final class GoneNodeController implements Controller<GoneNodeController.G
 
   @Override
   public void wake(Snapshot now, Delta delta, Consumer<? super GoneKey> wake) {
+    if (now.down().isEmpty()) {
+      return;
+    }
+    if (!delta.services().isEmpty()) {
+      all(now).filter(key -> isCopy(now, key.node())).forEach(wake);
+    }
+    for (Delta.Changed<Task> changed : delta.tasks()) {
+      NodeId node = changed.latest().node();
+      if (now.down().contains(node) && isCopy(now, node)) {
+        wake.accept(new GoneKey(node));
+      }
+    }
     for (Delta.Changed<Node> changed : delta.nodes()) {
       if (changed.latest().isDown()) {
         wake.accept(new GoneKey(changed.latest().id()));
@@ -65,5 +78,9 @@ public final class GoneNodeController implements Controller<GoneNodeController.G
     NodeControl.removal(node, snapshot, now)
         .forEach(change -> plan.add(new Command.Make(change, cause)));
     return plan.build();
+  }
+
+  private static boolean isCopy(Snapshot state, NodeId node) {
+    return state.nodes().find(node).filter(Copies::isCopy).isPresent();
   }
 }

@@ -2,6 +2,7 @@ package dev.swarm.core.orchestrator;
 
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
@@ -12,15 +13,20 @@ import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Keeps an embedded service's slots at 1 to N. If N changes for a sharded service, all its tasks
  * stop before the new ones are created, whose fencing tokens are then above all earlier ones.
  */
 final class EmbeddedSlots {
+  /** No event wakes the service when a stopping task's node goes Down. */
+  private static final Duration FENCE_POLL = Duration.ofSeconds(10);
+
   private EmbeddedSlots() {}
 
   /** Plans the removals, and returns whether the vacant slots may be filled now. */
@@ -43,9 +49,7 @@ final class EmbeddedSlots {
     boolean reshards = stale.stream().anyMatch(Task::isRunnable);
     Cause cause = reshards ? Cause.Plain.ASKED_FOR : new Cause.ScaledDown(wanted);
     for (Slot slot : slots) {
-      boolean surplus =
-          slot instanceof Slot.Replica(int number) && number > wanted && !service.isCanary(slot);
-      if (reshards || surplus) {
+      if (reshards || isSurplus(service, slot, wanted)) {
         ServiceReconciler.retire(snapshot, service, slot, cause, plan);
       }
     }
@@ -53,16 +57,38 @@ final class EmbeddedSlots {
       plan.more();
       return false;
     }
+    // A vacant slot may take over a surplus slot's work, which that slot's own fence does not
+    // cover.
+    boolean vacancy = tasks.runnable().size() < wanted;
+    Stream<Task> renumbered =
+        slots.stream()
+            .filter(slot -> vacancy && isSurplus(service, slot, wanted))
+            .flatMap(slot -> snapshot.tasksIn(service.id(), slot).stream())
+            .filter(task -> ReplacementPolicy.fence(task).isPresent());
     Instant stopped =
-        stale.stream()
-            .filter(task -> task.occupiesNode() && !snapshot.down().contains(task.node()))
-            .map(task -> task.meta().updatedAt().plus(ReplacementPolicy.OLD_TASK_TIMEOUT))
+        Stream.concat(stale.stream(), renumbered)
+            .filter(Task::occupiesNode)
+            .flatMap(
+                task ->
+                    snapshot.nodes().find(task.node()).map(node -> stoppedBy(task, node)).stream())
             .max(Comparator.naturalOrder())
             .orElse(now);
     if (stopped.isAfter(now)) {
-      plan.wakeAt(stopped);
+      plan.wakeAt(stopped.equals(Instant.MAX) ? now.plus(FENCE_POLL) : stopped);
     }
     return !stopped.isAfter(now);
+  }
+
+  private static boolean isSurplus(Service service, Slot slot, int wanted) {
+    return slot instanceof Slot.Replica(int number) && number > wanted && !service.isCanary(slot);
+  }
+
+  private static Instant stoppedBy(Task task, Node node) {
+    return ReplacementPolicy.fencedUntil(task, node)
+        .orElse(
+            node.isDown()
+                ? Instant.MIN
+                : task.meta().updatedAt().plus(ReplacementPolicy.OLD_TASK_TIMEOUT));
   }
 
   private static int shardsOf(Snapshot snapshot, Task task) {

@@ -11,6 +11,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.AutoRebalance;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
@@ -184,5 +185,21 @@ class CopiesTest {
 
     cluster.state(former, Node.State.DISCONNECTED);
     assertEquals(Optional.of(former), replace(peer, a));
+  }
+
+  @Test
+  void workerIsNotForgottenWhileItsTasksWaitForIt() {
+    NodeId away = copy("away");
+    ServiceId service = cluster.running(label(shards("shards"), RescheduleDelay.LABEL, "never"));
+    copy("other");
+    cluster.state(away, Node.State.DOWN);
+    pass(120);
+    assertEquals(2, cluster.snapshot().nodes().size());
+
+    cluster.update(service, label(shards("shards"), RescheduleDelay.LABEL, "3m"));
+    pass(59);
+    assertEquals(2, cluster.snapshot().nodes().size());
+    pass(2);
+    assertFalse(cluster.snapshot().nodes().contains(away));
   }
 }

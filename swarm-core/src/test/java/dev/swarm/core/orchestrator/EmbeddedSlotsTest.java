@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.StringValue;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
@@ -12,6 +13,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.EmbeddedService;
+import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
@@ -139,5 +141,40 @@ class EmbeddedSlotsTest {
     assertEquals(
         old.stream().skip(1).map(Task::id).toList(),
         live().stream().skip(1).map(Task::id).toList());
+  }
+
+  private static ServiceSpec fenced(ServiceSpec spec) {
+    return ServiceSpecFixtures.label(spec, OnDisconnect.LABEL, "stop=5m");
+  }
+
+  @Test
+  void newCountWaitsUntilAnAtMostOneShardHasCertainlyStopped() {
+    ServiceId id = cluster.running(fenced(spec(3, true)));
+    List<Task> old = live();
+    cluster.update(id, fenced(spec(2, true)));
+    cluster.settle();
+    old.subList(0, 2).forEach(task -> cluster.report(task.id(), TaskState.SHUTDOWN));
+    cluster.advanceTime(Duration.ofMinutes(2));
+    assertSlots(0);
+
+    cluster.state(old.getLast().node(), Node.State.DOWN);
+    cluster.advanceTime(Duration.ofMinutes(5));
+    assertSlots(0);
+    cluster.advanceTime(Duration.ofMinutes(1));
+    assertSlots(2);
+  }
+
+  @Test
+  void atMostOneSingletonThatAnOlderReleaseLeftInSlotTwoStopsBeforeSlotOneStarts() {
+    ServiceId id = cluster.running(fenced(spec(2, false)));
+    List<Task> old = live();
+    cluster.apply(new Change.RemoveTask(old.getFirst().id()));
+    cluster.update(id, fenced(spec(1, false)));
+    cluster.settle();
+    assertSlots(0);
+
+    cluster.report(old.getLast().id(), TaskState.SHUTDOWN);
+    cluster.settle();
+    assertSlots(1);
   }
 }
