@@ -70,6 +70,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -235,16 +236,20 @@ public final class SwarmNode implements AutoCloseable {
   public <T extends Message> ReconcileLoop reconcile(
       SwarmObjects<T> objects, Map<String, String> labels, Reconciler<T> reconciler) {
     Arguments.notNull("objects", objects, "labels", labels, "reconciler", reconciler);
+    // A second reading of the role could differ from the reported one, and never be corrected.
+    AtomicBoolean leads = new AtomicBoolean();
     ReconcileLoop loop =
-        ReconcileLoop.start(
-            objects, labels, reconciler, () -> role() == LocalRole.LEADER, Optional.empty());
+        ReconcileLoop.start(objects, labels, reconciler, leads::get, Optional.empty());
     reconcilers.removeIf(ReconcileLoop::isClosed);
     reconcilers.add(loop);
     var unused =
         RoleWatcher.start(
             this::role,
             () -> loop.isClosed() || phase() == NodePhase.CLOSED,
-            role -> loop.checkLeadership(),
+            role -> {
+              leads.set(role == LocalRole.LEADER);
+              loop.checkLeadership();
+            },
             loop::close);
     return loop;
   }

@@ -42,7 +42,8 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
   public MembershipState membershipState() {
     return switch (node.phase()) {
       case OPENED, INACTIVE, CLOSED -> MembershipState.OUTSIDE;
-      case INITIALIZING, JOINING -> MembershipState.JOINING;
+      case INITIALIZING -> MembershipState.INITIALIZING;
+      case JOINING -> MembershipState.JOINING;
       case JOIN_REFUSED -> MembershipState.REFUSED;
       case MEMBER, LOCKED, EXPIRED, FAILED -> MembershipState.INSIDE;
     };

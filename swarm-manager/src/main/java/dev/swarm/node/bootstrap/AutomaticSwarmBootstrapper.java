@@ -133,8 +133,9 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
           node.leave();
         }
       }
+      case INITIALIZING -> {}
       case JOINING -> {
-        if (memory.isCandidate() && joiningSteps > JOINING_STEPS_MAX) {
+        if (isLooking() && memory.isCandidate() && joiningSteps > JOINING_STEPS_MAX) {
           node.leave(); // the managers may have other addresses by now
         }
       }

@@ -11,7 +11,9 @@ import java.util.Optional;
 public interface BootstrapNodeOperations {
   enum MembershipState {
     OUTSIDE,
-    /** An init or join is in progress. */
+    /** The node is creating a swarm, or restoring one. */
+    INITIALIZING,
+    /** A join is in progress. */
     JOINING,
     /** The join was rejected and is not retried. */
     REFUSED,
