@@ -28,6 +28,10 @@ public record SiteCertificate(byte[] pem, String fingerprint, Instant notBefore,
     CertificateChain chain = CertificateChain.parse(chainPem);
     PrivateKey key = PrivateKeys.decode(keyPem);
     X509Certificate leaf = chain.leaf();
+    CertificateChain.requireSupportedCurve(leaf, "the certificate");
+    if (leaf.getSerialNumber().signum() < 0) {
+      throw new CredentialException("the certificate has a negative serial number");
+    }
     if (!PrivateKeys.match(leaf.getPublicKey(), key)) {
       throw new CredentialException("the key does not belong to the first certificate");
     }

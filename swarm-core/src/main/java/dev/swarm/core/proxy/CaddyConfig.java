@@ -33,7 +33,9 @@ final class CaddyConfig {
                 files
                     .addObject()
                     .put("certificate", certificateFile(domain))
-                    .put("key", certificateFile(domain)));
+                    .put("key", certificateFile(domain))
+                    .putArray("tags")
+                    .add(domain));
     ObjectNode servers =
         apps.putObject("http")
             .put("grace_period", GRACE_PERIOD.toSeconds() + "s")
@@ -42,7 +44,14 @@ final class CaddyConfig {
 
     ArrayNode plain = server(servers, "http", ":80");
     ArrayNode secure = server(servers, "https", ":443");
-    servers.withObject("/https").putArray("tls_connection_policies").addObject();
+    ArrayNode policies = servers.withObject("/https").putArray("tls_connection_policies");
+    // Caddy would otherwise choose among all certificates that cover the name.
+    for (String domain : domains.keySet()) {
+      ObjectNode policy = policies.addObject();
+      policy.putObject("match").putArray("sni").add(domain);
+      policy.putObject("certificate_selection").putArray("any_tag").add(domain);
+    }
+    policies.addObject();
     List<String> subnets =
         domains.values().stream()
             .flatMap(List::stream)

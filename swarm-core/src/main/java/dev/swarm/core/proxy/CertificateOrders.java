@@ -33,6 +33,7 @@ public final class CertificateOrders {
   /** Let's Encrypt allows five failed validations an hour, and five certificates a week. */
   private static final int PER_WINDOW_MAX = 4;
 
+  private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration WEEK = Duration.ofDays(7);
   private static final List<Duration> RETRIES =
@@ -55,7 +56,7 @@ public final class CertificateOrders {
     List<String> imports = new ArrayList<>();
     List<String> handshakes = new ArrayList<>();
     Instant next = Instant.MAX;
-    ProxyDeployment proxy = new ProxyDeployment(state);
+    ProxyDeployment proxy = new ProxyDeployment(state, now);
     if (!ProxyCatalog.plan(state).getEnabled() || state.holdsStill()) {
       return new Work(orders, imports, handshakes, next);
     }
@@ -65,7 +66,8 @@ public final class CertificateOrders {
       DomainRecord domain = ProxyCatalog.domain(state, name);
       Instant at = nextOrder(state, domain);
       if (ProxyCatalog.isSupplied(domain)) {
-        if (!origin(state, domain).equals(domain.getOrigin())) {
+        if (!origin(state, domain).equals(domain.getOrigin())
+            || (ProxyCatalog.certificate(state, domain).isEmpty() && domain.getError().isEmpty())) {
           imports.add(name);
         }
       } else if (at.isAfter(now)) {
@@ -73,9 +75,7 @@ public final class CertificateOrders {
       } else if (running) {
         orders.add(name);
       }
-      if (!updating
-          && !domain.getVerified()
-          && ProxyCatalog.certificate(state, domain).isPresent()) {
+      if (!updating && !domain.getVerified() && proxy.includes(name)) {
         handshakes.add(name);
       }
     }
@@ -247,14 +247,17 @@ public final class CertificateOrders {
       throws RejectedException {
     domain.setOrigin(origin(state, domain.build()));
     try {
-      return install(
-          domain,
+      SiteCertificate certificate =
           SiteCertificate.of(
               domain.getName(),
               data(state, domain.getCertificateSecret()),
               data(state, domain.getKeySecret()),
-              context.now()),
-          context);
+              context.now());
+      if (certificate.notBefore().isAfter(context.now().plus(CLOCK_SKEW))) {
+        throw new CredentialException(
+            "the certificate is not valid before " + certificate.notBefore());
+      }
+      return install(domain, certificate, context);
     } catch (CredentialException e) {
       throw new RejectedException(
           Refuse.invalid(

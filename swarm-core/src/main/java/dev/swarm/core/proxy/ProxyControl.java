@@ -90,7 +90,8 @@ public final class ProxyControl {
                                         domain.toBuilder().clearNotAgainBefore().clearFailures())));
                   }
                   changes.addAll(
-                      new ProxyDeployment(ProxyCatalog.after(draft, changes)).changes(context));
+                      new ProxyDeployment(ProxyCatalog.after(draft, changes), context.now())
+                          .changes(context));
                   return changes;
                 }));
   }

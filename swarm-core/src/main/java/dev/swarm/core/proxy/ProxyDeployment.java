@@ -59,10 +59,11 @@ public final class ProxyDeployment {
 
   private final Snapshot state;
   private final ProxyPlan plan;
+  private final ProxyNetworks networks;
   private final Optional<Service> service;
   private final SortedMap<String, List<Backend>> served;
 
-  public ProxyDeployment(Snapshot state) {
+  ProxyDeployment(Snapshot state, Instant now) {
     this.state = state;
     plan = ProxyCatalog.plan(state);
     service = ProxyCatalog.service(state);
@@ -71,6 +72,18 @@ public final class ProxyDeployment {
         .keySet()
         .removeIf(
             name -> ProxyCatalog.certificate(state, ProxyCatalog.domain(state, name)).isEmpty());
+    networks = new ProxyNetworks(state, now.minus(ROLLOUT_MAX));
+    served.values().forEach(backends -> backends.removeIf(one -> obstacle(one).isPresent()));
+    served.values().removeIf(List::isEmpty);
+  }
+
+  /** Returns why the proxy leaves out a backend. */
+  Optional<String> obstacle(Backend backend) {
+    return networks.obstacle(backend.network());
+  }
+
+  boolean includes(String domain) {
+    return served.containsKey(domain);
   }
 
   /** Takes the next step, and records a rejection as the proxy's error. */
@@ -80,7 +93,7 @@ public final class ProxyDeployment {
       List<Change> changes = new ArrayList<>();
       String error = "";
       try {
-        changes.addAll(new ProxyDeployment(draft).changes(context));
+        changes.addAll(new ProxyDeployment(draft, context.now()).changes(context));
       } catch (RejectedException e) {
         error = e.rejection().message();
       }
@@ -232,6 +245,12 @@ public final class ProxyDeployment {
               if (wanted.contains(domain.getName())
                   || CertificateOrders.isWorthKeeping(domain, now)) {
                 used.add(domain.getSecretId());
+                if (!includes(domain.getName())
+                    && (domain.getVerified() || !domain.getHandshakeError().isEmpty())) {
+                  // Its DNS record may have changed by the time it returns.
+                  changes.add(
+                      ProxyCatalog.put(domain.toBuilder().clearVerified().clearHandshakeError()));
+                }
               } else {
                 changes.add(new Change.Remove(StoredKinds.PROXY, domain.getName()));
               }
@@ -299,7 +318,7 @@ public final class ProxyDeployment {
 
   /** Returns the nodes that keep serving old certificates or routes. */
   public static List<NodeId> outdatedNodes(Snapshot state, Instant now) {
-    ProxyDeployment proxy = new ProxyDeployment(state);
+    ProxyDeployment proxy = new ProxyDeployment(state, now);
     return proxy.isOverdue(now) ? proxy.outdated().map(Task::node).distinct().toList() : List.of();
   }
 

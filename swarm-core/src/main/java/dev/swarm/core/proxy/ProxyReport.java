@@ -17,10 +17,9 @@ public final class ProxyReport {
 
   public static ProxyStatus status(Snapshot state, Instant now) {
     ProxyPlan plan = ProxyCatalog.plan(state);
+    ProxyDeployment proxy = new ProxyDeployment(state, now);
     ProxyStatus.Builder status =
-        ProxyStatus.newBuilder()
-            .setError(plan.getError())
-            .setUpdating(new ProxyDeployment(state).isUpdating(now));
+        ProxyStatus.newBuilder().setError(plan.getError()).setUpdating(proxy.isUpdating(now));
     if (plan.getEnabled()) {
       status.setSettings(plan.getSettings());
     }
@@ -40,6 +39,10 @@ public final class ProxyReport {
                               .setPort(backend.route().port()));
               if (plan.getEnabled()) {
                 describe(state, ProxyCatalog.domain(state, name), now, domain);
+                backends.stream()
+                    .flatMap(backend -> proxy.obstacle(backend).stream())
+                    .findFirst()
+                    .ifPresent(why -> domain.setState(DomainStatus.State.FAILED).setError(why));
               }
             });
     return status.build();

@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.health.Diagnoses;
+import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.progress.DomainProgress;
@@ -21,14 +25,27 @@ import dev.swarm.v1.Progress;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.SecretSpec;
 import docker.swarmkit.v1.ServiceSpec;
+import java.math.BigInteger;
+import java.security.KeyPair;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Date;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -250,5 +267,180 @@ class ProxyTest {
       issue(SHOP);
     }
     assertTrue(refusal(() -> cluster.accept(renew)).contains("cannot order another certificate"));
+  }
+
+  private void serve(String stack) {
+    cluster.submit(site(stack, "web", stack + ".example.com"));
+    issue(stack + ".example.com");
+    settle();
+    due().handshakes().forEach(name -> cluster.accept(CertificateOrders.checked(name, "leaf", "")));
+  }
+
+  private void assertRolledOut() {
+    Service proxy = ProxyCatalog.service(cluster.snapshot()).orElseThrow();
+    assertEquals(
+        List.of(true),
+        cluster.liveTasks(proxy.id()).stream()
+            .map(task -> task.state() == TaskState.RUNNING && proxy.template().isCurrent(task))
+            .toList());
+  }
+
+  @Test
+  void networkThatAProxyCannotEncryptFailsOnlyItsDomain() {
+    NetworkSpec.Builder network = NetworkSpec.newBuilder();
+    network.getAnnotationsBuilder().setName("vault");
+    network.getDriverConfigBuilder().setName("overlay").putOptions("encrypted", "");
+    cluster.network(network.build());
+    serve("vault");
+    serve("shop");
+    assertRolledOut();
+    assertEquals(Progresses.done(), progress(SHOP));
+    assertEquals(Progress.State.FAILED, progress("vault.example.com").getState());
+    assertTrue(problems().contains("node a cannot encrypt"), problems());
+
+    cluster.accept(ProxyControl.disable());
+    settle();
+    enable("");
+    assertRolledOut();
+  }
+
+  @Test
+  void fullNetworkIsLeftOnlyWhileItBlocksTheOtherDomains() {
+    NetworkSpec.Builder network = NetworkSpec.newBuilder();
+    network.getAnnotationsBuilder().setName("small");
+    network.getIpamBuilder().addConfigsBuilder().setSubnet("10.99.0.0/29");
+    cluster.network(network.build());
+    serve("small");
+    cluster.submit(ServiceSpecFixtures.replicas(site("small", "web", "small.example.com"), 2));
+    cluster.advanceTime(Duration.ofMinutes(3));
+    settle();
+    assertEquals(Progresses.done(), progress("small.example.com"));
+
+    serve("shop");
+    assertTrue(config().contains("small"), "an address may be released soon");
+    cluster.advanceTime(Duration.ofMinutes(3));
+    settle();
+    assertRolledOut();
+    assertEquals(List.of(SHOP), due().handshakes());
+    assertTrue(problems().contains("network small: it has too few free addresses"), problems());
+
+    cluster.submit(site("small", "web", "small.example.com"));
+    settle();
+    assertRolledOut();
+    assertTrue(config().contains("small"));
+  }
+
+  @Test
+  void domainThatReturnsNeedsANewHandshake() {
+    serve("shop");
+    cluster.submit(site("shop", "web", ""));
+    settle();
+    cluster.submit(site("shop", "web", SHOP));
+    settle();
+    assertEquals(Progress.State.WAITING, progress(SHOP).getState());
+
+    cluster.accept(CertificateOrders.checked(SHOP, "leaf", ""));
+    cluster.accept(ProxyControl.disable());
+    settle();
+    enable("");
+    assertEquals(List.of(SHOP), due().handshakes());
+  }
+
+  @Test
+  void serviceCannotTakeASharedDomainIntoAnotherStack() {
+    cluster.submit(site("shop", "api", SHOP + "/api"));
+    cluster.submit(site("shop", "web", SHOP));
+    ServiceSpec moved =
+        ServiceSpecFixtures.label(site("shop", "api", SHOP + "/api"), StackLabel.KEY, "blog");
+    assertTrue(refusal(() -> cluster.submit(moved)).contains("belongs to service shop_web"));
+  }
+
+  @Test
+  void routesOfAllServicesAreLimited() {
+    for (int i = 0; i < 10; i++) {
+      String prefix = SHOP + "/" + i + "/";
+      cluster.submit(
+          site(
+              "shop",
+              "web" + i,
+              IntStream.range(0, 100)
+                  .mapToObj(path -> prefix + path)
+                  .collect(Collectors.joining(","))));
+    }
+    assertTrue(refusal(() -> cluster.submit(site("shop", "web", SHOP))).contains("1000 routes"));
+  }
+
+  @Test
+  void eachDomainSelectsItsOwnCertificate() {
+    serve("shop");
+    serve("blog");
+    for (String name : List.of(SHOP, "blog.example.com")) {
+      String json = config().replace("\"", "").replace(name, "NAME");
+      assertTrue(json.contains("key:/run/secrets/NAME,tags:[NAME]"), json);
+      assertTrue(
+          json.contains("{match:{sni:[NAME]},certificate_selection:{any_tag:[NAME]}}"), json);
+    }
+  }
+
+  private Decision<ProxyStatus> supply(long serial, Instant start) throws Exception {
+    KeyPair key = PrivateKeys.generate(new SecureRandom());
+    X500Name name = new X500Name("CN=shop");
+    byte[] leaf =
+        new JcaX509v3CertificateBuilder(
+                name,
+                BigInteger.valueOf(serial),
+                Date.from(start),
+                Date.from(start.plus(Duration.ofDays(90))),
+                name,
+                key.getPublic())
+            .addExtension(
+                Extension.subjectAlternativeName,
+                false,
+                new GeneralNames(new GeneralName(GeneralName.dNSName, SHOP)))
+            .build(new JcaContentSignerBuilder("SHA256withECDSA").build(key.getPrivate()))
+            .getEncoded();
+    secret(
+        "chain",
+        ByteString.copyFromUtf8(
+            "-----BEGIN CERTIFICATE-----\n"
+                + Base64.getEncoder().encodeToString(leaf)
+                + "\n-----END CERTIFICATE-----\n"));
+    secret("key", ByteString.copyFrom(PrivateKeys.encode(key.getPrivate())));
+    return ProxyControl.update(
+        UpdateDomainRequest.newBuilder()
+            .setDomain(SHOP)
+            .setCertificateSecret("chain")
+            .setKeySecret("key")
+            .build());
+  }
+
+  private void secret(String name, ByteString data) {
+    cluster.apply(
+        new Change.PutSecret(
+            Secret.of(
+                    SecretSpec.newBuilder()
+                        .setAnnotations(Annotations.newBuilder().setName(name))
+                        .setData(data)
+                        .build())
+                .withId(name)));
+  }
+
+  @Test
+  void certificateThatCaddyOrBrowsersWouldRefuseIsRejected() throws Exception {
+    Decision<ProxyStatus> negative = supply(-1, cluster.now());
+    assertTrue(refusal(() -> cluster.accept(negative)).contains("negative serial number"));
+    Decision<ProxyStatus> early = supply(1, cluster.now().plus(Duration.ofDays(1)));
+    assertTrue(refusal(() -> cluster.accept(early)).contains("not valid before"));
+  }
+
+  @Test
+  void removedCopyOfASuppliedCertificateIsMadeAgain() throws Exception {
+    cluster.accept(supply(1, cluster.now()));
+    cluster.apply(
+        new Change.RemoveSecret(ProxyCatalog.domain(cluster.snapshot(), SHOP).getSecretId()));
+    cluster.submit(site("shop", "web", SHOP));
+    assertEquals(List.of(SHOP), due().imports());
+    cluster.accept(CertificateOrders.imported(SHOP));
+    assertEquals(List.of(), due().imports());
   }
 }

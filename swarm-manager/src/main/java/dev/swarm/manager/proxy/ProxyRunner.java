@@ -173,11 +173,15 @@ public final class ProxyRunner implements CommitListener {
                     Duration.ofSeconds(1),
                     () -> handshake(domain, fingerprint, validated, tries - 1));
               } else {
-                requests.submit(
-                    CertificateOrders.checked(
-                        domain, fingerprint, failure == null ? "" : Reason.of(failure)));
-                events.schedule(
-                    INTERVAL.dividedBy(2), () -> handshakes.remove(domain + fingerprint));
+                requests
+                    .submit(
+                        CertificateOrders.checked(
+                            domain, fingerprint, failure == null ? "" : Reason.of(failure)))
+                    .whenComplete(
+                        (state, unrecorded) ->
+                            events.schedule(
+                                failure == null ? Duration.ZERO : INTERVAL.dividedBy(2),
+                                () -> handshakes.remove(domain + fingerprint)));
               }
             });
   }

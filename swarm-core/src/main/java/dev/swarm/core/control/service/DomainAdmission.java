@@ -26,6 +26,9 @@ public final class DomainAdmission {
   private static final int ROUTES_MAX = 100;
   private static final int DOMAINS_MAX = 500;
 
+  /** Keeps the proxy's config well below the size limit of a message to an agent. */
+  private static final int ALL_ROUTES_MAX = 1000;
+
   private DomainAdmission() {}
 
   static Optional<Rejection> check(SpecChange change) {
@@ -52,7 +55,8 @@ public final class DomainAdmission {
             !wasUnreachable && !isReachable(state, spec),
             "a service with a domain needs an overlay network and the endpoint mode vip: add one"
                 + " with --network")
-        .or(() -> same ? Checks.OK : syntax(entries).or(() -> conflict(change)));
+        .or(() -> same ? Checks.OK : syntax(entries))
+        .or(() -> same && haveOneOwner(old.orElseThrow(), spec) ? Checks.OK : conflict(change));
   }
 
   private static Optional<Rejection> syntax(List<String> entries) {
@@ -106,6 +110,7 @@ public final class DomainAdmission {
     }
     Set<String> domains =
         wanted.stream().map(DomainRoute::domain).collect(Collectors.toCollection(HashSet::new));
+    int routes = wanted.size();
     for (Service other :
         change.state().services().stream()
             .filter(service -> !service.id().equals(change.oldId()))
@@ -113,6 +118,7 @@ public final class DomainAdmission {
             .toList()) {
       for (DomainRoute taken : DomainRoute.of(other.spec())) {
         domains.add(taken.domain());
+        routes++;
         if (!haveOneOwner(spec, other.spec())
             && wanted.stream().anyMatch(route -> route.domain().equals(taken.domain()))) {
           return Optional.of(
@@ -132,6 +138,7 @@ public final class DomainAdmission {
       }
     }
     return Checks.refuseIf(
-        domains.size() > DOMAINS_MAX, "a swarm can have at most " + DOMAINS_MAX + " domains");
+        domains.size() > DOMAINS_MAX || routes > ALL_ROUTES_MAX,
+        "a swarm can have at most %d domains and %d routes".formatted(DOMAINS_MAX, ALL_ROUTES_MAX));
   }
 }
