@@ -12,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,6 +94,7 @@ public final class DockerBackupTools implements BackupTools {
       AtomicLong advanced = new AtomicLong(clock.nanoTime());
       await(
           helper.start(
+              input(script),
               line -> {
                 if (out.test(line)) {
                   advanced.set(clock.nanoTime());
@@ -125,17 +127,29 @@ public final class DockerBackupTools implements BackupTools {
     }
   }
 
-  private static ObjectNode request(Script script, String label) {
+  /**
+   * Returns the shell's standard input. The engine would write the container's variables to disk,
+   * and show them in 'docker inspect'. The braces keep a truncated input from running.
+   */
+  static ByteBuffer input(Script script) throws IOException {
+    StringBuilder text = new StringBuilder("{\n");
+    script
+        .secrets()
+        .forEach(
+            (name, value) ->
+                text.append("export %s='%s'\n".formatted(name, value.replace("'", "'\\''"))));
+    if (text.indexOf("\0") >= 0) {
+      throw new IOException("a credential contains a NUL character");
+    }
+    return StandardCharsets.UTF_8.encode(text + script.text() + "\nexit\n} </dev/null\n");
+  }
+
+  static ObjectNode request(Script script, String label) {
     ObjectNode request =
         EngineApi.JSON.createObjectNode().put("Image", script.image()).put("User", "0");
-    ContainerCreateRequest.strings(request, "Entrypoint", List.of("sh", "-c", script.text(), "sh"));
+    request.put("OpenStdin", true).put("StdinOnce", true).put("AttachStdin", true);
+    ContainerCreateRequest.strings(request, "Entrypoint", List.of("sh", "-s", "--"));
     ContainerCreateRequest.strings(request, "Cmd", script.arguments());
-    ContainerCreateRequest.strings(
-        request,
-        "Env",
-        script.secrets().entrySet().stream()
-            .map(one -> one.getKey() + "=" + one.getValue())
-            .toList());
     request.putObject("Labels").put(LABEL, label);
     request.putObject("Healthcheck").putArray("Test").add("NONE");
     // The files must keep their owners and SELinux labels.
@@ -224,10 +238,8 @@ public final class DockerBackupTools implements BackupTools {
     List<String> arguments =
         Stream.concat(Stream.of(Long.toString(limit.toSeconds())), ids.stream()).toList();
     Bind socket = new Bind(Path.of(api.address().getPath()), "/engine.sock", true);
-    ObjectNode request =
-        request(
-            new Script(image, WATCHDOG, arguments, Map.of(), List.of(socket)),
-            String.join(" ", ids));
+    Script script = new Script(image, WATCHDOG, arguments, Map.of(), List.of(socket));
+    ObjectNode request = request(script, String.join(" ", ids));
     request.withObject("/HostConfig").put("NetworkMode", "none");
     Helper helper = new Helper(image, request, 0);
     try {
@@ -235,6 +247,7 @@ public final class DockerBackupTools implements BackupTools {
       var unused =
           helper
               .start(
+                  input(script),
                   line -> {
                     if (line.matches("HTTP/1\\.. 200 .*")) {
                       ready.complete(null);
@@ -360,14 +373,19 @@ public final class DockerBackupTools implements BackupTools {
     }
 
     /** Completes when the container's output ends. */
-    CompletableFuture<Void> start(Consumer<String> out, Consumer<String> err) {
+    CompletableFuture<Void> start(ByteBuffer input, Consumer<String> out, Consumer<String> err)
+        throws IOException {
       EngineConnection output =
-          api.stream("POST", path + "/attach?stream=1&stdout=1&stderr=1", Map.of("Upgrade", "tcp"));
+          api.stream(
+              "POST",
+              path + "/attach?stream=1&stdin=1&stdout=1&stderr=1",
+              Map.of("Upgrade", "tcp"));
       try {
         api.post(path + "/start");
+        output.write(input);
         return CompletableFuture.runAsync(
             () -> readLines(output, out, line -> err.accept(closed ? "" : line)), threads);
-      } catch (RuntimeException e) {
+      } catch (IOException | RuntimeException e) {
         output.close();
         throw e;
       }

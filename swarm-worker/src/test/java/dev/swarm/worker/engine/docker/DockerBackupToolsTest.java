@@ -1,18 +1,26 @@
 package dev.swarm.worker.engine.docker;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
+import dev.swarm.worker.engine.BackupTools.Script;
 import dev.swarm.worker.engine.docker.FakeDocker.Reply;
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,5 +84,36 @@ class DockerBackupToolsTest {
     answersPause = false;
     assertThrows(ApiException.class, this::pauseAndResume);
     assertTrue(watchdogRuns);
+  }
+
+  @Test
+  void secretsReachTheScriptButNotTheContainersConfiguration() throws Exception {
+    String secret = "hidden 'a' \"b\"\n$HOME \\ é }";
+    Script script =
+        new Script(
+            "restic",
+            "cat; printenv KEY; echo \"$2\"; false",
+            List.of("--json", "a  b"),
+            Map.of("KEY", secret),
+            List.of());
+    JsonNode request = DockerBackupTools.request(script, "");
+    assertFalse(request.toString().contains("hidden"));
+    Process shell =
+        new ProcessBuilder(
+                Stream.of("Entrypoint", "Cmd")
+                    .flatMap(key -> request.path(key).valueStream())
+                    .map(JsonNode::asText)
+                    .toList())
+            .start();
+    try {
+      Channels.newChannel(shell.getOutputStream()).write(DockerBackupTools.input(script));
+      shell.getOutputStream().flush();
+      assertEquals(
+          secret + "\na  b\n",
+          new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+      assertEquals(1, shell.waitFor());
+    } finally {
+      shell.destroy();
+    }
   }
 }
