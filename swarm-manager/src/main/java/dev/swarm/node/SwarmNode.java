@@ -471,7 +471,7 @@ public final class SwarmNode implements AutoCloseable {
     RecoveryKeys keys = RepositoryStateReader.keys(recoveryFile);
     localManager().ifPresent(LocalManagerRunner::awaitFirstLeader);
     if (manager()
-        .filter(running -> SwarmRecovery.isAttemptOf(running.requests().snapshot(), keys))
+        .filter(running -> SwarmRecovery.isAttemptOf(running.requests().snapshot(), keys, at))
         .isPresent()) {
       return status().nodeId();
     }

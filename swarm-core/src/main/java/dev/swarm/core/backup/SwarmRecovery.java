@@ -76,10 +76,13 @@ public final class SwarmRecovery {
         .filter(last -> last.getKind() == Kind.RESTORE_SWARM && last.getPhase() == Phase.DONE);
   }
 
-  /** Whether this state comes from an earlier attempt of the same restore. */
-  public static boolean isAttemptOf(Snapshot state, RecoveryKeys keys) {
+  /** Whether this state comes from an earlier attempt to restore a backup up to {@code at}. */
+  public static boolean isAttemptOf(Snapshot state, RecoveryKeys keys, Instant at) {
     return BackupTargets.swarmId(state).equals(keys.getRepository().getSwarmId())
-        && (isUnfinished(state) || finished(state).isPresent());
+        && (isUnfinished(state) || finished(state).isPresent())
+        && BackupCatalog.latest(state)
+            .filter(backup -> backup.getTakenAt().getSeconds() <= at.getEpochSecond())
+            .isPresent();
   }
 
   private static Optional<BackupOperation> lastAttempt(Snapshot state) {

@@ -22,6 +22,7 @@ import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.ContinueRestoreRequest;
+import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
 import dev.swarm.v1.VolumeMark;
@@ -29,6 +30,7 @@ import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -309,5 +311,16 @@ class RepositoryRestoreTest extends BackupScenario {
     lose(a);
     accept(restore(node));
     assertEquals(7, operation().getWork().getRestores(0).getBackup().getDataId());
+  }
+
+  @Test
+  void requestForAnEarlierBackupIsNoRepetitionOfTheRestore() throws RejectedException {
+    enable();
+    Instant taken = cluster.now();
+    loseAll(ContinueRestoreRequest.newBuilder());
+    RecoveryKeys keys = BackupTargets.parse(recoveryFile);
+    assertTrue(SwarmRecovery.isAttemptOf(cluster.snapshot(), keys, Instant.MAX));
+    assertTrue(SwarmRecovery.isAttemptOf(cluster.snapshot(), keys, taken));
+    assertFalse(SwarmRecovery.isAttemptOf(cluster.snapshot(), keys, taken.minusSeconds(1)));
   }
 }
