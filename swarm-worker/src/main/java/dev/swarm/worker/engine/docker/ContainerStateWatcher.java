@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -34,6 +35,12 @@ final class ContainerStateWatcher implements AutoCloseable {
   private final EngineEventReader events;
   private volatile boolean closed;
 
+  /**
+   * The containers whose wait ended while they ran. Each event replaces the map, so it never has an
+   * inspection that began before the latest event.
+   */
+  private volatile Map<String, InspectedContainer> running = new ConcurrentHashMap<>();
+
   private static final class Waiter {
     private final String containerId;
     private final Predicate<InspectedContainer> reached;
@@ -62,6 +69,7 @@ final class ContainerStateWatcher implements AutoCloseable {
             () -> {
               presence.answered();
               containers.engineReconnected();
+              running = new ConcurrentHashMap<>();
               waiters.forEach(this::checkSoon);
             },
             presence::unanswered,
@@ -121,7 +129,13 @@ final class ContainerStateWatcher implements AutoCloseable {
       String containerId, Predicate<InspectedContainer> reached) {
     Waiter waiter = new Waiter(containerId, reached);
     waiters.add(waiter);
-    checkSoon(waiter);
+    // The wait for an exit follows the wait for the start, and needs no second inspection.
+    InspectedContainer known = running.remove(containerId);
+    if (known == null || reached.test(known)) {
+      checkSoon(waiter);
+    } else {
+      waiter.hasHealth = known.hasHealth();
+    }
     return waiter.future;
   }
 
@@ -130,10 +144,14 @@ final class ContainerStateWatcher implements AutoCloseable {
   }
 
   private void check(Waiter waiter) {
+    Map<String, InspectedContainer> sinceLastEvent = running;
     try {
       InspectedContainer inspectedContainer = containers.inspect(waiter.containerId);
       waiter.hasHealth = inspectedContainer.hasHealth();
       if (waiter.reached.test(inspectedContainer)) {
+        if (inspectedContainer.isRunning()) {
+          sinceLastEvent.put(waiter.containerId, inspectedContainer);
+        }
         waiter.future.complete(interruptions.explain(inspectedContainer));
         waiters.remove(waiter);
       }
@@ -149,6 +167,7 @@ final class ContainerStateWatcher implements AutoCloseable {
   }
 
   private void changed(String containerId) {
+    running = new ConcurrentHashMap<>();
     for (Waiter waiter : waiters) {
       if (waiter.containerId.equals(containerId)) {
         checkSoon(waiter);

@@ -41,6 +41,7 @@ public final class EngineApi implements AutoCloseable {
   private final URI address;
   private final Duration callTimeout;
   private final SocketActivationGuard activation;
+  private final EngineSettings settings = new EngineSettings(() -> get("/info"));
 
   /** Runs calls on separate threads, so that they can be interrupted after a timeout. */
   private final ExecutorService callers = NodeThreads.executor("docker-call");
@@ -62,6 +63,10 @@ public final class EngineApi implements AutoCloseable {
 
   boolean isClosed() {
     return callers.isShutdown();
+  }
+
+  EngineSettings settings() {
+    return settings;
   }
 
   URI address() {

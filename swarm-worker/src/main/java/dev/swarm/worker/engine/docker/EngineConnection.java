@@ -29,7 +29,7 @@ final class EngineConnection implements Closeable {
   private static final long COALESCE_NANOS = 1_000_000;
   private static final int DEFAULT_PORT = 2375;
   private static final int BUFFER_BYTES = 8 << 10;
-  private static final int UPGRADED_BUFFER_BYTES = 32 << 10;
+  private static final int UPGRADED_BUFFER_BYTES = 128 << 10;
 
   private final SocketChannel channel;
   private final InputStream input;

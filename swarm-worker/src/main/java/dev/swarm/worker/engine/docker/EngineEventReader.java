@@ -54,8 +54,13 @@ final class EngineEventReader implements AutoCloseable {
       try (EngineConnection events = api.stream("GET", path, Map.of())) {
         stream = events;
         wait = RECONNECTS.first();
-        opened.run();
-        read(events);
+        api.settings().streamOpened();
+        try {
+          opened.run();
+          read(events);
+        } finally {
+          api.settings().streamEnded();
+        }
       } catch (ApiException | IOException e) {
         if (!closed && wait.equals(RECONNECTS.first())) {
           LOG.warn(

@@ -152,7 +152,7 @@ final class EngineNetworkManager {
   }
 
   private int engineVersion() {
-    return EngineDescriptionMapper.major(api.get("/info").path("ServerVersion").asText());
+    return EngineDescriptionMapper.major(api.settings().version());
   }
 
   /**

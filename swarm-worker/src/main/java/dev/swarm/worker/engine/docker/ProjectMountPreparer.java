@@ -119,8 +119,7 @@ final class ProjectMountPreparer {
   }
 
   private boolean hasSubpaths() {
-    return EngineDescriptionMapper.major(volumes.api().get("/version").path("Version").asText())
-        >= SUBPATHS_SINCE;
+    return EngineDescriptionMapper.major(volumes.api().settings().version()) >= SUBPATHS_SINCE;
   }
 
   /**

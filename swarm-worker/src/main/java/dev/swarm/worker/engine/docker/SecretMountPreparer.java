@@ -45,8 +45,7 @@ record SecretMountPreparer(EngineApi api, SecretFiles secrets, ExternalCommand c
     if (spec.getSecretsCount() == 0 && spec.getConfigsCount() == 0) {
       return new WrittenFiles(List.of(), false);
     }
-    // Not cached: the engine may have been restarted with other settings.
-    JsonNode info = api.get("/info");
+    JsonNode info = api.settings().info();
     List<FileMount> mounts = secrets.write(task, dependencies, rootIds(info));
     return new WrittenFiles(
         mounts, !mounts.isEmpty() && EngineDescriptionMapper.hasSecurityOption(info, "selinux"));

@@ -4,12 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.network.names.DnsDefaults;
+import dev.swarm.worker.network.names.HostsFile;
 import dev.swarm.worker.secret.FileMount;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Task;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 
 /**
@@ -49,42 +50,31 @@ final class TaskContainerClient {
                         ContainerCreateRequest.of(
                             dns.withDefaultOptions(freePorts.assign(limited), places),
                             files,
-                            TaskDnsConfigurer.ingressLast(task, places)))
+                            dns.withHostsFileOptions(task, HostsFile.ANY_CONTAINER, places)))
                     .path("Id")
                     .asText());
-    connect(task, id, places);
+    connect(task, id, places, network -> false);
     return id;
   }
 
-  /**
-   * Connects a container to the networks that it lacks. Older engines accept only one network at
-   * creation. That network is connected again if it needs an option with the container's ID.
-   */
+  /** Connects a container from an interrupted attempt to the networks that it lacks. */
   void connect(Task task, String containerId, List<ContainerNetwork> places) {
-    List<ContainerNetwork> sorted = TaskDnsConfigurer.ingressLast(task, places);
-    Map<String, ObjectNode> options = dns.hostsFileOptions(task, containerId, sorted);
-    if (sorted.size() <= 1 && options.isEmpty()) {
-      return;
-    }
-    InspectedContainer container = inspect(containerId);
-    for (ContainerNetwork place : sorted) {
-      ObjectNode option = options.get(place.network());
-      if (place.isHost() || (option == null && place.equals(sorted.getFirst()))) {
-        continue;
+    connect(task, containerId, places, network -> inspect(containerId).isOn(network));
+  }
+
+  /** Older engines accept only the first network at creation. */
+  private void connect(
+      Task task, String containerId, List<ContainerNetwork> places, Predicate<String> isConnected) {
+    for (ContainerNetwork place :
+        dns.withHostsFileOptions(task, containerId, places).stream().skip(1).toList()) {
+      if (!place.isHost() && !isConnected.test(place.network())) {
+        api.post(
+            "/networks/" + EngineApi.escape(place.network()) + "/connect",
+            EngineApi.JSON
+                .createObjectNode()
+                .put("Container", containerId)
+                .set("EndpointConfig", place.endpoint()));
       }
-      String network = "/networks/" + EngineApi.escape(place.network());
-      ObjectNode body = EngineApi.JSON.createObjectNode().put("Container", containerId);
-      if (container.isOn(place.network())) {
-        if (option == null || !container.isNew()) {
-          continue;
-        }
-        api.post(network + "/disconnect", body);
-      }
-      ObjectNode endpoint = place.endpoint();
-      if (option != null) {
-        endpoint.withObject("/DriverOpts").setAll(option);
-      }
-      api.post(network + "/connect", body.set("EndpointConfig", endpoint));
     }
   }
 

@@ -1,12 +1,11 @@
 package dev.swarm.worker.engine.docker;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.worker.network.Places;
 import dev.swarm.worker.network.names.DnsDefaults;
 import dev.swarm.worker.network.names.HostsFile;
 import docker.swarmkit.v1.Task;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -57,31 +56,28 @@ final class TaskDnsConfigurer {
   }
 
   /**
-   * Returns, by network name, the driver option that has the network plugin correct the container's
-   * hosts file. Networks that need no correction are absent.
+   * Adds the driver options that have the network plugin correct the container's hosts file.
    *
-   * @param networks sorted by {@link #ingressLast}
+   * @param containerId may be {@link HostsFile#ANY_CONTAINER} if only the first network is used
+   * @return the networks, sorted by {@link #ingressLast}
    */
-  Map<String, ObjectNode> hostsFileOptions(
+  List<ContainerNetwork> withHostsFileOptions(
       Task task, String containerId, List<ContainerNetwork> networks) {
-    List<ContainerNetwork> overlays =
-        networks.stream().filter(network -> !network.address().isEmpty()).toList();
-    if (overlays.isEmpty()) {
-      return Map.of();
-    }
-    // Not cached: the engine may have been restarted with another version or data root.
-    JsonNode info = api.get("/info");
-    String path = HostsFile.path(info.path("DockerRootDir").asText(), containerId);
-    Map<String, ObjectNode> options = new HashMap<>();
-    for (ContainerNetwork network : overlays) {
-      ObjectNode option = EngineApi.JSON.createObjectNode();
-      if (isIngress(task, network) && !network.equals(networks.getFirst())) {
-        options.put(network.network(), option.put(HostsFile.OPTION, path));
-      } else if (HostsFile.hasMappedAddresses(info.path("ServerVersion").asText())) {
-        options.put(network.network(), option.put(HostsFile.UNMAP_OPTION, path));
+    List<ContainerNetwork> result = new ArrayList<>();
+    for (ContainerNetwork network : ingressLast(task, networks)) {
+      Map<String, String> options = new HashMap<>(network.driverOptions());
+      if (!network.address().isEmpty()) {
+        String path =
+            HostsFile.path(api.settings().info().path("DockerRootDir").asText(), containerId);
+        if (isIngress(task, network) && !result.isEmpty()) {
+          options.put(HostsFile.OPTION, path);
+        } else if (HostsFile.hasMappedAddresses(api.settings().version())) {
+          options.put(HostsFile.UNMAP_OPTION, path);
+        }
       }
+      result.add(network.withOptions(options));
     }
-    return options;
+    return result;
   }
 
   private static boolean isIngress(Task task, ContainerNetwork network) {

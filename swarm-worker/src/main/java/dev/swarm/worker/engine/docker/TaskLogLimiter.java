@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import docker.swarmkit.v1.Task;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /**
@@ -19,6 +20,9 @@ final class TaskLogLimiter {
   private final EngineApi api;
   private volatile Optional<Boolean> engineHasSettings = Optional.empty();
 
+  /** Of the tasks that start together, only the first creates its container twice. */
+  private final ReentrantLock probing = new ReentrantLock();
+
   TaskLogLimiter(EngineApi api) {
     this.api = api;
   }
@@ -30,19 +34,29 @@ final class TaskLogLimiter {
 
   /** Returns the ID of the task's new container. May call {@code create} twice. */
   String create(Task task, Function<Task, String> create) {
-    Optional<Boolean> known = engineHasSettings;
-    if (task.getLogLimitBytes() <= 0 || task.hasLogDriver() || known.orElse(false)) {
+    if (task.getLogLimitBytes() <= 0 || task.hasLogDriver()) {
       return create.apply(task);
     }
-    if (known.isEmpty()) {
-      String id = create.apply(task);
-      JsonNode log = api.get("/containers/" + id + "/json").at("/HostConfig/LogConfig");
-      boolean own = !log.path("Type").asText().equals(DRIVER) || !log.path("Config").isEmpty();
-      engineHasSettings = Optional.of(own);
-      if (own) {
-        return id;
+    boolean own;
+    probing.lock();
+    try {
+      Optional<Boolean> known = engineHasSettings;
+      own = known.orElse(false);
+      if (known.isEmpty()) {
+        String id = create.apply(task);
+        JsonNode log = api.get("/containers/" + id + "/json").at("/HostConfig/LogConfig");
+        own = !log.path("Type").asText().equals(DRIVER) || !log.path("Config").isEmpty();
+        engineHasSettings = Optional.of(own);
+        if (own) {
+          return id;
+        }
+        api.delete("/containers/" + id + "?v=1");
       }
-      api.delete("/containers/" + id + "?v=1");
+    } finally {
+      probing.unlock();
+    }
+    if (own) {
+      return create.apply(task);
     }
     Task.Builder limited = task.toBuilder();
     limited

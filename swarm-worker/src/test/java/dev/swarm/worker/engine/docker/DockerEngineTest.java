@@ -166,6 +166,49 @@ class DockerEngineTest {
   }
 
   @Test
+  void taskOnAnOverlayNetworkStartsWithFourEngineCalls() {
+    docker.answer =
+        request ->
+            request.is("GET", "/networks")
+                ? Optional.of(Reply.ok("[{\"Name\":\"front\"}]"))
+                : answer(request);
+    Task.Builder task = task().toBuilder();
+    var network =
+        task.addNetworksBuilder().addAddresses("10.0.0.5/24").getNetworkBuilder().setId("net");
+    network.getDriverStateBuilder().setName("overlay");
+    network.getSpecBuilder().getAnnotationsBuilder().setName("front");
+    List<String> wanted =
+        List.of("/networks", "/containers/create", "/containers/c1/start", "/containers/c1/json");
+    List<String> calls = List.of();
+    // The engine's settings are cached only once the event stream is open.
+    for (int number = 0; number < 200 && !calls.equals(wanted); number++) {
+      docker.requests.clear();
+      task.setId("t" + number);
+      done(engine.prepare(task.build(), AssignmentSet.EMPTY));
+      done(engine.start(task.build()));
+      calls = docker.requests.stream().map(request -> request.target().split("\\?")[0]).toList();
+    }
+    assertEquals(wanted, calls);
+  }
+
+  @Test
+  void waitForTheExitReusesTheInspectionOfTheStartUntilTheEngineRestarts() throws IOException {
+    state = "running";
+    try (EngineApi api = new EngineApi(docker.address());
+        ContainerStateWatcher watcher =
+            new ContainerStateWatcher(
+                api, new TaskContainerClient(api), new EngineAvailability(clock), Runnable::run)) {
+      done(watcher.until("c1", InspectedContainer::isRunning));
+      assertFalse(watcher.until("c1", container -> !container.isRunning()).isDone());
+      assertEquals(1, asked("GET", "/containers/c1/json"));
+    }
+    done(engine.start(task()));
+    state = "exited";
+    docker.restart();
+    assertEquals(7, done(engine.await(task())).unit().container().getExitCode());
+  }
+
+  @Test
   void callsSucceedAfterEngineRestart() throws Exception {
     List<CompletionStage<EngineOffer>> atOnce =
         List.of(engine.describe(), engine.describe(), engine.describe());

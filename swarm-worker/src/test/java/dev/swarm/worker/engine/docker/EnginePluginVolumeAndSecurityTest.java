@@ -197,6 +197,7 @@ class EnginePluginVolumeAndSecurityTest {
     replies.put("/info", info.formatted("userns"));
     assertEquals(List.of("101000:200050", "100000:200000"), ownersOfMountedFiles());
     replies.put("/info", info.formatted("seccomp,profile=userns"));
+    docker.restart();
     assertEquals(List.of("1000:50", "0:0"), ownersOfMountedFiles());
   }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
@@ -43,6 +44,7 @@ final class FakeDocker implements AutoCloseable {
 
   final List<Request> requests = new CopyOnWriteArrayList<>();
   private final List<SocketChannel> connections = new CopyOnWriteArrayList<>();
+  private final Semaphore subscriptions = new Semaphore(0);
   private final Path socket;
   private volatile ServerSocketChannel server;
 
@@ -69,6 +71,15 @@ final class FakeDocker implements AutoCloseable {
     for (SocketChannel connection : connections) {
       connection.close();
     }
+  }
+
+  /** Restarts the engine, and waits until the client has subscribed to events again. */
+  void restart() throws IOException {
+    subscriptions.acquireUninterruptibly();
+    stop();
+    begin();
+    subscriptions.acquireUninterruptibly();
+    subscriptions.release();
   }
 
   void begin() throws IOException {
@@ -101,6 +112,7 @@ final class FakeDocker implements AutoCloseable {
         requests.add(request);
         if (hasEvents && request.target().startsWith("/events")) {
           write(connection, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
+          subscriptions.release();
           head(connection); // blocks until the client disconnects
           return;
         }

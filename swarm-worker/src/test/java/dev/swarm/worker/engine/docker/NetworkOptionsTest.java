@@ -119,13 +119,12 @@ class NetworkOptionsTest {
 
   @ParameterizedTest
   @CsvSource({"27.5.1, false", "28.5.2, true", "29.0.4, true", "29.1.0, false"})
-  void firstNetworkIsReconnectedOnlyIfTheEngineWritesMappedAddresses(
-      String engine, boolean mapped) {
+  void hostsFileIsCorrectedOnlyIfTheEngineWritesMappedAddresses(String engine, boolean mapped) {
     version = engine;
     attach("ingress", "overlay");
     create();
 
-    assertEquals(mapped ? 1 : 0, posted("/networks/ingress/disconnect").size());
+    assertEquals(List.of(), posted("/networks/ingress/"));
     JsonNode endpoint = endpoint("ingress");
     assertEquals(mapped, endpoint.path("DriverOpts").has(HostsFile.UNMAP_OPTION));
     assertFalse(endpoint.path("DriverOpts").has(HostsFile.OPTION));
