@@ -16,7 +16,7 @@ final class NetlinkSocket implements AutoCloseable {
   private static final int SOCK_RAW_NONBLOCK_CLOEXEC = 0x3 | 0x800 | 0x80000;
   private static final int NETLINK_ROUTE = 0;
   private static final int NETLINK_NETFILTER = 12;
-  private static final short NFT_MSG_NEWGEN = 10 << 8 | 15;
+  static final short NFT_MSG_NEWGEN = 10 << 8 | 15;
   private static final short NFT_MSG_GETGEN = 10 << 8 | 16;
   private static final short NLM_F_REQUEST = 1;
   private static final short NFTA_GEN_ID = 1;
@@ -25,9 +25,11 @@ final class NetlinkSocket implements AutoCloseable {
   private static final int NFTABLES_GROUP = 1 << 6;
 
   /** The size of struct nlmsghdr and struct nfgenmsg. */
-  private static final int HEADER_BYTES = 20;
+  static final int HEADER_BYTES = 20;
 
   static final int MESSAGE_BYTES_MAX = 256;
+  private static final int DATAGRAM_BYTES_MAX = 8 << 10;
+  private static final int EAGAIN = 11;
 
   private final CLibrary libc = CLibrary.require("open a netlink socket");
   private final int descriptor;
@@ -87,11 +89,21 @@ final class NetlinkSocket implements AutoCloseable {
     return false;
   }
 
-  /** Waits until events arrive or are lost, and discards them. */
-  void awaitEvents() {
+  /**
+   * Waits for events and consumes them. Returns whether one was lost or truncated, or a datagram
+   * matches.
+   */
+  boolean awaitEvents(Predicate<ByteBuffer> matches) {
     var unused = poll(-1);
-    ByteBuffer discarded = allocate(1);
-    while (read(discarded) >= 0) {}
+    ByteBuffer events = allocate(DATAGRAM_BYTES_MAX);
+    boolean found = false;
+    for (int length = read(events); length != -EAGAIN; length = read(events.clear())) {
+      if (length < 0) {
+        return true;
+      }
+      found |= length == DATAGRAM_BYTES_MAX || matches.test(events.limit(length));
+    }
+    return found;
   }
 
   /** Ends another thread's wait for nftables events, by a request that the kernel answers. */

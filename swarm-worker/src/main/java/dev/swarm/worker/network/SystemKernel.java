@@ -132,8 +132,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
 
   @Override
   public Optional<Namespace> hostRulesIfChanged() throws KernelException {
-    OptionalLong generation =
-        programs.runsLocally() ? NetlinkSocket.nftGeneration() : OptionalLong.empty();
+    OptionalLong generation = hostRulesGeneration();
     if (generation.isEmpty() || generation.equals(nftGeneration)) {
       return Optional.empty();
     }
@@ -142,6 +141,13 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     Namespace.Builder host = new Namespace.Builder();
     reader.hostTables(host);
     return Optional.of(host.build());
+  }
+
+  private synchronized OptionalLong hostRulesGeneration() {
+    if (nftEvents.isPresent()) {
+      return OptionalLong.of(nftEvents.get().count());
+    }
+    return programs.runsLocally() ? NetlinkSocket.nftGeneration() : OptionalLong.empty();
   }
 
   /**

@@ -1,10 +1,12 @@
 package dev.swarm.worker.network;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes a real network namespace, which needs root, iproute2 and nftables. */
@@ -65,6 +68,28 @@ ip -n NS link set one master br0; ip -n NS link set lo up
     try (KernelWatch watch = quietWatch()) {
       assertTrue(run(change));
       assertFalse(watch.isQuiet(name));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "raw, PREROUTING, false",
+    "nat, DOCKER, false",
+    "filter, DOCKER, false",
+    "filter, FORWARD, true",
+    "filter, DOCKER-USER, true",
+    "swarm, DOCKER, true"
+  })
+  void onlyTheEnginesOwnRulesAreIgnored(String table, String chain, boolean matters)
+      throws Exception {
+    String nft = "nsenter --net=/run/netns/NS nft ";
+    assertTrue(run(nft + "'add table %1$s; add chain %1$s %2$s'".formatted(table, chain)));
+    try (NetlinkSocket events =
+        NamespaceSockets.in(Path.of("/run/netns", name), NetlinkSocket::subscribeToNftables)) {
+      assertTrue(run(nft + "add rule %s %s ip daddr 10.0.0.1 drop".formatted(table, chain)));
+      assertEquals(matters, events.awaitEvents(NftEvents::matter));
+      assertTrue(run(nft + "'flush table %s; add table firewalld'".formatted(table)));
+      assertTrue(events.awaitEvents(NftEvents::matter), "a later change in the same batch");
     }
   }
 
