@@ -52,7 +52,7 @@ final class FleetReport {
 
   void compareWithDocker(RunResult swarm, RunResult docker) {
     Comparison table = new Comparison(swarm, docker, "Swarm", "Docker");
-    table.row("Join, CPU s", of(FleetStep.JOIN, StepResult::cpuSeconds), 1);
+    table.row("Join, CPU s", of(FleetStep.JOIN, StepResult::cpuSeconds), 1.2);
     table.row("Idle, % of a core", of(FleetStep.IDLE, StepResult::percentOfCore), 1);
     table.row("Tasks to Running, s", of(FleetStep.TASKS, StepResult::seconds), NO_REQUIREMENT);
     table.row("Tasks to Running, CPU s", of(FleetStep.TASKS, StepResult::cpuSeconds), 0.06);

@@ -66,6 +66,8 @@ final class SmallClusterBenchmark {
   private enum Row {
     CREATE("s until 30 containers run, first create", 1.4),
     WARM_CREATE("s until 30 containers run, fourth create", 1.05),
+    MACHINE_CPU("s of the machine's CPU to start 30 containers, first create", 1.2),
+    WARM_MACHINE_CPU("s of the machine's CPU to start 30 containers, fourth create", 1.2),
     ENTRIES("Raft entries to start 30 tasks", 20),
     START_CPU("ms of the daemons' CPU per started container", 80),
     WAKE_UPS("thread wake-ups per second of the busiest idle daemon", 40),
@@ -74,7 +76,8 @@ final class SmallClusterBenchmark {
     UPDATE("s for a rolling update, 6 at a time", 0.7),
     IDLE_CPU("% of a core per idle node", 1.8),
     MEMORY("MB resident per node", 2.4),
-    EXEC("s for 200 MB from exec", 3),
+    EXEC("s for 200 MB from exec, first time", 3),
+    WARM_EXEC("s for 200 MB from exec, second time", 3),
     SCHEDULING("ms to schedule one task", 1),
     NETWORK("ms to set up its network on the node", 1),
     CONTAINER("ms to create its container", 1),
@@ -125,11 +128,15 @@ final class SmallClusterBenchmark {
       cluster.form();
       Map<Row, Double> rows = new EnumMap<>(Row.class);
       cluster.run("network create -d overlay many");
+      double busy = busySeconds();
       rows.put(Row.CREATE, cluster.createSeconds());
+      rows.put(Row.MACHINE_CPU, busySeconds() - busy);
       for (int create = 2; create <= 4; create++) {
         cluster.removeService();
         long before = Cluster.cpuTicks(cluster.daemons());
+        busy = busySeconds();
         rows.put(Row.WARM_CREATE, cluster.createSeconds());
+        rows.put(Row.WARM_MACHINE_CPU, busySeconds() - busy);
         if (swarm) {
           rows.put(Row.START_CPU, (Cluster.cpuTicks(cluster.daemons()) - before) * 10.0 / REPLICAS);
           rows.put(Row.ENTRIES, cluster.entries());
@@ -168,10 +175,18 @@ final class SmallClusterBenchmark {
       rows.put(Row.CONTAINER, second.get(1));
       rows.put(Row.START, second.get(2));
       rows.put(Row.EXEC, cluster.execSeconds("second"));
+      rows.put(Row.WARM_EXEC, cluster.execSeconds("second"));
       rows.put(Row.LOGS, cluster.logSeconds("second"));
       lab.journal().step(rows.toString());
       return rows;
     }
+  }
+
+  /** Returns the whole machine's user, system and interrupt time. */
+  private static double busySeconds() throws IOException {
+    String[] ticks = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1);
+    return IntStream.of(1, 2, 3, 6, 7).mapToLong(field -> Long.parseLong(ticks[field])).sum()
+        / 100.0;
   }
 
   private static double millis(Instant from, Instant to) {

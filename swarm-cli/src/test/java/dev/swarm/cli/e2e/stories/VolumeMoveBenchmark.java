@@ -125,9 +125,9 @@ final class VolumeMoveBenchmark {
     Duration outage = timing.outage();
 
     log.step(
-        "%s: tar | ssh tar %d ms, copy while the task runs %d ms, outage %d ms"
+        "%s: tar | ssh tar and sync %d ms, copy while the task runs %d ms, outage %d ms"
             .formatted(what, copy.toMillis(), live.toMillis(), outage.toMillis()));
-    log.atLeast(what + ": throughput against tar | ssh tar", ratio(copy, live.plus(outage)), 0.5);
+    log.atMost(what + ": time against tar | ssh tar and sync", ratio(live.plus(outage), copy), 1.5);
     log.measurement(what + ": outage with 1% changed", outage, copy.dividedBy(3));
     for (Host node : List.of(source, destination, leader)) {
       long growth = node.daemon().kilobytes("VmHWM") - residentBefore.getOrDefault(node, 0L);
@@ -177,7 +177,7 @@ final class VolumeMoveBenchmark {
     return ExampleDatabase.container(source, volume);
   }
 
-  /** Flushes the disks before and after, so that neither copy pays for earlier writes. */
+  /** Includes the flush of the copy, as a move does, but not that of earlier writes. */
   private Duration copyWithSsh() throws IOException {
     SshHost server = SshHost.start(destination);
     server.knownTo(source);
@@ -188,12 +188,8 @@ final class VolumeMoveBenchmark {
         source,
         "tar -C %s -c . | ssh -i %s %s tar -C %s -x"
             .formatted(data(source), server.key(), server.url(), target));
-    Instant copied = Instant.now();
     run(destination, "sync -f " + target);
-    log.step(
-        "flushing the copy of tar, which only a move includes, took %d ms"
-            .formatted(Duration.between(copied, Instant.now()).toMillis()));
-    return Duration.between(start, copied);
+    return Duration.between(start, Instant.now());
   }
 
   private static Instant awaitState(ApiClient api, RequestTarget target, String... states)
