@@ -75,6 +75,11 @@
       <optional>true</optional> <!-- only for dev.swarm.host.tls -->
     </dependency>
     <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport</artifactId>
+      <optional>true</optional> <!-- only for dev.swarm.host.tls -->
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <optional>true</optional> <!-- only for dev.swarm.compose -->

@@ -104,6 +104,7 @@ import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.TellFeatureLevelRequest;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.LogBrokerGrpc;
+import docker.swarmkit.v1.NodeCAGrpc;
 import docker.swarmkit.v1.NodeSpec;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -451,8 +452,10 @@ public final class Manager implements AutoCloseable {
         // For joining nodes and agents.
         GrpcService.of(new CaService(issuer), MANAGER, OF_NODES)
             .except(CAGrpc.getGetRootCACertificateMethod(), ANYONE)
-            .allowAudited(ADMIN, "GetUnlockKey"),
-        GrpcService.of(new NodeCaService(issuer, new TokenGuesses(clock)), ANYONE, OF_NODES),
+            .allowAudited(ADMIN, "GetUnlockKey")
+            .nonBlocking(List.of(CAGrpc.getGetRootCACertificateMethod())),
+        GrpcService.of(new NodeCaService(issuer, new TokenGuesses(clock)), ANYONE, OF_NODES)
+            .nonBlocking(List.of(NodeCAGrpc.getNodeCertificateStatusMethod())),
         GrpcService.of(new DispatcherService(dispatcher), NODE, OF_NODES).nonBlocking(),
         GrpcService.of(new NodeUpdatesService(dispatcher), NODE, OF_NODES).nonBlocking(),
         GrpcService.of(new AgentRequestsService(dispatcher.requests()), NODE, OF_NODES)

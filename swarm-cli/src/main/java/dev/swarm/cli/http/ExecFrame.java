@@ -56,13 +56,21 @@ public record ExecFrame(Type type, byte[] payload) {
   }
 
   public ByteBuffer encoded() {
-    return encode(type, payload, 0, payload.length);
+    return encode(
+        type, payload, 0, payload.length, ByteBuffer.allocate(encodedSize(payload.length)));
   }
 
-  /** Encodes data as one frame, or as several if it exceeds {@link #PAYLOAD_BYTES_MAX}. */
-  public static ByteBuffer encode(Type type, byte[] data, int offset, int length) {
-    int count = Math.max(1, Math.ceilDiv(length, PAYLOAD_BYTES_MAX));
-    ByteBuffer frames = ByteBuffer.allocate(count * HEADER_BYTES + length);
+  public static int encodedSize(int length) {
+    return Math.max(1, Math.ceilDiv(length, PAYLOAD_BYTES_MAX)) * HEADER_BYTES + length;
+  }
+
+  /**
+   * Overwrites {@code frames} with one frame, or with several if the data exceeds {@link
+   * #PAYLOAD_BYTES_MAX}.
+   */
+  public static ByteBuffer encode(
+      Type type, byte[] data, int offset, int length, ByteBuffer frames) {
+    frames.clear().limit(encodedSize(length));
     for (int done = 0; frames.hasRemaining(); done += PAYLOAD_BYTES_MAX) {
       int size = Math.min(length - done, PAYLOAD_BYTES_MAX);
       frames.putInt(type.ordinal() << 24).putInt(size).put(data, offset + done, size);
@@ -72,6 +80,11 @@ public record ExecFrame(Type type, byte[] payload) {
 
   /** Reads the next frame, or returns empty at the end of {@code in}. */
   public static Optional<ExecFrame> read(InputStream in) throws IOException {
+    return read(in, new byte[0]);
+  }
+
+  /** Like {@link #read(InputStream)}, and reuses {@code spare} for a payload of that length. */
+  public static Optional<ExecFrame> read(InputStream in, byte[] spare) throws IOException {
     byte[] header = in.readNBytes(HEADER_BYTES);
     if (header.length == 0) {
       return Optional.empty();
@@ -84,7 +97,7 @@ public record ExecFrame(Type type, byte[] payload) {
     if (type >= Type.values().length || length < 0 || length > PAYLOAD_BYTES_MAX) {
       throw new IOException("an exec frame has an unknown type or is longer than 32 KiB");
     }
-    byte[] payload = new byte[length];
+    byte[] payload = length == spare.length ? spare : new byte[length];
     if (in.readNBytes(payload, 0, length) < length) {
       throw truncated();
     }

@@ -55,8 +55,8 @@ public record LogFrame(Stream stream, byte[] bytes) {
     if (length > bytesMax || header[0] < 0 || header[0] >= Stream.values().length) {
       throw new IOException("the container log stream is malformed");
     }
-    byte[] bytes = in.readNBytes((int) length);
-    if (bytes.length < length) {
+    byte[] bytes = new byte[(int) length];
+    if (in.readNBytes(bytes, 0, bytes.length) < length) {
       throw new EOFException("the container log stream ends in the middle of a frame");
     }
     Stream stream = Stream.values()[header[0]];

@@ -5,7 +5,7 @@ import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "node";
+  private static final String OTHER_ALIAS = "other";
 
   /** A private key and its certificate chain, leaf first. */
   record Keys(PrivateKey key, List<X509Certificate> chain) {
@@ -25,28 +26,30 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
     }
   }
 
-  private final Function<@Nullable SSLEngine, Keys> serverKeys;
-  private volatile Keys keys;
+  private final Keys keys;
+  private final Keys other;
+  private final Predicate<@Nullable SSLEngine> wantsOther;
 
   NodeKeyManager(NodeIdentity identity) {
     this(Keys.of(identity));
   }
 
   NodeKeyManager(Keys keys) {
-    this(keys, engine -> keys);
+    this(keys, keys, engine -> false);
   }
 
-  /** Creates a key manager for a single connection, whose server keys depend on the handshake. */
-  NodeKeyManager(Keys initial, Function<@Nullable SSLEngine, Keys> serverKeys) {
-    this.keys = initial;
-    this.serverKeys = serverKeys;
+  /** Creates a server's key manager that presents {@code other} to the clients that want it. */
+  NodeKeyManager(Keys keys, Keys other, Predicate<@Nullable SSLEngine> wantsOther) {
+    this.keys = keys;
+    this.other = other;
+    this.wantsOther = wantsOther;
   }
 
   @Override
   public @Nullable String chooseEngineClientAlias(
       String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
     for (String keyType : keyTypes) {
-      if (fits(keyType)) {
+      if (fits(ALIAS, keyType)) {
         return ALIAS;
       }
     }
@@ -56,8 +59,8 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
   @Override
   public @Nullable String chooseEngineServerAlias(
       String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-    keys = serverKeys.apply(engine);
-    return fits(keyType) ? ALIAS : null;
+    String alias = wantsOther.test(engine) ? OTHER_ALIAS : ALIAS;
+    return fits(alias, keyType) ? alias : null;
   }
 
   @Override
@@ -74,27 +77,31 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
 
   @Override
   public String @Nullable [] getClientAliases(String keyType, Principal @Nullable [] issuers) {
-    return fits(keyType) ? new String[] {ALIAS} : null;
+    return fits(ALIAS, keyType) ? new String[] {ALIAS} : null;
   }
 
   @Override
   public String @Nullable [] getServerAliases(String keyType, Principal @Nullable [] issuers) {
-    return fits(keyType) ? new String[] {ALIAS} : null;
+    return fits(ALIAS, keyType) ? new String[] {ALIAS} : null;
   }
 
   @Override
-  public X509Certificate @Nullable [] getCertificateChain(String alias) {
-    return alias.equals(ALIAS) ? keys.chain().toArray(new X509Certificate[0]) : null;
+  public X509Certificate[] getCertificateChain(String alias) {
+    return keysOf(alias).chain().toArray(new X509Certificate[0]);
   }
 
   @Override
-  public @Nullable PrivateKey getPrivateKey(String alias) {
-    return alias.equals(ALIAS) ? keys.key() : null;
+  public PrivateKey getPrivateKey(String alias) {
+    return keysOf(alias).key();
+  }
+
+  private Keys keysOf(String alias) {
+    return alias.equals(OTHER_ALIAS) ? other : keys;
   }
 
   /** Whether the key has this type. TLS 1.2 may add a suffix, as in EC_RSA. */
-  private boolean fits(String keyType) {
-    String algorithm = keys.key().getAlgorithm();
+  private boolean fits(String alias, String keyType) {
+    String algorithm = keysOf(alias).key().getAlgorithm();
     return keyType.equals(algorithm) || keyType.startsWith(algorithm + "_");
   }
 }

@@ -11,6 +11,8 @@ import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the TLS contexts for connections between users and managers. */
@@ -41,21 +43,30 @@ public final class UserTlsContexts {
    */
   public static SSLContext sharedWithNodes(UserServerKeys keys, IdentityHolder node) {
     NodeIdentity identity = node.current();
-    NodeKeyManager.Keys ofNode = NodeKeyManager.Keys.of(identity);
-    return TlsContexts.make(
-        new NodeKeyManager(ofNode, engine -> asksForUsers(engine) ? keys.presented() : ofNode),
-        new PeerTrustManager(identity.root(), PeerIdentity.MANAGER_NAME, node.clock()) {
-          @Override
-          public void checkClientTrusted(
-              X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
-              throws CertificateException {
-            if (asksForUsers(engine)) {
-              keys.checkUser(chain);
-            } else {
-              checkClientTrusted(chain, authType);
-            }
-          }
-        });
+    return TlsContexts.make(sharedKeys(keys, identity), sharedVerifier(keys, identity, node));
+  }
+
+  /** Returns the certificates of {@link #sharedWithNodes}, for any number of connections. */
+  public static X509ExtendedKeyManager sharedKeys(UserServerKeys keys, NodeIdentity identity) {
+    return new NodeKeyManager(
+        NodeKeyManager.Keys.of(identity), keys.presented(), UserTlsContexts::asksForUsers);
+  }
+
+  /** Returns the checks of {@link #sharedWithNodes}, with the node's clock. */
+  public static X509ExtendedTrustManager sharedVerifier(
+      UserServerKeys keys, NodeIdentity identity, IdentityHolder node) {
+    return new PeerTrustManager(identity.root(), PeerIdentity.MANAGER_NAME, node.clock()) {
+      @Override
+      public void checkClientTrusted(
+          X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
+          throws CertificateException {
+        if (asksForUsers(engine)) {
+          keys.checkUser(chain);
+        } else {
+          checkClientTrusted(chain, authType);
+        }
+      }
+    };
   }
 
   /**

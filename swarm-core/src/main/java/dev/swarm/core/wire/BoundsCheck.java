@@ -1,5 +1,6 @@
 package dev.swarm.core.wire;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -10,6 +11,7 @@ import com.google.protobuf.WireFormat;
 import dev.swarm.core.spec.Durations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BoundsCheck {
   private static final int UNKNOWN_BYTES_MAX = 16 << 10;
+  private static final int CHUNK_BYTES_MIN = 16 << 10;
 
   /** Tags below this one fit one byte, which schemas give to their frequent fields. */
   private static final int FREQUENT_TAGS = 128;
@@ -44,11 +47,36 @@ final class BoundsCheck {
 
   /** Returns an error message for the first field that violates a limit; empty if none does. */
   static Optional<String> problem(Bounds bounds, Message message) {
+    if (isValidChunk(bounds, message)) {
+      return Optional.empty();
+    }
     try {
       return new BoundsCheck(bounds, message.toByteArray()).fields(message.getDescriptorForType());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read a protobuf message that was just serialized", e);
     }
+  }
+
+  /** Accepts a large message that has only scalar fields, without copying its data. */
+  private static boolean isValidChunk(Bounds bounds, Message message) {
+    if (message.getSerializedSize() < CHUNK_BYTES_MIN
+        || message.getUnknownFields().getSerializedSize() > 0) {
+      return false;
+    }
+    for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
+      Bounds.Limit limit = bounds.special.get(field.getKey().getFullName());
+      int bytesMax = limit == null ? bounds.textBytesMax : limit.bytesMax();
+      boolean valid =
+          switch (field.getValue()) {
+            case ByteString data -> data.size() <= bytesMax;
+            case String text -> ByteString.copyFromUtf8(text).size() <= bytesMax;
+            case Object other -> other instanceof Number || other instanceof Boolean;
+          };
+      if (!valid) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private Optional<String> fields(Descriptor type) throws IOException {

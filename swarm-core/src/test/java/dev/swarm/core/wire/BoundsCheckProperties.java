@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
 import com.google.protobuf.DescriptorProtos.SourceCodeInfo;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnknownFieldSet;
 import dev.swarm.core.spec.Durations;
@@ -47,6 +49,21 @@ class BoundsCheckProperties {
       throws IOException {
     Message message = message(seed);
     assertEquals(isWithinLimits(message), BOUNDS.problem(message).isEmpty(), message::toString);
+  }
+
+  @Example
+  void largeChunksKeepTheLimitsOfTheirFieldAndOfUnknownFields() {
+    Bounds bounds = new Bounds(100_000, 1, Map.of());
+    BytesValue chunk = BytesValue.of(ByteString.copyFrom(new byte[100_000]));
+    assertTrue(bounds.problem(chunk).isEmpty());
+    assertTrue(bounds.problem(BytesValue.of(ByteString.copyFrom(new byte[100_001]))).isPresent());
+    assertTrue(bounds.problem(StringValue.of("é".repeat(50_001))).isPresent());
+    UnknownFieldSet unknown =
+        UnknownFieldSet.newBuilder()
+            .addField(
+                9, UnknownFieldSet.Field.newBuilder().addLengthDelimited(chunk.getValue()).build())
+            .build();
+    assertTrue(bounds.problem(chunk.toBuilder().setUnknownFields(unknown).build()).isPresent());
   }
 
   @Example

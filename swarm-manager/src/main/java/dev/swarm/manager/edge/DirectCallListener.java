@@ -1,6 +1,7 @@
 package dev.swarm.manager.edge;
 
 import com.google.protobuf.Message;
+import dev.swarm.host.tls.BulkConnections;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.tls.ForwardedCaller;
 import io.grpc.Status;
@@ -13,6 +14,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
 import java.net.URLEncoder;
@@ -60,6 +62,15 @@ final class DirectCallListener extends Http2FrameListenerDecorator {
   /** Puts a listener in front of the gRPC server's. */
   static void install(Http2ConnectionHandler http2, SSLSession session, DirectCalls calls) {
     http2.decoder().frameListener(new DirectCallListener(http2, session, calls));
+  }
+
+  @Override
+  public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
+      throws Http2Exception {
+    super.onSettingsRead(ctx, settings);
+    if (BulkConnections.isAnnounced(settings)) {
+      BulkConnections.tune(ctx.channel());
+    }
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.swarm.manager.edge;
 import dev.swarm.core.pki.UserCertificate;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.wire.Bounds;
+import dev.swarm.host.tls.BulkConnections;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
@@ -150,6 +151,7 @@ public final class Edge {
       int before = accepted.size();
       int read = super.doReadMessages(accepted);
       for (Object connection : accepted.subList(before, accepted.size())) {
+        BulkConnections.allowLargeReads((Channel) connection);
         ((Channel) connection)
             .pipeline()
             .addFirst(

@@ -10,6 +10,9 @@ import java.util.function.Function;
 
 /** Delivers the messages of two-way streams on an event loop. */
 public final class DuplexCalls {
+  /** Each request for messages wakes the connection's thread. */
+  private static final int BATCH = 4;
+
   private DuplexCalls() {}
 
   /** Accepts a stream from an agent in this JVM. The result is thread-safe. */
@@ -77,12 +80,13 @@ public final class DuplexCalls {
   }
 
   /**
-   * Reads one message at a time, and only while the call is writable. Otherwise a peer that sends
-   * acknowledgements without reading could fill the leader's memory. Confined to the event loop.
+   * Reads a few messages at a time, and only while the call is writable. Otherwise a peer that
+   * sends acknowledgements without reading could fill the leader's memory. Confined to the event
+   * loop.
    */
   private static final class GrpcPeer<O> implements StreamPeer<O> {
     private final ServerCallStreamObserver<O> call;
-    private boolean readPending;
+    private int requested = 1;
     private boolean closed;
 
     GrpcPeer(ServerCallStreamObserver<O> call) {
@@ -90,14 +94,14 @@ public final class DuplexCalls {
     }
 
     void readNext() {
-      readPending = true;
+      requested--;
       readIfWritable();
     }
 
     void readIfWritable() {
-      if (readPending && !closed && call.isReady()) {
-        readPending = false;
-        call.request(1);
+      if (requested == 0 && !closed && call.isReady()) {
+        requested = BATCH;
+        call.request(BATCH);
       }
     }
 

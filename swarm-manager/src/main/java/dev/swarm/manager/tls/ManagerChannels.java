@@ -5,6 +5,7 @@ import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.wire.MessageLimits;
 import dev.swarm.host.grpc.GrpcProviders;
+import dev.swarm.host.tls.BulkConnections;
 import dev.swarm.host.tls.NativeClientSslContext;
 import dev.swarm.host.tls.TolerantSslContext;
 import io.grpc.ManagedChannel;
@@ -12,6 +13,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -55,15 +57,17 @@ public final class ManagerChannels {
    * latest certificate. The caller must shut the channel down.
    */
   public ManagedChannel open(HostPort manager) {
-    return open(manager, sslContext);
+    return builder(manager, sslContext).build();
   }
 
   /** Like {@link #open(HostPort)}, with native TLS, which saves CPU time in a bulk transfer. */
   public ManagedChannel openBulk(HostPort manager) {
-    return open(manager, new NativeClientSslContext(identity));
+    return builder(manager, new NativeClientSslContext(identity))
+        .channelFactory(BulkConnections::newSocket, InetSocketAddress.class)
+        .build();
   }
 
-  private ManagedChannel open(HostPort manager, SslContext tls) {
+  private NettyChannelBuilder builder(HostPort manager, SslContext tls) {
     GrpcProviders.registerMissing();
     return NettyChannelBuilder.forAddress(manager.host(), manager.port())
         .sslContext(tls)
@@ -78,7 +82,6 @@ public final class ManagerChannels {
         .disableRetry()
         .maxInboundMessageSize(MessageLimits.ANSWERED_BYTES_MAX)
         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .build();
+        .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 }

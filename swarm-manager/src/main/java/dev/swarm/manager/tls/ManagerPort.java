@@ -33,12 +33,12 @@ public final class ManagerPort {
    * @param jdkRequired whether a new connection must use the JDK; see {@link P521NodeDetector}
    */
   public static SslContext nativeSslContext(IdentityHolder identity, BooleanSupplier jdkRequired) {
-    return new NativeServerSslContext(identity, jdkRequired, sslContext(identity));
+    return new NativeServerSslContext(identity, Optional::empty, jdkRequired, sslContext(identity));
   }
 
   /**
    * Like {@link #nativeSslContext(IdentityHolder, BooleanSupplier)}, and also serves users while
-   * the swarm accepts them. The port then uses the JDK, which can select a certificate by SNI.
+   * the swarm accepts them. SNI selects the certificate.
    */
   public static SslContext nativeSslContext(
       IdentityHolder identity, BooleanSupplier jdkRequired, Authority authority) {
@@ -50,7 +50,8 @@ public final class ManagerPort {
                 .map(UserAuthenticator.Endpoint::keys);
     return new NativeServerSslContext(
         identity,
-        () -> jdkRequired.getAsBoolean() || users.get().isPresent(),
+        users,
+        jdkRequired,
         TolerantSslContext.server(
             () ->
                 users

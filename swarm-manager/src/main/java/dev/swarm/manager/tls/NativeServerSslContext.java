@@ -3,6 +3,8 @@ package dev.swarm.manager.tls;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.TlsContexts;
+import dev.swarm.core.pki.UserServerKeys;
+import dev.swarm.core.pki.UserTlsContexts;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -18,7 +20,9 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.internal.tcnative.SSL;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
@@ -41,12 +45,13 @@ final class NativeServerSslContext extends SslContext {
           ApplicationProtocolNames.HTTP_2);
 
   private final IdentityHolder identity;
+  private final Supplier<Optional<UserServerKeys>> users;
   private final BooleanSupplier jdkRequired;
   private final SslContext jdk;
   private volatile @Nullable Built latest;
 
   /** A native context. The garbage collector frees it after its last connection has closed. */
-  private record Built(NodeIdentity identity, SslContext context) {}
+  private record Built(NodeIdentity identity, Optional<UserServerKeys> users, SslContext context) {}
 
   /** Loads the native library on first use. */
   private static final class Library {
@@ -66,7 +71,12 @@ final class NativeServerSslContext extends SslContext {
     }
   }
 
-  NativeServerSslContext(IdentityHolder identity, BooleanSupplier jdkRequired, SslContext jdk) {
+  NativeServerSslContext(
+      IdentityHolder identity,
+      Supplier<Optional<UserServerKeys>> users,
+      BooleanSupplier jdkRequired,
+      SslContext jdk) {
+    this.users = users;
     this.identity = identity;
     this.jdkRequired = jdkRequired;
     this.jdk = jdk;
@@ -77,7 +87,8 @@ final class NativeServerSslContext extends SslContext {
     if (jdkRequired.getAsBoolean() || !Library.LOADED) {
       return jdk.newEngine(allocator);
     }
-    var engine = (ReferenceCountedOpenSslEngine) currentContext().newEngine(allocator);
+    // A handler's engine decrypts many records in one call.
+    var engine = (ReferenceCountedOpenSslEngine) currentContext().newHandler(allocator).engine();
     // Netty turns TLS 1.3 session tickets on for each engine, whatever the context says.
     SSL.setOptions(engine.sslPointer(), SSL.SSL_OP_NO_TICKET);
     return engine;
@@ -90,18 +101,25 @@ final class NativeServerSslContext extends SslContext {
 
   private SslContext currentContext() {
     NodeIdentity current = identity.current();
+    Optional<UserServerKeys> userKeys = users.get();
     Built built = latest;
-    if (built == null || !built.identity().equals(current)) {
-      built = new Built(current, build(current));
+    if (built == null || !built.identity().equals(current) || !built.users().equals(userKeys)) {
+      built = new Built(current, userKeys, build(current, userKeys));
       latest = built;
     }
     return built.context();
   }
 
-  private SslContext build(NodeIdentity self) {
+  private SslContext build(NodeIdentity self, Optional<UserServerKeys> userKeys) {
+    SslContextBuilder builder =
+        userKeys.isPresent()
+            ? SslContextBuilder.forServer(UserTlsContexts.sharedKeys(userKeys.get(), self))
+                .trustManager(UserTlsContexts.sharedVerifier(userKeys.get(), self, identity))
+            : SslContextBuilder.forServer(self.key(), self.chain())
+                .trustManager(TlsContexts.clientVerifier(self.root(), identity));
     try {
       SslContext context =
-          SslContextBuilder.forServer(self.key(), self.chain())
+          builder
               .sslProvider(SslProvider.OPENSSL)
               // The store stays in memory, and the default type would spend 0.1 s on its password.
               .keyStoreType("JKS")
@@ -109,7 +127,6 @@ final class NativeServerSslContext extends SslContext {
               .ciphers(jdk.cipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
               .applicationProtocolConfig(ALPN)
               .clientAuth(ClientAuth.OPTIONAL)
-              .trustManager(TlsContexts.clientVerifier(self.root(), identity))
               // The callbacks are shorter than a switch to another thread and back.
               .option(OpenSslContextOption.USE_TASKS, false)
               .build();

@@ -48,6 +48,7 @@ public final class ExecSession implements AutoCloseable {
   private final Object sending = new Object();
   private boolean closed; // guarded by sending
   private long consumed; // on the thread that reads the output
+  private byte[] buffer = {}; // on the same thread
   private volatile @Nullable Status end;
   private volatile ExecStarted started = ExecStarted.getDefaultInstance();
 
@@ -63,7 +64,10 @@ public final class ExecSession implements AutoCloseable {
     try {
       session =
           new ExecSession(
-              connection.channel().newCall(ExecGrpc.getRunMethod(), CallOptions.DEFAULT));
+              connection
+                  .channel()
+                  .newCall(
+                      ExecGrpc.getRunMethod(), CallOptions.DEFAULT.withExecutor(Runnable::run)));
       session.call.start(session.new LeaderMessages(), new Metadata());
     } catch (StatusRuntimeException e) {
       throw startFailure(e.getStatus());
@@ -183,7 +187,12 @@ public final class ExecSession implements AutoCloseable {
   }
 
   private void copy(ByteString bytes, OutputStream to) throws IOException {
-    bytes.writeTo(to);
+    // ByteString.writeTo would allocate a copy of each message.
+    if (buffer.length < bytes.size()) {
+      buffer = new byte[bytes.size()];
+    }
+    bytes.copyTo(buffer, 0);
+    to.write(buffer, 0, bytes.size());
     to.flush();
     if (++consumed % ExecProtocol.MESSAGES_PER_ACK == 0) {
       send(ExecProtocol.INPUT_ACK);

@@ -8,16 +8,22 @@ import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.host.tls.BulkConnections;
 import dev.swarm.manager.tls.ForwardedCaller;
 import docker.swarmkit.v1.DispatcherGrpc;
 import docker.swarmkit.v1.HeartbeatRequest;
 import docker.swarmkit.v1.HeartbeatResponse;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.Channel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +92,33 @@ class DirectCallsTest {
   @Test
   void ordinaryCallIsAnsweredDirectly() {
     assertEquals(DIRECT, stub().heartbeat(REQUEST));
+  }
+
+  @Test
+  void onlyABulkConnectionGetsLargeFrames() {
+    assertEquals(16 << 10, frameBytesAllowedOn(new NioSocketChannel()));
+    assertTrue(frameBytesAllowedOn(BulkConnections.newSocket()) > VolumeProtocol.CHUNK_BYTES_MAX);
+  }
+
+  /** Sends more than one flow control window first. */
+  private int frameBytesAllowedOn(Channel socket) {
+    ManagedChannel channel = server.open(socket);
+    try {
+      for (int i = 0; i < 10; i++) {
+        assertEquals(
+            FROM_GRPC,
+            DispatcherGrpc.newBlockingStub(channel).heartbeat(request("x".repeat(1 << 20))));
+      }
+      return socket
+          .pipeline()
+          .get(Http2ConnectionHandler.class)
+          .encoder()
+          .configuration()
+          .frameSizePolicy()
+          .maxFrameSize();
+    } finally {
+      channel.shutdownNow();
+    }
   }
 
   @Test

@@ -2,7 +2,9 @@ package dev.swarm.manager.edge;
 
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
+import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.port.Clock;
+import dev.swarm.host.tls.TolerantSslContext;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.loop.SystemClock;
 import dev.swarm.manager.tls.ManagerChannels;
@@ -13,10 +15,13 @@ import docker.swarmkit.v1.NodeSpec;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,6 +41,7 @@ final class GuardedServer {
   private final EventLoopGroup clientLoops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final Server server;
+  private final SslContext clientTls;
   private final ManagedChannel channel;
 
   GuardedServer(Executor pool, DirectCalls directCalls, List<BindableService> services)
@@ -60,6 +66,7 @@ final class GuardedServer {
     new Edge(new NodeAddresses(), pool, clock, new RemoteLog(), directCalls)
         .guard(builder, Set.of(DispatcherGrpc.getHeartbeatMethod().getFullMethodName()));
     server = builder.build().start();
+    clientTls = TolerantSslContext.client(identity);
     channel =
         new ManagerChannels(identity, clientLoops, Runnable::run)
             .open(new HostPort(loopback.getHostAddress(), server.getPort()));
@@ -67,6 +74,16 @@ final class GuardedServer {
 
   ManagedChannel channel() {
     return channel;
+  }
+
+  /** Opens another channel, over {@code socket}. The caller must shut it down. */
+  ManagedChannel open(Channel socket) {
+    return NettyChannelBuilder.forAddress(server.getListenSockets().getFirst())
+        .sslContext(clientTls)
+        .overrideAuthority(PeerIdentity.MANAGER_NAME)
+        .eventLoopGroup(clientLoops)
+        .channelFactory(() -> socket)
+        .build();
   }
 
   void stop() throws InterruptedException {

@@ -8,6 +8,7 @@ import dev.swarm.core.pki.TlsContexts;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.wire.MessageLimits;
 import dev.swarm.host.grpc.GrpcProviders;
+import dev.swarm.host.tls.BulkConnections;
 import dev.swarm.host.tls.NativeClientSslContext;
 import dev.swarm.host.tls.TolerantSslContext;
 import io.grpc.ManagedChannel;
@@ -22,6 +23,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -71,6 +73,7 @@ public final class DispatcherChannels implements AutoCloseable {
   public ManagedChannel openPooled(HostPort manager, IdentityHolder identity) {
     return mutual(manager, identity)
         .sslContext(new NativeClientSslContext(identity))
+        .channelFactory(BulkConnections::newSocket, InetSocketAddress.class)
         .withOption(ChannelOption.ALLOCATOR, pool)
         .build();
   }

@@ -216,7 +216,7 @@ public final class GrpcAgentLink implements AgentLink {
   /**
    * Uses a channel of its own, so that heartbeats do not queue behind the data. A new connection
    * also gets the native cipher, which may not have been loaded yet when the daemon first
-   * connected.
+   * connected. The receiver runs on the network thread, and must not block.
    */
   private <Q, R> StreamReceiver<Q> bulkStream(
       MethodDescriptor<Q, R> method, StreamReceiver<R> receiver) {
@@ -236,7 +236,8 @@ public final class GrpcAgentLink implements AgentLink {
         };
     return sender(
         ClientCalls.asyncBidiStreamingCall(
-            channel.newCall(method, CallOptions.DEFAULT), observer(closing)));
+            channel.newCall(method, CallOptions.DEFAULT.withExecutor(Runnable::run)),
+            observer(closing)));
   }
 
   private static <T> StreamReceiver<T> sender(StreamObserver<T> call) {

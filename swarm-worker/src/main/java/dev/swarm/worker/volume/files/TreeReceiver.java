@@ -25,7 +25,12 @@ public final class TreeReceiver implements AutoCloseable {
   private final Path scratchDirectory;
   private final TreeWriter writer;
   private final Manifest manifest;
-  private final byte[] block = new byte[Manifest.BLOCK_BYTES];
+
+  /** Adjacent blocks that are not written yet. One large write costs less than four small ones. */
+  private final byte[] run = new byte[Linux.BUFFER_BYTES];
+
+  private long runOffset;
+  private int runBytes;
   private boolean last;
 
   /** Whether the manifest describes the directory. */
@@ -171,6 +176,7 @@ public final class TreeReceiver implements AutoCloseable {
   private void remove() throws IOException {
     require(!manifest.atEnd());
     if (manifest.atBlock()) {
+      writeRun();
       target().erase(manifest.blockOffset(), manifest.blockLength());
       manifest.advance();
     } else {
@@ -204,8 +210,12 @@ public final class TreeReceiver implements AutoCloseable {
   private void receiveBlock(DataInputStream in, boolean overwrite) throws IOException {
     long offset = in.readLong();
     int length = in.readInt();
-    require(length > 0 && length <= block.length);
-    in.readFully(block, 0, length);
+    require(length > 0 && length <= Manifest.BLOCK_BYTES && fileRecord != null);
+    if (offset != runOffset + runBytes || length > run.length - runBytes) {
+      writeRun();
+      runOffset = offset;
+    }
+    in.readFully(run, runBytes, length);
     if (overwrite) {
       require(
           manifest.atBlock()
@@ -213,8 +223,15 @@ public final class TreeReceiver implements AutoCloseable {
               && manifest.blockLength() == length);
       manifest.advance();
     }
-    target().write(offset, block, length);
-    manifest.add(manifest.block(offset, ByteBuffer.wrap(block, 0, length)));
+    manifest.add(manifest.block(offset, ByteBuffer.wrap(run, runBytes, length)));
+    runBytes += length;
+  }
+
+  private void writeRun() throws IOException {
+    if (runBytes > 0) {
+      target().write(runOffset, run, runBytes);
+      runBytes = 0;
+    }
   }
 
   private void beginEntry(byte[] record) throws IOException {
@@ -237,6 +254,7 @@ public final class TreeReceiver implements AutoCloseable {
   }
 
   private void finishFile() throws IOException {
+    writeRun();
     if (target != null) {
       target.finish();
       target.close();

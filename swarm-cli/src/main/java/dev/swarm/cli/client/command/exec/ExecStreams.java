@@ -5,6 +5,7 @@ import dev.swarm.cli.http.ExecFrame;
 import dev.swarm.cli.http.UpgradedConnection;
 import dev.swarm.cli.terminal.Signals;
 import dev.swarm.core.port.Reason;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -17,11 +18,16 @@ final class ExecStreams {
   /** The code with which a shell reports a command that SIGPIPE ended. */
   private static final int BROKEN_PIPE = 141;
 
+  private static final int READ_BYTES = 256 << 10;
+
   private final UpgradedConnection connection;
+  private final InputStream frames;
+  private final byte[] fullPayload = new byte[ExecFrame.PAYLOAD_BYTES_MAX];
   private volatile Optional<IOException> inputFailure = Optional.empty();
 
   ExecStreams(UpgradedConnection connection) {
     this.connection = connection;
+    frames = new BufferedInputStream(connection.input(), READ_BYTES);
   }
 
   /** Sends {@code in} to the command, on another thread. */
@@ -98,7 +104,7 @@ final class ExecStreams {
 
   private ExecFrame next() throws IOException {
     try {
-      return ExecFrame.read(connection.input())
+      return ExecFrame.read(frames, fullPayload)
           .orElseThrow(() -> new IOException("the daemon closed the connection"));
     } catch (IOException e) {
       throw inputFailure.orElse(new IOException("exec was interrupted: " + Reason.of(e), e));

@@ -145,6 +145,7 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
   /** Sends each write immediately, in as many frames as it needs. */
   private final class FrameOutput extends OutputStream {
     private final ExecFrame.Type type;
+    private ByteBuffer frames = BufferUtil.EMPTY_BUFFER;
 
     FrameOutput(ExecFrame.Type type) {
       this.type = type;
@@ -157,7 +158,11 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-      send(ExecFrame.encode(type, bytes, offset, length));
+      int size = ExecFrame.encodedSize(length);
+      if (frames.capacity() < size) {
+        frames = ByteBuffer.allocate(size);
+      }
+      send(ExecFrame.encode(type, bytes, offset, length, frames));
     }
   }
 
