@@ -4,6 +4,7 @@ import static dev.swarm.node.client.Specs.generic;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.swarm.node.client.NotFoundException;
 import dev.swarm.node.client.ServiceBuilder;
 import dev.swarm.node.client.Services;
 import dev.swarm.node.client.Specs;
@@ -82,6 +83,21 @@ class DeclarationTest {
     services.apply(app(1), 1);
     assertEquals(4, replicas());
     assertThrows(IllegalArgumentException.class, () -> services.apply(app(1), 0));
+  }
+
+  @Test
+  void onlyAChangedDeclarationNeedsTheSecretsThatItNames() {
+    cluster.client().secrets().create("key", new byte[] {1});
+    services.apply(app(1).secret("key"), 1);
+    services.update("app", app -> app.spec(spec -> spec.setTask(app(1).build().getTask())));
+    cluster.client().secrets().remove("key");
+    assertEquals(app(1).build(), services.apply(app(1).secret("key"), 1).service().getSpec());
+
+    services.apply(app(2), 2);
+    services.apply(app(1).secret("key"), 1);
+    services.apply(app(1).network("removed"), 1);
+    assertThrows(NotFoundException.class, () -> services.apply(app(3).secret("key"), 3));
+    assertEquals(app(2).build(), services.get("app").getSpec());
   }
 
   @Test

@@ -114,16 +114,28 @@ public final class Services extends SwarmObjects<Service> {
   private Rollout declare(ServiceSpec declared, long version) {
     Declaration declaration =
         Declaration.newBuilder().setDigest(digest(declared)).setVersion(version).build();
-    ServiceSpec wanted = resolveReferences(declared);
-    String name = wanted.getAnnotations().getName();
+    String name = declared.getAnnotations().getName();
+    ServiceSpec wanted = declared;
     try {
+      wanted = resolveReferences(declared);
       return create(
           CreateServiceRequest.newBuilder().setSpec(wanted).setDeclaration(declaration).build());
-    } catch (AlreadyExistsException taken) {
-      if (find(name).isEmpty()) {
-        throw taken;
+    } catch (AlreadyExistsException | NotFoundException | InvalidRequestException refused) {
+      if (find(name)
+          .filter(found -> found.getSpec().getAnnotations().getName().equals(name))
+          .isEmpty()) {
+        throw refused;
+      }
+      // The leader ignores an outdated or repeated declaration, even if it names removed objects.
+      try {
+        return redeclare(name, wanted, declaration);
+      } catch (InvalidRequestException invalid) {
+        throw refused instanceof NotFoundException ? refused : invalid;
       }
     }
+  }
+
+  private Rollout redeclare(String name, ServiceSpec wanted, Declaration declaration) {
     return new Rollout(
         connection,
         updateSpec(

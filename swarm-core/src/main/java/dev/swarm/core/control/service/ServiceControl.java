@@ -102,16 +102,21 @@ public final class ServiceControl {
   private static Decision<UpdateServiceResponse> update(
       UpdateServiceRequest request, boolean valid, Origin origin) {
     return (draft, context) -> {
-      Optional<ServiceSpec> stored =
-          draft.services().find(new ServiceId(request.getServiceId())).map(Service::spec);
+      Optional<Service> found = draft.services().find(new ServiceId(request.getServiceId()));
+      Optional<ServiceSpec> stored = found.map(Service::spec);
       ServiceSpec spec =
           HostAddressValidator.withStoredAddresses(
               stored.map(old -> old.getEndpoint().getPortsList()).orElse(List.of()),
               request.getSpec());
       boolean checked =
           valid && (request.getRollback() == Rollback.PREVIOUS || spec.equals(request.getSpec()));
+      boolean ignored =
+          found.isPresent()
+              && Declarations.keepsSpec(draft, found.get(), spec, request.getDeclaration());
       Optional<Rejection> wrong =
-          checked ? Checks.OK : ServiceSpecValidator.check(request.hasSpec(), spec, stored);
+          checked || ignored
+              ? Checks.OK
+              : ServiceSpecValidator.check(request.hasSpec(), spec, stored);
       return wrong.isPresent()
           ? Verdict.reject(wrong.get())
           : update(request, spec, origin, draft, context);
