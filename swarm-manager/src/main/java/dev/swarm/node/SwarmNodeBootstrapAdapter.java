@@ -1,9 +1,13 @@
 package dev.swarm.node;
 
 import dev.swarm.core.bootstrap.PeerReplacement;
+import dev.swarm.core.control.node.Readmission;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.host.SystemClock;
 import dev.swarm.manager.Manager;
 import dev.swarm.node.bootstrap.BootstrapNodeOperations;
 import dev.swarm.v1.BootstrapMember;
@@ -11,6 +15,7 @@ import dev.swarm.v1.BootstrapSwarm;
 import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
+import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.UnavailableException;
 import dev.swarm.worker.identity.NodeDirectory;
 import dev.swarm.worker.lifecycle.AddressDefaults;
@@ -80,7 +85,7 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
   }
 
   @Override
-  public void leave() {
+  public void clearRejectedJoin() {
     node.leave(true);
   }
 
@@ -108,6 +113,30 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
           && lacks.test(Waits.await(manager.upToDate(), READ_TIMEOUT, "no leader responded"));
     } catch (IOException e) {
       return false;
+    }
+  }
+
+  @Override
+  public String readmissionToken(String nodeId) {
+    Manager leader = node.manager().filter(Manager::leads).orElse(null);
+    try {
+      return leader == null
+          ? ""
+          : Readmission.forExpiredCopy(
+                  leader.requests().snapshot(), new NodeId(nodeId), new SystemClock().now())
+              .map(JoinToken::format)
+              .orElse("");
+    } catch (CredentialException e) {
+      LOG.warn("cannot readmit node {}: {}", nodeId, e.getMessage());
+      return "";
+    }
+  }
+
+  @Override
+  public void readmit(String manager, String token) {
+    if (node.phase() == NodePhase.EXPIRED) {
+      node.rejoin(List.of(manager), token);
+      LOG.info("this node has replaced its expired certificate");
     }
   }
 

@@ -2,24 +2,40 @@ package dev.swarm.node;
 
 import static dev.swarm.node.EmbeddedNodes.await;
 import static dev.swarm.node.client.Specs.generic;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.google.protobuf.ByteString;
+import dev.swarm.core.control.node.Readmission;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
+import dev.swarm.core.pki.CertificateAuthority;
+import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.FileTrees;
 import dev.swarm.node.bootstrap.Bootstrap;
 import dev.swarm.node.client.ObjectWatch;
 import dev.swarm.node.client.Requeue;
 import dev.swarm.node.client.Services;
 import dev.swarm.testing.FreePorts;
+import dev.swarm.worker.api.NodePhase;
+import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.Service;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BootstrappedCopiesTest {
-  private final List<String> peers = Stream.generate(FreePorts::address).limit(3).toList();
+  private List<String> peers = Stream.generate(FreePorts::address).limit(3).toList();
 
   private SwarmNode start(EmbeddedNodes nodes, String name, String bootstrapAddress)
       throws IOException {
@@ -105,6 +121,66 @@ class BootstrappedCopiesTest {
           "it has joined again",
           () -> extra.role() == LocalRole.WORKER && !extra.id().equals(removed));
     }
+  }
+
+  @Test
+  void labelledWorkerWhoseCertificateExpiredRejoinsWithItsId(@TempDir Path directory)
+      throws Exception {
+    peers = peers.subList(0, 1);
+    try (EmbeddedNodes nodes = new EmbeddedNodes(directory)) {
+      SwarmNode manager = start(nodes, "manager", peers.getFirst());
+      SwarmNode worker = start(nodes, "worker", FreePorts.address());
+      await(
+          "the worker is Ready",
+          () -> state(manager).nodes().find(new NodeId(worker.id())).orElseThrow().isReady());
+      NodeId id = new NodeId(worker.id());
+      worker.close();
+      Instant now = Instant.now();
+      assertEquals(Optional.empty(), Readmission.forExpiredCopy(state(manager), id, now));
+      assertEquals(
+          Optional.empty(),
+          Readmission.forExpiredCopy(
+              state(manager), new NodeId(manager.id()), now.plus(Duration.ofDays(365))));
+
+      SecureRandom random = new SecureRandom();
+      var files = new NodeDirectory(nodes.dataDir("worker"), random).identity();
+      NodeIdentity identity = files.load().orElseThrow();
+      var root = state(manager).cluster().orElseThrow().object().getRootCa();
+      byte[] expired =
+          CertificateAuthority.load(root.getCaCert().toByteArray(), root.getCaKey().toByteArray())
+              .reissue(
+                  identity,
+                  now.minus(Duration.ofDays(100)),
+                  now.minus(Duration.ofDays(10)),
+                  random);
+      files.store(NodeIdentity.of(identity.root(), expired, identity.key()));
+      Decision<NodeId> expire =
+          (draft, context) -> {
+            var node = draft.nodes().find(id).orElseThrow();
+            var spec = node.spec().toBuilder();
+            spec.getAnnotationsBuilder().putLabels("zone", "a");
+            var certificate =
+                node.certificate().toBuilder().setCertificate(ByteString.copyFrom(expired));
+            return Verdict.accept(
+                List.of(
+                    new Change.PutNode(
+                        node.withSpec(spec.build()).withCertificate(certificate.build()))),
+                unused -> id);
+          };
+      manager.manager().orElseThrow().requests().submit(expire).toCompletableFuture().get();
+
+      SwarmNode returned = start(nodes, "worker", FreePorts.address());
+      await(
+          "the worker has rejoined",
+          () ->
+              returned.phase() == NodePhase.MEMBER
+                  && state(manager).nodes().find(id).orElseThrow().isReady());
+      assertEquals(id.value(), returned.id());
+    }
+  }
+
+  private static Snapshot state(SwarmNode manager) {
+    return manager.manager().orElseThrow().requests().snapshot();
   }
 
   private static int leader(List<SwarmNode> copies) {

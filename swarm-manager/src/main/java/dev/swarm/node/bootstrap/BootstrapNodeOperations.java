@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** The calls that automatic swarm formation makes on the local node. Methods may block. */
+/**
+ * The calls that automatic swarm formation makes on the local node. Methods may block. With the
+ * default methods, a member does not follow its peers.
+ */
 public interface BootstrapNodeOperations {
   enum MembershipState {
     OUTSIDE,
@@ -42,35 +45,57 @@ public interface BootstrapNodeOperations {
    */
   void promote(String nodeId, int most);
 
+  void clearRejectedJoin();
+
   /** Gives up a join, or a membership that the swarm has ended. */
-  void leave();
+  default void leave() {
+    clearRejectedJoin();
+  }
 
   /** Describes the local node, while it is a member. */
-  Optional<BootstrapMember> self();
+  default Optional<BootstrapMember> self() {
+    return Optional.empty();
+  }
 
   /** Whether the local manager can confirm that its swarm has no such node. */
-  boolean hasRemoved(String nodeId);
+  default boolean hasRemoved(String nodeId) {
+    return false;
+  }
+
+  /** Returns a token if the local manager knows the node as an expired copy; otherwise empty. */
+  default String readmissionToken(String nodeId) {
+    return "";
+  }
+
+  /** Replaces the local node's certificate, if it has expired. */
+  default void readmit(String manager, String token) {}
 
   /** Whether the agent has a session. */
-  boolean isConnected();
+  default boolean isConnected() {
+    return true;
+  }
 
   /** Whether the local manager leads fewer than {@code wanted} voters, or an unreachable one. */
-  boolean lacksManagers(int wanted);
+  default boolean lacksManagers(int wanted) {
+    return false;
+  }
 
-  boolean hasLostAddress();
+  default boolean hasLostAddress() {
+    return false;
+  }
 
   /**
    * Replaces a lost advertise address.
    *
    * @param listed this machine's address according to the peer list, or empty
    */
-  void moveTo(String listed);
+  default void moveTo(String listed) {}
 
   /** Uses the present addresses of the swarm's managers. */
-  void follow(List<BootstrapMember> managers);
+  default void follow(List<BootstrapMember> managers) {}
 
   /** Runs the replacement if the local manager leads. */
-  void replace(PeerReplacement replacement) throws IOException;
+  default void replace(PeerReplacement replacement) throws IOException {}
 
   /**
    * Returns the worker join token and manager addresses; empty unless this node is a ready manager.

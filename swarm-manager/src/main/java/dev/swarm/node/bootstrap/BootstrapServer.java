@@ -133,6 +133,7 @@ final class BootstrapServer implements Closeable {
                     reply.setMember(
                         self.toBuilder()
                             .setCandidate(memory.isCandidate())
+                            .setReadmissionToken(node.readmissionToken(asked.getNodeId()))
                             .setAskerRemoved(node.hasRemoved(asked.getNodeId()))));
       }
       options

@@ -70,6 +70,11 @@ final class PeerFollower {
     if (options.isEmbedded() && members.stream().anyMatch(BootstrapMember::getAskerRemoved)) {
       return false;
     }
+    members.stream()
+        .filter(member -> !member.getReadmissionToken().isEmpty())
+        .findFirst()
+        .ifPresent(
+            leader -> node.readmit(leader.getManagerAddress(), leader.getReadmissionToken()));
     node.follow(
         members.stream()
             .filter(

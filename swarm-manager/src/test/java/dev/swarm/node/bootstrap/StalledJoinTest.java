@@ -4,11 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.node.bootstrap.BootstrapNodeOperations.MembershipState;
 import dev.swarm.testing.FreePorts;
-import java.lang.reflect.Proxy;
+import dev.swarm.v1.BootstrapSwarm;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -30,15 +31,38 @@ class StalledJoinTest {
       memory.settle();
     }
     AtomicBoolean left = new AtomicBoolean();
+    // Has only the methods of release f1376567b, which must stay sufficient.
     var node =
-        (BootstrapNodeOperations)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {BootstrapNodeOperations.class},
-                (proxy, method, arguments) -> {
-                  left.compareAndSet(false, method.getName().equals("leave"));
-                  return state;
-                });
+        new BootstrapNodeOperations() {
+          @Override
+          public MembershipState membershipState() {
+            return state;
+          }
+
+          @Override
+          public void init(String advertise) {}
+
+          @Override
+          public void join(BootstrapSwarm swarm, String advertise) {}
+
+          @Override
+          public Optional<String> worker() {
+            return Optional.empty();
+          }
+
+          @Override
+          public void promote(String nodeId, int most) {}
+
+          @Override
+          public void clearRejectedJoin() {
+            left.set(true);
+          }
+
+          @Override
+          public BootstrapSwarm joinInfo() {
+            return BootstrapSwarm.getDefaultInstance();
+          }
+        };
     CountDownLatch steps = new CountDownLatch(100);
     var bootstrapper =
         AutomaticSwarmBootstrapper.start(

@@ -49,6 +49,11 @@ public final class NodeRuntime implements AutoCloseable {
   private final Optional<OverlayNetworking> networks;
   private Optional<NodeCondition> startFailure = Optional.empty();
 
+  public NodeRuntime(Path dataDir, DockerRuntime docker, List<EngineFactory> factories)
+      throws IOException {
+    this(dataDir, docker, factories, List::of, List.of());
+  }
+
   /** The node reports {@code conditions} as its own problems. */
   public NodeRuntime(
       Path dataDir,

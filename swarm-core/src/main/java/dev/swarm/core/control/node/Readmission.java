@@ -1,5 +1,6 @@
 package dev.swarm.core.control.node;
 
+import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
@@ -59,6 +60,22 @@ public final class Readmission {
     } catch (CredentialException e) {
       return Verdict.reject(Refuse.precondition(e.getMessage()));
     }
+  }
+
+  /**
+   * Returns the token that a holder of the bootstrap secret may have for this node. The secret must
+   * not give a manager's identity, or one that is still usable.
+   */
+  public static Optional<JoinToken> forExpiredCopy(Snapshot now, NodeId id, Instant at)
+      throws CredentialException {
+    Node node = now.nodes().get(id);
+    return node != null
+            && Copies.isCopy(node)
+            && node.role() == NodeRole.WORKER
+            && node.spec().getDesiredRole() == NodeRole.WORKER
+            && !hasValidCertificate(node, at)
+        ? Optional.of(token(now.cluster().orElseThrow(), node, period(at)))
+        : Optional.empty();
   }
 
   private static boolean hasValidCertificate(Node node, Instant at) {
