@@ -217,6 +217,8 @@ public final class ProxyDeployment {
         .addCapabilityDrop("ALL")
         .addCapabilityAdd("CAP_NET_BIND_SERVICE")
         .putSysctls("net.ipv4.ip_forward", "0")
+        // A connection for each POST would otherwise use up the local ports.
+        .putSysctls("net.ipv4.tcp_tw_reuse", "1")
         .setStopGracePeriod(Durations.toWire(CaddyConfig.GRACE_PERIOD.plusSeconds(5)))
         .getHealthcheckBuilder()
         .addAllTest(

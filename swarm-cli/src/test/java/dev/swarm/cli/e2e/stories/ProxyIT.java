@@ -165,7 +165,7 @@ final class ProxyIT {
     lab.journal().step("update, add domains and renew under load");
     Path results = ca.host().log("requests");
     String loop =
-        "while :; do for node; do curl -sS -m 30 --noproxy '*' --cacert %s --connect-to ::$node: -o /dev/null -w '%%{http_code}\\n' %s; done; done"
+        "while :; do for node; do for body in '' -dx=1; do curl $body -sS -m 30 --noproxy '*' --cacert %s --connect-to ::$node: -o /dev/null -w '%%{http_code}\\n' %s; done; done; done"
             .formatted(ca.root(), SITE);
     Process client =
         ca.host()
