@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Reports the credentials that expire soon, and a Raft log that is dated in the future. */
+/**
+ * Reports the credentials that expire soon or have expired, and a Raft log that is dated in the
+ * future.
+ */
 public final class DateHealthRules {
   /** A rotation waits for every node, so it needs time. */
   private static final Duration ROOT_CA_NOTICE = Duration.ofDays(90);
@@ -38,7 +41,7 @@ public final class DateHealthRules {
       return Map.of();
     }
     return state.table(StoredKinds.USERS).stream()
-        .filter(user -> !user.isExpired(now) && isDue(user.issuedAt(), user.until(), now))
+        .filter(user -> isDue(user.issuedAt(), user.until(), now))
         .collect(Collectors.toMap(User::id, User::until));
   }
 
@@ -51,7 +54,8 @@ public final class DateHealthRules {
     String root =
         state.cluster().map(swarm -> swarm.object().getRootCa().getCaCertHash()).orElse("");
     state.table(StoredKinds.INVITATIONS).stream()
-        .filter(token -> token.state(now, root) == Invitation.State.OPEN)
+        // Ignores the expiry, which must not resolve the alert.
+        .filter(token -> token.state(Instant.MIN, root) == Invitation.State.OPEN)
         .sorted(Comparator.comparing(Invitation::id))
         .forEach(
             token ->
@@ -63,13 +67,15 @@ public final class DateHealthRules {
                             problems.add(
                                 ProblemKind.JOIN_TOKEN_EXPIRING,
                                 token.id(),
-                                "join token %s expires in %s"
-                                    .formatted(
-                                        token.id(),
-                                        DurationAndSizeFormatter.time(
-                                            Duration.between(now, until))),
+                                "join token %s %s".formatted(token.id(), expiry(until, now)),
                                 "if machines still join with it, replace it with 'swarm join-token create'; then run 'swarm join-token rm %s'"
                                     .formatted(token.id()))));
+  }
+
+  private static String expiry(Instant until, Instant now) {
+    return now.isBefore(until)
+        ? "expires in " + DurationAndSizeFormatter.time(Duration.between(now, until))
+        : "has expired";
   }
 
   static Optional<Instant> rootCaUntil(Snapshot state) {
@@ -108,10 +114,7 @@ public final class DateHealthRules {
                 problems.add(
                     ProblemKind.USER_EXPIRING,
                     name,
-                    "the credential of user %s expires in %s"
-                        .formatted(
-                            name,
-                            DurationAndSizeFormatter.time(Duration.between(facts.at(), until))),
+                    "the credential of user %s %s".formatted(name, expiry(until, facts.at())),
                     "renew it with 'swarm user renew %1$s', or remove the user with 'swarm user rm %1$s'"
                         .formatted(name)));
   }

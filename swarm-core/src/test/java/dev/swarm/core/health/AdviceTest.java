@@ -98,9 +98,10 @@ class AdviceTest {
     "75, 90, ''",
     "77, 90, JoinTokenExpiring",
     "10, 20, ''",
-    "91, 90, ''"
+    "21, 20, ''",
+    "91, 90, JoinTokenExpiring"
   })
-  void longLivedJoinTokenIsAProblemInItsLastTwoWeeks(int age, int lifetime, String problems) {
+  void longLivedJoinTokenIsAProblemFromItsLastTwoWeeks(int age, int lifetime, String problems) {
     cluster.cluster(8, 5);
     cluster.apply(
         new Change.Put<>(

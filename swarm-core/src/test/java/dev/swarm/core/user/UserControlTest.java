@@ -258,7 +258,7 @@ class UserControlTest {
   }
 
   @Test
-  void healthReportsALongLivedUserInItsLastTwoWeeks() {
+  void healthReportsALongLivedUserFromItsLastTwoWeeks() {
     createCi();
     swarm.accept(
         create(
@@ -272,7 +272,7 @@ class UserControlTest {
     assertEquals(List.of(), expiring(75));
     assertEquals(1, expiring(77).size());
     assertEquals(List.of("the credential of user ci expires in 5 days"), expiring(85));
-    assertEquals(List.of(), expiring(91));
+    assertEquals(List.of("the credential of user ci has expired"), expiring(91));
     enable(false);
     assertEquals(List.of(), expiring(85));
   }
