@@ -19,7 +19,7 @@ public final class ProjectStops {
   private ProjectStops() {}
 
   /** The label alone is not enough, because {@code service scale} leaves it. */
-  private static boolean isStopped(ServiceSpec service) {
+  public static boolean isStopped(ServiceSpec service) {
     return service.getAnnotations().containsLabels(ProjectLabels.STOPPED)
         && (service.hasGlobal()
             ? service.getTask().getPlacement().getConstraintsList().contains(NO_NODE)

@@ -52,6 +52,27 @@ public final class SlotReconciler {
     return new SlotReconciler(snapshot, service, slot, now).reconcile();
   }
 
+  /** Returns a new task for a slot whose task has exited and would not restart by itself. */
+  public static Optional<Command.Create> startAgain(
+      Snapshot snapshot, Service service, Slot slot, Instant now) {
+    NodeId node = slot instanceof Slot.OnNode(NodeId id) ? id : NodeId.NONE;
+    boolean wanted =
+        node.isNone()
+            || new SlotReconciler(snapshot, service.id(), slot, now)
+                .isWantedOn(service.at(slot), node);
+    return wanted
+            && !snapshot.tasksOf(service.id()).runnable().contains(slot)
+            && isFinished(snapshot, service, slot)
+        ? Optional.of(
+            new Command.Create(
+                service.id(),
+                slot,
+                node,
+                ReplacementPolicy.whenVacant(snapshot, service, slot),
+                Cause.Plain.RESTARTED))
+        : Optional.empty();
+  }
+
   private Plan reconcile() {
     List<Task> tasks = snapshot.tasksIn(serviceId, slot);
     if (serviceId.isNone()) {

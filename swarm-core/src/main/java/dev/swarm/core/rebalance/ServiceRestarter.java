@@ -4,7 +4,9 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.orchestrator.SlotReconciler;
 import dev.swarm.core.orchestrator.TaskMoves;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
@@ -36,6 +38,14 @@ public final class ServiceRestarter {
       if (!node.isNone() && !draft.nodes().contains(node)) {
         return Verdict.reject(Refuse.notFound("node", node.value()));
       }
+      Instant until =
+          request.hasCreatedUntil() ? Durations.toJava(request.getCreatedUntil()) : Instant.MAX;
+      if (request.getExited() && !service.mode().isJob()) {
+        return Refuse.unless(
+                MoveRequests.unsupported(draft, "start service " + service.name()),
+                () -> startExited(service, node, until))
+            .decide(draft, context);
+      }
       List<Task> tasks = liveTasks(draft, service, node);
       Optional<Rejection> refused =
           MoveRequests.unsupported(draft, "restart service " + service.name())
@@ -46,11 +56,37 @@ public final class ServiceRestarter {
                               why ->
                                   Refuse.precondition(
                                       "cannot restart service " + service.name() + ": " + why)));
-      Instant until =
-          request.hasCreatedUntil() ? Durations.toJava(request.getCreatedUntil()) : Instant.MAX;
+
       return refused.isPresent()
           ? Verdict.reject(refused.get())
           : mark(draft, tasks, until, context.now());
+    };
+  }
+
+  private static Decision<MovePlan> startExited(Service service, NodeId node, Instant until) {
+    return (draft, context) -> {
+      MovePlan.Builder plan =
+          MovePlan.newBuilder().setStartedAtMillis(context.now().toEpochMilli());
+      List<Change> changes = new ArrayList<>();
+      for (Slot slot : draft.tasksOf(service.id()).resting().keys().stream().sorted().toList()) {
+        Task last = draft.tasksIn(service.id(), slot).getLast();
+        if ((node.isNone() || last.node().equals(node))
+            && !last.meta().createdAt().isAfter(until)) {
+          SlotReconciler.startAgain(draft, service, slot, context.now())
+              .ifPresent(
+                  create -> {
+                    create.materialize(draft, context, changes::add);
+                    plan.addMoves(MoveRequests.describe(draft, last, create.node()));
+                  });
+        }
+      }
+      MovePlan reply = plan.build();
+      return changes.size() > MoveRequests.MOVES_MAX
+          ? Verdict.reject(
+              Refuse.precondition(
+                  "cannot start service %s: more than %d tasks have exited; use 'swarm service update --force'"
+                      .formatted(service.name(), MoveRequests.MOVES_MAX)))
+          : Verdict.accept(changes, unused -> reply);
     };
   }
 

@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.service.ImageDigestResolver;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.UserJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.core.deploy.StackNamespace;
@@ -24,6 +25,7 @@ import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -155,8 +157,8 @@ public final class ComposeProjectCommands {
 
   private static int runDown(CommandContext context, ParsedFlags flags) throws IOException {
     ComposeInvocation compose = new ComposeInvocation(context, flags);
-    ComposeFile file = compose.read(_ -> {});
-    String stack = ComposeInvocation.nameOf(file);
+    Optional<ComposeFile> file = fileForDown(compose);
+    String stack = file.isPresent() ? ComposeInvocation.nameOf(file.get()) : compose.stack();
     RemoteProjectCluster cluster = new RemoteProjectCluster(context, stack, flags, false);
     if (flags.on("volumes") && !isAdmin(context)) {
       throw new IOException(
@@ -164,7 +166,8 @@ public final class ComposeProjectCommands {
     }
     List<Service> services = compose.services(stack, List.of());
     List<ServiceSpec> deployed = services.stream().map(Service::getSpec).toList();
-    Predicate<VolumeCopy> owned = copy -> file.ownsVolume(stack, deployed, copy.getName());
+    Predicate<VolumeCopy> owned =
+        copy -> file.isPresent() && file.get().ownsVolume(stack, deployed, copy.getName());
     Predicate<VolumeCopy> deleted = owned.and(_ -> flags.on("volumes"));
     DataPrompt prompt = DataPrompt.of(context, flags);
     if (flags.on("volumes") && prompt.mayAsk()) {
@@ -201,6 +204,19 @@ public final class ComposeProjectCommands {
       }
     }
     return code;
+  }
+
+  /** With {@code -p}, only {@code --volumes} needs the file, which says what may be deleted. */
+  private static Optional<ComposeFile> fileForDown(ComposeInvocation compose) throws IOException {
+    try {
+      return Optional.of(compose.read(_ -> {}));
+    } catch (IOException | ComposeError e) {
+      ParsedFlags flags = compose.flags();
+      if (!flags.has("project-name") || flags.has("file") || flags.on("volumes")) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   private static String describe(VolumeCopy copy) {

@@ -8,13 +8,17 @@ import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.service.ServiceLogPrinter;
 import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.client.command.task.TaskListPrinter;
+import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.TaskJsonMappings;
+import dev.swarm.cli.json.TaskMoveJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ProjectStops;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.progress.NodeProgress;
 import dev.swarm.core.text.NumberParser;
+import dev.swarm.v1.MovePlan;
+import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
@@ -29,6 +33,9 @@ import java.util.stream.Collectors;
  * Implements the {@code swarm compose} commands that are other commands with short service names.
  */
 public final class ComposeServiceCommands {
+  /** The feature level from which the managers can start only the exited tasks. */
+  private static final int START_EXITED_LEVEL = 9;
+
   private interface Action {
     int run(ComposeInvocation compose, String stack, List<Service> services) throws IOException;
   }
@@ -217,7 +224,14 @@ public final class ComposeServiceCommands {
     }
     List<ServiceWaiter.Watched> changed = new ArrayList<>();
     for (Service service : services) {
-      if (running
+      if (!running
+          && !ProjectStops.isStopped(service.getSpec())
+          && compose.context().featureLevel() >= START_EXITED_LEVEL) {
+        if (startExited(compose, service)) {
+          changed.add(unchanged(service));
+          report(compose, stack, service, "starting");
+        }
+      } else if (running
           || compose.tasks(stack, List.of(service), false).size()
               < Math.max(1, service.getSpec().getReplicated().getReplicas())) {
         changed.add(compose.edit(service, ProjectStops::start));
@@ -225,6 +239,28 @@ public final class ComposeServiceCommands {
       }
     }
     return ServiceWaiter.await(compose.context(), changed, true);
+  }
+
+  /** Waits for the present spec, even if a rollback has restored it. */
+  private static ServiceWaiter.Watched unchanged(Service service) {
+    return new ServiceWaiter.Watched(
+        ComposeInvocation.nameOf(service),
+        ServiceProgressRequest.newBuilder()
+            .setServiceId(service.getId())
+            .setSince(service.getMeta().getVersion().getIndex())
+            .setExpectsRollback(true)
+            .build());
+  }
+
+  /** Returns whether any task had exited. */
+  private static boolean startExited(ComposeInvocation compose, Service service)
+      throws IOException {
+    RequestTarget target =
+        RequestTarget.of("services", service.getId(), "restart").with("exited", "true");
+    return TaskMoveJsonMappings.PLAN
+            .readResponse(MovePlan.class, compose.context().api().post(target, null))
+            .getMovesCount()
+        > 0;
   }
 
   private static void report(

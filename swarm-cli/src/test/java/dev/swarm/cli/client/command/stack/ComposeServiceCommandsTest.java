@@ -1,14 +1,19 @@
 package dev.swarm.cli.client.command.stack;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
+import dev.swarm.cli.node.daemon.InProcessNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ComposeServiceCommandsTest {
   private static final String PROJECT =
@@ -28,6 +33,27 @@ final class ComposeServiceCommandsTest {
     return outcome.out();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"replicas: 2", "mode: global"})
+  void startReplacesOnlyTheExitedTask(String mode) throws IOException {
+    try (StackTestCluster cluster = new StackTestCluster(folder)) {
+      cluster.deploy(
+          "app",
+          "services: {web: {image: a, deploy: {%s, restart_policy: {condition: none}, update_config: {monitor: 10ms}}}}"
+              .formatted(mode),
+          "--resolve-image=never");
+      assertEquals("", compose(cluster, "start"));
+      cluster.exits.release();
+      InProcessNodes.await(
+          "one task has exited", () -> compose(cluster, "ps").lines().count() == 2);
+      Set<String> kept = cluster.runningTasks("app");
+
+      assertEquals("web: starting\n", compose(cluster, "start"));
+      assertEquals(2, cluster.runningTasks("app").size());
+      assertTrue(cluster.runningTasks("app").containsAll(kept));
+    }
+  }
+
   @Test
   void dependenciesStopLastAndStartFirstIfTheFileExists() throws IOException {
     try (StackTestCluster cluster = new StackTestCluster(folder)) {
@@ -42,6 +68,15 @@ final class ComposeServiceCommandsTest {
       }
       Files.delete(file);
       assertEquals("api: stopped\ndb: stopped\nweb: stopped\n", compose(cluster, "stop"));
+
+      assertEquals(
+          1,
+          cluster
+              .run("", "compose", "down", "-v", "-p", "app", "--project-directory=" + folder)
+              .code());
+      assertEquals(3, cluster.get("services").size());
+      var _ = compose(cluster, "down");
+      assertEquals(0, cluster.get("services").size());
     }
   }
 }

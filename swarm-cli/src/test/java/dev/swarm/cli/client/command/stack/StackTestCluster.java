@@ -46,6 +46,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
@@ -59,6 +60,9 @@ final class StackTestCluster implements AutoCloseable {
 
   /** Entries such as "app_web started" and "app_migrate completed", in order. */
   final List<String> events = new CopyOnWriteArrayList<>();
+
+  /** Each permit lets one running task exit. */
+  final Semaphore exits = new Semaphore(0);
 
   /** Receives the name of each gRPC method before the daemon calls it. */
   volatile Consumer<String> beforeCall = _ -> {};
@@ -138,7 +142,7 @@ final class StackTestCluster implements AutoCloseable {
       if (image.startsWith("job")) {
         events.add(service + " completed");
       } else {
-        new CountDownLatch(1).await();
+        exits.acquire();
       }
     }
   }

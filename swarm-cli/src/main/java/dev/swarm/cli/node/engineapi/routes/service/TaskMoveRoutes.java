@@ -34,7 +34,9 @@ public final class TaskMoveRoutes extends LeaderRoutes<TaskMovesBlockingStub> {
 
   public void restart(ApiExchange apiExchange) throws IOException {
     RestartServiceRequest.Builder request =
-        RestartServiceRequest.newBuilder().setServiceId(serviceId(apiExchange));
+        RestartServiceRequest.newBuilder()
+            .setServiceId(serviceId(apiExchange))
+            .setExited(apiExchange.strictFlag("exited"));
     apiExchange.parameter("node").ifPresent(node -> request.setNodeId(swarm.node(node).getId()));
     apiExchange.reply(
         200, TaskMoveJsonMappings.PLAN.write(leader().restartService(request.build())));
