@@ -59,6 +59,21 @@ class ScriptedSimulationTest {
   }
 
   @Test
+  void networksFollowANewClusterThatIsForcedOnALaggingManager() {
+    passes(
+        """
+        cluster --managers=3 --workers=2 --networks
+        swarm service create --name=web --replicas=2 --network=front web:0 serve
+        idle
+        fault raft-partition --for=30s manager-2
+        sleep 10s
+        swarm service update --replicas=9 web &
+        sleep 15s
+        swarm init --force-new-cluster manager-2
+        """);
+  }
+
+  @Test
   void caRotationCompletesIfManagersDieWhileNodesRenew() {
     passes(
         """

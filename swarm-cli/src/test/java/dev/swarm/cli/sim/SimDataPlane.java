@@ -4,6 +4,7 @@ import dev.swarm.core.network.NetworkView;
 import dev.swarm.worker.network.DataPlane;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +18,7 @@ final class SimDataPlane implements DataPlane {
   private final SimWorkerHost host;
   private final SimRandom simRandom;
   private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
+  private final Collection<Long> rewinds = new ArrayList<>();
   private NetworkView wanted = NetworkView.EMPTY;
   private NetworkView applied = NetworkView.EMPTY;
   private int generation;
@@ -40,7 +42,7 @@ final class SimDataPlane implements DataPlane {
   @Override
   public CompletionStage<Void> want(NetworkView view) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    if (view.index() < wanted.index() && !simulation.history().wasRewound()) {
+    if (view.index() < wanted.index() && !useRewind(view.index())) {
       simulation.reportViolation(
           "the networks of %s went back from index %d to %d"
               .formatted(host, wanted.index(), view.index()));
@@ -49,6 +51,19 @@ final class SimDataPlane implements DataPlane {
     waiting.add(done);
     apply();
     return done;
+  }
+
+  /** A forced new cluster continues from its survivor's index, so the view may go back once. */
+  void allowRewindTo(long index) {
+    rewinds.add(index);
+  }
+
+  private boolean useRewind(long index) {
+    return rewinds.stream()
+        .filter(floor -> floor <= index)
+        .max(Long::compare)
+        .map(rewinds::remove)
+        .orElse(false);
   }
 
   private void apply() {

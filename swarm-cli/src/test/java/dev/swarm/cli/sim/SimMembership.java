@@ -180,6 +180,7 @@ final class SimMembership {
             .orElseThrow(() -> SimClient.refusal("this manager cannot continue the swarm"));
     if (own.index() < state().index()) {
       simulation.history().forgotChanges(command);
+      simulation.hosts().forEach(host -> host.dataPlane().allowRewindTo(own.index()));
     }
     continueFrom(own);
   }

@@ -238,11 +238,6 @@ public final class RunHistory {
     return restores.stream();
   }
 
-  /** Whether a forced new cluster has continued from an older state. */
-  public boolean wasRewound() {
-    return !forgetful.isEmpty();
-  }
-
   public void backupStoreFailed() {
     backupStoreFailed = true;
   }
