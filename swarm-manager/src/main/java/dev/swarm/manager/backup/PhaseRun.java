@@ -204,12 +204,9 @@ final class PhaseRun {
                                 : CompletableFuture.completedStage(saved)));
   }
 
-  /** A live volume's node need not have room for a second copy. */
   private CompletionStage<?> tryVolumes() {
     return jobs.each(
-        operation.getWork().getSavedList().stream()
-            .filter(volume -> volume.getMode() == VolumeBackup.Mode.PAUSE)
-            .toList(),
+        operation.getWork().getSavedList().stream().filter(VolumeBackup::hasSnapshot).toList(),
         VolumeBackup::getNodeId,
         volume ->
             jobs.run(

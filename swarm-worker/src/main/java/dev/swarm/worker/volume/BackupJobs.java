@@ -203,8 +203,10 @@ final class BackupJobs {
     private void restore(Restic restic, BackupJobStatus.Builder result)
         throws IOException, InterruptedException {
       try (VolumeRestorer restorer = new VolumeRestorer(volumes, restic)) {
-        restorer.download(request.getRestoresList());
-        if (request.getKind() == BackupJob.Kind.RESTORE_VOLUMES) {
+        if (request.getKind() == BackupJob.Kind.TRY_VOLUMES) {
+          restorer.test(request.getRestoresList());
+        } else {
+          restorer.download(request.getRestoresList());
           awaitInstall();
           try {
             result.addAllKept(restorer.install(request.getRestoresList()));

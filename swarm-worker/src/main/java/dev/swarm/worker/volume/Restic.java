@@ -291,6 +291,13 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     requireEqual("restored", snapshot, TreeCount.of(directory));
   }
 
+  /** Downloads and decrypts a volume's files without storing them. */
+  void readBack(ResticSnapshot snapshot) throws IOException {
+    List<String> command =
+        List.of("dump", snapshot.getId(), "/data", "--target", "/dev/null", "--no-lock");
+    var unused = new Run(UPKEEP_LIMIT, List.of(), command).result();
+  }
+
   private void restore(String id, Path directory, List<String> options) throws IOException {
     List<String> command =
         new ArrayList<>(List.of("restore", id, "--target", ".", "--sparse", "--no-lock"));

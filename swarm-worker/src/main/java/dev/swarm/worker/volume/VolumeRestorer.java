@@ -1,8 +1,10 @@
 package dev.swarm.worker.volume;
 
+import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeProperties;
 import dev.swarm.v1.VolumeRestore;
 import dev.swarm.worker.engine.VolumeStore.Volume;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Downloads volumes' snapshots to staging, and installs them. Used once; blocks. */
 final class VolumeRestorer implements AutoCloseable {
@@ -26,6 +29,19 @@ final class VolumeRestorer implements AutoCloseable {
   VolumeRestorer(NodeVolumes volumes, Restic restic) {
     this.volumes = volumes;
     this.restic = restic;
+  }
+
+  /** Does a trial restore. A live volume's node need not have room for a second copy. */
+  void test(List<VolumeRestore> restores) throws IOException {
+    for (VolumeRestore restore : restores) {
+      if (restore.getBackup().getMode() == VolumeBackup.Mode.LIVE) {
+        restic.reach();
+        restic.progress().accept("reading back " + restore.getName());
+        restic.readBack(restore.getBackup().getSnapshot());
+      } else {
+        download(List.of(restore));
+      }
+    }
   }
 
   /** Skips the volumes that an earlier attempt has installed. */
@@ -65,6 +81,22 @@ final class VolumeRestorer implements AutoCloseable {
     for (VolumeRestore restore : staged.keySet()) {
       volumes.requireUnused(restore.getName(), unused -> true);
     }
+    try {
+      swap();
+    } catch (IOException | RuntimeException e) {
+      List<String> kept = replaced(restores).map(VolumeRestore::getKeepAs).toList();
+      if (kept.isEmpty()) {
+        throw e;
+      }
+      throw new IOException(
+          "%s; the restore is incomplete, so repeat it; replaced data is in %s"
+              .formatted(Reason.of(e), String.join(", ", kept)),
+          e);
+    }
+    return replaced(restores).map(VolumeRestore::getName).toList();
+  }
+
+  private void swap() throws IOException {
     for (Map.Entry<VolumeRestore, NodeVolumes.Staging> entry : staged.entrySet()) {
       NodeVolumes.Staging staging = entry.getValue();
       VolumeProperties properties;
@@ -84,10 +116,11 @@ final class VolumeRestorer implements AutoCloseable {
         release.run();
       }
     }
+  }
+
+  private Stream<VolumeRestore> replaced(List<VolumeRestore> restores) {
     return restores.stream()
-        .filter(restore -> restore.hasBackup() && volumes.find(restore.getKeepAs()).isPresent())
-        .map(VolumeRestore::getName)
-        .toList();
+        .filter(restore -> restore.hasBackup() && volumes.find(restore.getKeepAs()).isPresent());
   }
 
   @Override
