@@ -77,7 +77,7 @@ record NodeSuccession(Snapshot state, List<Node> lost, List<Node> ready) {
           .ifPresent(next -> successors.put(old, next));
     }
     Comparator<Node> fittest =
-        Comparator.comparing((Node node) -> !VolumeGroup.runsDaemon(node) || node.lacksItsEngine())
+        Comparator.comparing((Node node) -> !VolumeGroup.canRestore(node))
             .thenComparing(node -> !node.isActive())
             .thenComparingInt(
                 node ->

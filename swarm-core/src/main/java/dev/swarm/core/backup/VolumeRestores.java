@@ -4,6 +4,7 @@ import dev.swarm.core.Sha256;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeQueries;
 import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -87,16 +88,28 @@ public final class VolumeRestores {
         request.getNode().isEmpty()
             ? isLost(state, home)
                     || (source.isEmpty()
-                        && state.nodes().find(home).filter(Node::isActive).isEmpty())
+                        && state
+                            .nodes()
+                            .find(home)
+                            .filter(Node::isActive)
+                            .filter(VolumeGroup::canRestore)
+                            .isEmpty())
                 ? group.refuge(context.now())
                 : Optional.of(home)
             : Optional.of(NodeQueries.resolve(state, request.getNode()));
     refuse(
         name,
         chosen.isEmpty()
-            ? Optional.of("no node is available")
+            ? Optional.of("no node is available that is active and runs a current Swarm daemon")
             : VolumeGroup.nodeObstacle(state, chosen.get()));
     Node node = state.nodes().find(chosen.orElseThrow()).orElseThrow();
+    if (node.description().getFeatureLevel() < FeatureLevel.BACKUPS) {
+      refuse(
+          name,
+          Optional.of(
+              "node %s runs an older daemon; upgrade it, or choose another node"
+                  .formatted(node.name())));
+    }
     List<VolumeRestore> restores = new ArrayList<>();
     if (renames) {
       refuse(

@@ -4,6 +4,7 @@ import dev.swarm.core.allocator.AddressBook;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -242,12 +243,18 @@ public final class VolumeGroup {
         .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN));
   }
 
+  public static boolean canRestore(Node node) {
+    return runsDaemon(node)
+        && node.description().getFeatureLevel() >= FeatureLevel.BACKUPS
+        && !node.lacksItsEngine();
+  }
+
   /** Returns another node for the volumes: one that can run their tasks, or else any active one. */
   public Optional<NodeId> refuge(Instant now) {
     List<Node> usable =
         candidates(now).stream()
             .flatMap(id -> snapshot.nodes().find(id).stream())
-            .filter(node -> node.isActive() && node.isReady() && runsDaemon(node))
+            .filter(node -> node.isActive() && node.isReady() && canRestore(node))
             .toList();
     return Stream.concat(usable.stream().filter(node -> misfit(node).isEmpty()), usable.stream())
         .map(Node::id)

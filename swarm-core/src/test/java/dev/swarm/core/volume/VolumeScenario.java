@@ -6,6 +6,8 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
@@ -17,6 +19,7 @@ import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -44,7 +47,15 @@ abstract class VolumeScenario {
   final NodeId node(String name) {
     NodeId id = cluster.node(name);
     cluster.runtimes(id, "container");
+    featureLevel(id, FeatureLevel.known());
     return id;
+  }
+
+  final void featureLevel(NodeId id, int level) {
+    Node node = cluster.node(id);
+    cluster.apply(
+        new Change.PutNode(
+            node.withDescription(node.description().toBuilder().setFeatureLevel(level).build())));
   }
 
   static ServiceSpec reading(ServiceSpec spec, String name) {
