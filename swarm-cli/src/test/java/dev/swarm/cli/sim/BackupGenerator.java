@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.VolumeBackup;
@@ -13,8 +14,9 @@ record BackupGenerator(Choices choose) {
     if (choose.random().percent(45)) {
       return "";
     }
-    if (!BackupCatalog.plan(state).getEnabled()) {
-      return "swarm backup enable s3:https://store/bucket"
+    if (!BackupCatalog.plan(state).getEnabled() || BackupCatalog.isReadOnly(state)) {
+      return "swarm backup enable s3:https://store/bucket-"
+          + Generations.of(state)
           + choose.maybe(30, "--schedule='*/2 * * * *'")
           + "\n";
     }

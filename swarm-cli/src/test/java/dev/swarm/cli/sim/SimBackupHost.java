@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Runs the real BackupRunner's jobs on the simulated engines, with a repository in memory. Any job
@@ -42,6 +43,7 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
     private final Map<String, Saved> snapshots = new TreeMap<>();
     private final SimRandom random;
     private int count;
+    Predicate<SimRandom> fails = dice -> dice.oneIn(60);
 
     Repository(long seed) {
       random = SimRandom.of(seed + 1);
@@ -117,7 +119,7 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
                 answer.completeExceptionally(
                     new AgentRequestException(
                         AgentRequestException.Kind.NOT_CONNECTED, "the node is not connected"));
-              } else if (simulation.faultsAreOn() && random.oneIn(60)) {
+              } else if (simulation.faultsAreOn() && repository.fails.test(random)) {
                 simulation.history().backupStoreFailed();
                 answer.complete(failed("the store is unreachable").build());
               } else {

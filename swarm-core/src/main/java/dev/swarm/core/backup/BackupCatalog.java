@@ -10,7 +10,6 @@ import dev.swarm.v1.BackupData;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.BackupPlan;
-import dev.swarm.v1.BackupTarget;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
 import java.util.Comparator;
@@ -25,6 +24,11 @@ import java.util.stream.Stream;
 
 /** Looks up and stores the backup plan, the backups and the operations. */
 public final class BackupCatalog {
+  public static final String READ_ONLY =
+      "a restored swarm takes no backups in the original swarm's repository";
+  public static final String READ_ONLY_REMEDY =
+      "run 'swarm backup enable' with a new repository path and a new recovery file";
+
   private BackupCatalog() {}
 
   public static BackupPlan plan(Snapshot state) {
@@ -101,14 +105,10 @@ public final class BackupCatalog {
             : one.getNodeId().equals(other.getNodeId()));
   }
 
-  /** A restored swarm lacks the records of later snapshots, so it must use another tag. */
-  static String tag(Snapshot state, BackupTarget target) {
-    return target.getSeries() + "-" + Generations.of(state);
-  }
-
-  /** Whether the backup was taken since the swarm's last restore. */
-  static boolean isOfThisGeneration(Snapshot state, StoredBackup backup) {
-    return backup.getTag().endsWith("-" + Generations.of(state));
+  /** Whether the repository is that of the swarm before a restore, which may still run. */
+  public static boolean isReadOnly(Snapshot state) {
+    BackupPlan plan = plan(state);
+    return plan.getEnabled() && plan.getTarget().getGeneration() != Generations.of(state);
   }
 
   static Change put(BackupPlan.Builder plan) {

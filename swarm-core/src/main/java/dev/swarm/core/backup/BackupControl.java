@@ -84,6 +84,7 @@ public record BackupControl(String requestId) {
           Refuse.ifPresent(
               OrchestrationPause.of(draft)
                   .map(pause -> Refuse.precondition(pause.refusal("take a backup"))));
+          BackupTargets.refuseIfInherited(BackupCatalog.isReadOnly(draft));
           Map<String, List<VolumeBackup>> saved = BackupCatalog.snapshots(draft);
           Refuse.ifPresent(
               Checks.each(
@@ -124,7 +125,7 @@ public record BackupControl(String requestId) {
   /** Returns when the next backup starts by itself. */
   public static Optional<Instant> due(Snapshot state) {
     BackupPlan plan = BackupCatalog.plan(state);
-    if (!plan.getEnabled() || state.holdsStill()) {
+    if (!plan.getEnabled() || state.holdsStill() || BackupCatalog.isReadOnly(state)) {
       return Optional.empty();
     }
     Instant last = Durations.toJava(plan.getAttemptedAt());

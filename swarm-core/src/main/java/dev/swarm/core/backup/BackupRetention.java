@@ -40,10 +40,8 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
   List<Change> apply(Decision.Context context) {
     BackupPlan.Builder plan = BackupCatalog.plan(state).toBuilder();
     List<StoredBackup> stored = BackupCatalog.backups(state);
-    // The swarm from before a restore may have expired some of its backups since.
     long missing =
         stored.stream()
-            .filter(backup -> BackupCatalog.isOfThisGeneration(state, backup))
             .flatMap(BackupRetention::snapshots)
             .filter(id -> !listed.containsKey(id))
             .distinct()

@@ -77,7 +77,7 @@ public record BackupSteps(String id, Phase phase) {
     return BackupJob.newBuilder()
         .setOperationId(operation.getId())
         .setRepository(BackupTargets.repository(state, target))
-        .setTag(BackupCatalog.tag(state, target))
+        .setTag(target.getSeries())
         .setPauseLimit(target.getSettings().getPauseLimit())
         .build();
   }
@@ -231,7 +231,6 @@ public record BackupSteps(String id, Phase phase) {
                 .setIndex(draft.index())
                 .setTakenAt(Durations.toWire(at))
                 .setState(saved)
-                .setTag(BackupCatalog.tag(draft, target))
                 .addAllVolumes(operation.getWork().getSavedList())));
     return changes;
   }

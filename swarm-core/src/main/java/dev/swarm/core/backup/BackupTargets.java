@@ -9,6 +9,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Cron;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupCredentials;
 import dev.swarm.v1.BackupPlan;
@@ -72,8 +73,10 @@ public final class BackupTargets {
     BackupSettings given = request.getSettings();
     BackupTarget.Builder target = fresh.toBuilder().setSettings(DEFAULTS);
     BackupPlan plan = BackupCatalog.plan(state);
+    int generation = Generations.of(state);
+    boolean inherited = false;
     // A failed attempt leaves only its keys.
-    if (isFor(plan.getCandidate(), given)) {
+    if (isFor(plan.getCandidate(), given) && plan.getCandidate().getGeneration() == generation) {
       target.mergeFrom(plan.getCandidate().toBuilder().clearSettings().build());
     }
     if (!request.getRecoveryFile().isEmpty()) {
@@ -86,16 +89,26 @@ public final class BackupTargets {
                     + " file"));
       }
       target.mergeFrom(of(keys));
+      inherited = keys.getGeneration() != generation;
     }
     if (isFor(plan.getTarget(), given)) {
       target.mergeFrom(plan.getTarget());
+      inherited |= plan.getTarget().getGeneration() != generation;
     }
     target.getSettingsBuilder().mergeFrom(given);
     if (given.hasPauseLimit()) {
       target.getSettingsBuilder().setPauseLimit(given.getPauseLimit());
     }
     Refuse.ifPresent(check(target.getSettings()));
-    return target.build();
+    refuseIfInherited(inherited);
+    return target.setGeneration(generation).build();
+  }
+
+  static void refuseIfInherited(boolean inherited) throws RejectedException {
+    if (inherited) {
+      throw new RejectedException(
+          Refuse.precondition(BackupCatalog.READ_ONLY + ": " + BackupCatalog.READ_ONLY_REMEDY));
+    }
   }
 
   static boolean isFor(BackupTarget target, BackupSettings settings) {
@@ -199,7 +212,8 @@ public final class BackupTargets {
             .printToString(
                 RecoveryKeys.newBuilder()
                     .setRepository(repository(state, target))
-                    .setStateKey(target.getStateKey()));
+                    .setStateKey(target.getStateKey())
+                    .setGeneration(target.getGeneration()));
   }
 
   /** Reads a recovery file. No error quotes the file. */

@@ -310,8 +310,9 @@ public final class SwarmRecovery {
                 draft,
                 last.get().toBuilder(),
                 Phase.DONE,
-                "The swarm is restored, and its tasks are starting. Backups continue in the same"
-                    + " repository; if this was a drill, run 'swarm backup disable'.",
+                "The swarm is restored, and its tasks are starting. It takes no backups until you "
+                    + BackupCatalog.READ_ONLY_REMEDY
+                    + ".",
                 context.now()));
       }
       return Verdict.accept(changes, accepted.reply());

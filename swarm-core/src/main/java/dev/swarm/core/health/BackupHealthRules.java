@@ -19,6 +19,17 @@ final class BackupHealthRules {
     if (!plan.getEnabled()) {
       return;
     }
+    if (BackupCatalog.isReadOnly(state)) {
+      if (!state.holdsStill()) {
+        problems.add(
+            ProblemKind.BACKUP_FAILED,
+            "",
+            BackupCatalog.READ_ONLY,
+            "; ",
+            BackupCatalog.READ_ONLY_REMEDY);
+      }
+      return;
+    }
     String retry = "fix the cause, and run 'swarm backup run'";
     if (!plan.getFailure().isEmpty()) {
       problems.add(ProblemKind.BACKUP_FAILED, "", plan.getFailure(), "; ", retry);

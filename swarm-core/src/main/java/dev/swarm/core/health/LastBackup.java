@@ -43,6 +43,7 @@ public final class LastBackup {
     BackupPlan plan = BackupCatalog.plan(state);
     BackupSettings settings = plan.getTarget().getSettings();
     return of(state)
+        .filter(at -> !BackupCatalog.isReadOnly(state))
         .map(
             at ->
                 plan.getEnabled()

@@ -3,7 +3,6 @@ package dev.swarm.core.volume;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +12,7 @@ import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.BackupSteps;
 import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
@@ -283,14 +283,15 @@ class RepositoryBackupTest extends BackupScenario {
   }
 
   @Test
-  void swarmThatWasRestoredFromAFileDoesNotContinueAnOldOperationOrClaimNewerSnapshots() {
+  void swarmThatWasRestoredFromAFileDoesNotContinueAnOldOperationOrStartABackup() {
     enable();
     accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
-    String tag = BackupSteps.job(cluster.snapshot(), operation()).getTag();
     assertFalse(steps().predatesRestore(cluster.snapshot()));
     cluster.restore(cluster.snapshot(), new NodeId("manager"));
     assertTrue(steps().predatesRestore(cluster.snapshot()));
-    assertNotEquals(tag, BackupSteps.job(cluster.snapshot(), operation()).getTag());
+    accept(steps().fail("the swarm was restored"));
+    accept(Restoration.finish(List.of()));
+    assertContains("new repository", refusal(CONTROL.run(RunBackupRequest.getDefaultInstance())));
   }
 
   @ParameterizedTest

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.backup.BackupTargets;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -275,8 +277,6 @@ class RepositoryRestoreTest extends BackupScenario {
     replaceNodes();
     installAndResume();
     pass(Duration.ofDays(2));
-    backUp();
-    assertTrue(repository.containsKey(good));
     assertContains("swarm volume restore data", problems());
     accept(restore(""));
     assertEquals(good, operation().getWork().getRestores(0).getBackup().getSnapshot().getId());
@@ -322,5 +322,75 @@ class RepositoryRestoreTest extends BackupScenario {
     assertTrue(SwarmRecovery.isAttemptOf(cluster.snapshot(), keys, Instant.MAX));
     assertTrue(SwarmRecovery.isAttemptOf(cluster.snapshot(), keys, taken));
     assertFalse(SwarmRecovery.isAttemptOf(cluster.snapshot(), keys, taken.minusSeconds(1)));
+  }
+
+  private static Decision<?> enabling(String bucket, String file) {
+    return CONTROL.enable(
+        request("s3:https://store/" + bucket).setRecoveryFile(file).build(), FRESH);
+  }
+
+  private void restoreOnOneNode() throws RejectedException {
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    node("x");
+    replaceNodes();
+    installAndResume();
+  }
+
+  @Test
+  void restoredSwarmNeverWritesToTheOriginalRepository() throws RejectedException {
+    restoreOnOneNode();
+    assertTrue(BackupControl.due(cluster.snapshot()).isEmpty());
+    assertContains("new repository", refusal(CONTROL.run(RunBackupRequest.getDefaultInstance())));
+    assertContains("new repository", refusal(enabling("bucket", "")));
+    accept(BackupControl.disable());
+    assertContains("new repository", refusal(enabling("bucket", recoveryFile)));
+    accept(enabling("second", ""));
+    save();
+    assertContains("new repository", refusal(enabling("bucket", recoveryFile)));
+  }
+
+  @Test
+  void restoredSwarmHasAProblemUntilItHasItsOwnRepository() throws RejectedException {
+    restoreOnOneNode();
+    pass(Duration.ofDays(3));
+    accept(enabling("second", ""));
+    accept(steps().fail("the store is unreachable"));
+    assertContains("BackupFailed run 'swarm backup enable'", problems());
+    assertFalse(problems().contains("swarm backup run"), problems());
+    repository.clear();
+    String file =
+        cluster
+            .accept(CONTROL.enable(request("s3:https://store/second").build(), FRESH))
+            .getRecoveryFile();
+    save();
+    assertEquals(Phase.DONE, backUp().getPhase());
+    assertFalse(problems().contains("Backup"), problems());
+    assertTrue(BackupControl.due(cluster.snapshot()).isPresent());
+    accept(enabling("second", file));
+  }
+
+  @Test
+  void volumeRestoreAvoidsNodesWithAnOlderDaemon() {
+    enable();
+    lose(a);
+    featureLevel(b, FeatureLevel.BACKUPS - 1);
+    featureLevel(c, FeatureLevel.BACKUPS - 1);
+    assertContains("upgrade", refusal(restore("b")));
+    assertContains("no node is available", refusal(restore("")));
+    NodeId z = node("z");
+    accept(restore(""));
+    assertEquals(z.value(), operation().getWork().getRestores(0).getNodeId());
+  }
+
+  @Test
+  void wholeRestoreAvoidsNodesWithAnOlderDaemon() throws RejectedException {
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(2));
+    featureLevel(node("x"), FeatureLevel.BACKUPS - 1);
+    NodeId y = node("y");
+    replaceNodes();
+    installAndResume();
+    assertRunOn(y, "db");
   }
 }

@@ -17,11 +17,13 @@ public final class BackupFormatter {
     } else {
       text.line("Repository: " + settings.path("Repository").asText())
           .line(
-              "Schedule: %s (%s), next at %s"
+              "Schedule: %s (%s), %s"
                   .formatted(
                       settings.path("Schedule").asText(),
                       settings.path("TimeZone").asText(),
-                      time(status.path("NextAt"))))
+                      status.has("NextAt")
+                          ? "next at " + time(status.path("NextAt"))
+                          : "suspended; see 'swarm health'"))
           .line(
               "Keeps: %d daily, %d weekly, %d monthly"
                   .formatted(

@@ -78,6 +78,12 @@ public record BackupStore(Host host) {
         manager, concat(flags, "backup", "enable", s3(), "--recovery-file=" + recoveryFile()));
   }
 
+  /** Enables backups in a second repository, as a restored swarm must. */
+  public CommandResult enableSecondS3(Host manager) {
+    return swarm(
+        manager, "backup", "enable", s3() + "-2", "--recovery-file=" + file("second.recovery"));
+  }
+
   public CommandResult enableSftp(Host manager, String... flags) {
     return swarm(
         manager,

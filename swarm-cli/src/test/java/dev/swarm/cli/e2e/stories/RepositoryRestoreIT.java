@@ -192,12 +192,17 @@ final class RepositoryRestoreIT {
     assertEquals("2000000|t", sql(first, "select sum(balance), min(balance) < 100 from accounts"));
     assertEquals("1", sql(first, "table later"));
     assertEquals(metadata, inWeb(first, METADATA));
+
+    lab.journal().step("backups continue only in a new repository");
+    assertTrue(first.swarm("health").out().contains("BackupFailed"));
+    BackupStore.swarm(first, "backup", "run").assertRejected("new repository");
+    store.enableS3(first).assertRejected("new repository");
+    assertEquals(2, first.swarm("backup", "ls", "bank_data").ok().lines().skip(1).count());
+    store.enableSecondS3(first).ok();
     Poller.await(
         "the swarm is healthy", SwarmDriver.LIMIT, () -> first.swarm("health").succeeded());
-
-    lab.journal().step("backups continue");
     BackupStore.swarm(first, "backup", "run").ok();
-    assertEquals(3, first.swarm("backup", "ls", "bank_data").ok().lines().skip(1).count());
+    assertEquals(2, first.swarm("backup", "ls", "bank_data").ok().lines().skip(1).count());
     for (Host host : List.of(manager, old.getLast(), first)) {
       assertFalse(Files.readString(host.log("swarm")).contains(BackupStore.SECRET));
     }
