@@ -43,7 +43,8 @@ final class ProxyIT {
       services:
         web:
           image: caddy:2.11.2
-          command: [caddy, respond, --listen, ":8000", "$VERSION {http.request.header.X-Forwarded-For} {http.request.header.X-Forwarded-Proto}"]
+          # Reads the body, because curl reports a stream error for a reply that precedes its upload.
+          command: [caddy, respond, --listen, ":8000", "$VERSION {http.request.header.X-Forwarded-For} {http.request.header.X-Forwarded-Proto}{http.request.body}"]
           deploy:
             labels: {dev.swarm.domain: "shop.example.com:8000"}
             update_config: {monitor: 1s}
