@@ -50,7 +50,8 @@ public final class ServiceDependencies {
 
   /** Returns the {@code depends_on} condition that stands for a goal. */
   public static String condition(Goal goal) {
-    return CONDITIONS.getOrDefault(goal, goal.name().toLowerCase(Locale.ROOT));
+    return CONDITIONS.getOrDefault(
+        goal == Goal.HEALTHY ? Goal.CONVERGED : goal, goal.name().toLowerCase(Locale.ROOT));
   }
 
   /**

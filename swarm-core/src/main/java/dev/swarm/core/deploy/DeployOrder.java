@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /** Groups the services of a stack into stages, by the length of their chains of dependencies. */
 public final class DeployOrder {
   private static final List<Goal> WEAKEST_FIRST =
-      List.of(Goal.STARTED, Goal.RUNNING, Goal.CONVERGED, Goal.COMPLETED);
+      List.of(Goal.STARTED, Goal.HEALTHY, Goal.RUNNING, Goal.CONVERGED, Goal.COMPLETED);
 
   /**
    * Services that are submitted together.

@@ -43,6 +43,16 @@ public final class DeployReport {
         && open.stream().allMatch(ServiceProgress::getAwaitsUser);
   }
 
+  /** Whether a running deploy only monitors healthy services, and cannot roll the stack back. */
+  public static boolean onlyMonitors(DeployStatus status) {
+    return status.getSubmitted()
+        && !status.getDeployment().getRollbackOnFailure()
+        && status.getServicesList().stream().anyMatch(ServiceProgress::getHealthy)
+        && status.getServicesList().stream()
+            .allMatch(
+                each -> each.getHealthy() || each.getProgress().getState() == Progress.State.DONE);
+  }
+
   public static DeployStatus of(Deployment deploy, StackCluster cluster) {
     return of(deploy, progress(awaited(deploy), cluster));
   }

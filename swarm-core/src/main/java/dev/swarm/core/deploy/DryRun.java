@@ -2,7 +2,9 @@ package dev.swarm.core.deploy;
 
 import static java.util.function.Predicate.not;
 
+import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.PortHandover;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -13,6 +15,7 @@ import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.DeployStep.Kind;
 import dev.swarm.v1.Deployment;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.PortConfig;
@@ -70,6 +73,15 @@ public final class DryRun {
    * @throws RejectedException if the request itself is invalid
    */
   public static DryRun of(DeployRequest request, StackCluster trial) throws RejectedException {
+    if (request.getSpec().getServicesList().stream()
+            .flatMap(service -> service.getAfterList().stream())
+            .anyMatch(after -> after.getGoal() == Goal.HEALTHY)
+        && trial.featureLevel() < FeatureLevel.HEALTHY_GOAL) {
+      throw new RejectedException(
+          Refuse.precondition(
+              "cannot wait for the goal HEALTHY: that requires feature level %d; upgrade all managers"
+                  .formatted(FeatureLevel.HEALTHY_GOAL)));
+    }
     DryRun run = new DryRun(DeployRequests.checked(request), trial);
     run.findSteps();
     return run;

@@ -107,6 +107,9 @@ public final class FeatureLevel {
   /** The format version that adds services' declarations, and shard counts. */
   public static final int DECLARATIONS = 9;
 
+  /** A deploy can wait for a dependency's health instead of its monitor period. */
+  public static final int HEALTHY_GOAL = 9;
+
   /** The format version that adds the HTTPS proxy. */
   public static final int PROXY = 9;
 

@@ -46,6 +46,9 @@ public final class ServiceConvergence {
   private static final int CRASH_LOOP_FAILURES = 3;
   private static final int SHORT_ID_LENGTH = 12;
 
+  /** Reveals a task without a health check that crashes as it starts, as Docker Compose does. */
+  private static final Duration UNCHECKED_RUN_MIN = Duration.ofMillis(500);
+
   private final ServiceObservation seen;
   private final Service service;
   private final ServiceProgressRequest request;
@@ -104,6 +107,7 @@ public final class ServiceConvergence {
             pause ->
                 progress.toBuilder()
                     .setBlocked(true)
+                    .clearHealthy()
                     .setProgress(Progresses.waiting(pause.refusal("start tasks")))
                     .build())
         .orElse(progress);
@@ -152,7 +156,12 @@ public final class ServiceConvergence {
                         () -> Progresses.waiting("volume " + copy.name() + " is being moved")))
         .map(
             state ->
-                progress.toBuilder().setBlocked(false).clearStableIn().setProgress(state).build())
+                progress.toBuilder()
+                    .setBlocked(false)
+                    .clearStableIn()
+                    .clearHealthy()
+                    .setProgress(state)
+                    .build())
         .orElse(progress);
   }
 
@@ -413,7 +422,7 @@ public final class ServiceConvergence {
                   "%d of %d tasks have exited, and the restart policy does not restart them"
                       .formatted(out.getTotal() - out.getDone(), out.getTotal()))
               : doneIf(settled && !service.isUpdating());
-      case CONVERGED, STARTED, UNRECOGNIZED ->
+      case CONVERGED, HEALTHY, STARTED, UNRECOGNIZED ->
           update.getState() == UpdateState.COMPLETED
               ? afterUpdate()
               : settled ? monitor() : doneIf(false);
@@ -445,17 +454,45 @@ public final class ServiceConvergence {
   private Progress monitor() {
     Duration period =
         UpdatePolicy.parse(service.spec().hasUpdate(), service.spec().getUpdate()).monitor();
-    Instant stable =
-        matching(ReplicaHistory::running)
-            .map(replica -> replica.task().runningSince().plus(period))
-            .max(Comparator.naturalOrder())
-            .orElse(now);
+    Instant stable = whenAllHaveRun(period);
+    Instant healthy =
+        hasTakenOver()
+            ? whenAllHaveRun(hasHealthCheck() ? Duration.ZERO : UNCHECKED_RUN_MIN)
+            : stable;
+    if (request.getGoal() == Goal.HEALTHY && healthy.isBefore(stable)) {
+      stable = healthy;
+    }
     if (!stable.isAfter(now)) {
       return Progresses.done();
     }
     out.setStableIn(Durations.toWire(Duration.between(now, stable)));
+    out.setHealthy(!healthy.isAfter(now));
     return Progresses.waiting(
         "its tasks are running, but the update's monitor period has not elapsed");
+  }
+
+  private Instant whenAllHaveRun(Duration period) {
+    return matching(ReplicaHistory::running)
+        .map(replica -> replica.task().runningSince().plus(period))
+        .max(Comparator.naturalOrder())
+        .orElse(now);
+  }
+
+  /** Whether only the current version still answers requests. */
+  private boolean hasTakenOver() {
+    return !update.hasCanary()
+        && seen.tasks().stream()
+            .noneMatch(
+                task ->
+                    task.state() == TaskState.RUNNING
+                        && !seen.isCurrent().test(task)
+                        && !seen.isStranded(task));
+  }
+
+  /** A task with a health check is running only once it has passed the check. */
+  private boolean hasHealthCheck() {
+    List<String> test = service.spec().getTask().getContainer().getHealthcheck().getTestList();
+    return !test.isEmpty() && test.getFirst().startsWith("CMD");
   }
 
   private Progress doneIf(boolean reached) {

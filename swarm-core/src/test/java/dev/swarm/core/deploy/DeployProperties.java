@@ -201,7 +201,8 @@ class DeployProperties {
       ServiceSpec spec = service(names.get(i), ports.get(dice.nextInt(20) == 0 ? 0 : i), dice);
       // Any name may be missing from the stack, or close a cycle.
       int choices = dice.nextInt(20) == 0 ? NAMES.size() : dice.nextBoolean() ? i : 0;
-      Goal goal = List.of(Goal.STARTED, Goal.RUNNING, Goal.CONVERGED).get(dice.nextInt(3));
+      Goal goal =
+          List.of(Goal.STARTED, Goal.RUNNING, Goal.CONVERGED, Goal.HEALTHY).get(dice.nextInt(4));
       request
           .getSpecBuilder()
           .addServices(

@@ -20,6 +20,7 @@ import java.util.function.Function;
  */
 public final class DaemonPoller {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+  private static final Duration BRIEF_INTERVAL = Duration.ofMillis(40);
   private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
   private static final Duration EXPLAIN_AFTER = Duration.ofSeconds(10);
 
@@ -115,6 +116,14 @@ public final class DaemonPoller {
   /** Returns the time on a clock that only measures intervals. */
   public Instant now() {
     return Instant.EPOCH.plusNanos(sleeper.nanoTime() - created).plusSeconds(1);
+  }
+
+  /** Like {@link #pause}, but shorter during the first seconds, when a user notices the delay. */
+  public void pauseBriefly() throws InterruptedIOException {
+    long share = (sleeper.nanoTime() - created) / 40;
+    sleeper.pause(
+        Duration.ofNanos(Math.clamp(share, BRIEF_INTERVAL.toNanos(), POLL_INTERVAL.toNanos())),
+        awaited);
   }
 
   /** Waits until the next poll is due. */

@@ -17,6 +17,7 @@ import dev.swarm.core.text.NumberParser;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.TextSplitter;
 import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -60,7 +61,7 @@ public final class ComposeUpCommand {
                 .withLetter('V'),
             Flag.list("scale", "SERVICE=REPLICAS", "Override a service's number of replicas"),
             Flag.toggle("verbose", "Print each mount, build and step"),
-            Flag.toggle("wait", "Wait for the services, also with --detach"),
+            Flag.toggle("wait", "Wait only until the services are healthy, also with --detach"),
             Flag.value("wait-timeout", "seconds", "Like --timeout")));
     return Command.of(
         "compose up",
@@ -159,12 +160,28 @@ public final class ComposeUpCommand {
               (flags.on("verbose") ? deploy.mountNotes() : deploy.newVolumeNotes()).stream())
           .forEach(line -> context.line(Printable.of(line)));
     }
-    return StackDeployCommand.deploy(
-        context,
-        request,
-        prompt,
-        new DeployWatcher(context, flags.on("quiet"), flags.on("detach"), !flags.on("verbose")),
-        warnings::add);
+    DeployWatcher watcher =
+        new DeployWatcher(context, flags.on("quiet"), flags.on("detach"), !flags.on("verbose"));
+    if (flags.on("wait") && !request.getRollbackOnFailure()) {
+      watcher.stopWhenHealthy();
+      request = withHealthyDependencies(context, request);
+    }
+    return StackDeployCommand.deploy(context, request, prompt, watcher, warnings::add);
+  }
+
+  /** Otherwise each level of {@code depends_on} would add a monitor period. */
+  private static DeployRequest withHealthyDependencies(
+      CommandContext context, DeployRequest request) throws IOException {
+    DeployRequest.Builder result = request.toBuilder();
+    var monitored =
+        result.getSpecBuilder().getServicesBuilderList().stream()
+            .flatMap(service -> service.getAfterBuilderList().stream())
+            .filter(after -> after.getGoal() == Goal.CONVERGED)
+            .toList();
+    if (!monitored.isEmpty() && context.featureLevel() >= FeatureLevel.HEALTHY_GOAL) {
+      monitored.forEach(after -> after.setGoal(Goal.HEALTHY));
+    }
+    return result.build();
   }
 
   /** Asks about a loss of data before anything is pushed or sent. A plan warns of every loss. */

@@ -51,6 +51,7 @@ final class DeployWatcher {
   private int warnings;
   private boolean awaitsUser;
   private boolean runsHere;
+  private boolean untilHealthy;
   private volatile boolean submitted; // the interrupt hook reads it
 
   /** With {@code --detach}, a wait ends once all services have been submitted. */
@@ -67,6 +68,11 @@ final class DeployWatcher {
     this.printer = new ServiceProgressPrinter(context, quiet || brief, true);
     this.detach = detach;
     this.quiet = quiet;
+  }
+
+  /** Ends the wait when the services are healthy, and leaves their monitoring to the managers. */
+  void stopWhenHealthy() {
+    untilHealthy = true;
   }
 
   /** Follows a deploy that the managers run, and returns the command's exit code. */
@@ -103,6 +109,7 @@ final class DeployWatcher {
   int run(Deployment deploy, StackCluster cluster, Function<String, Optional<StackSpec>> parts)
       throws IOException {
     runsHere = true;
+    untilHealthy = false; // only this command can record the outcome
     Source next =
         previous ->
             DeployRun.advance(previous.getDeployment(), cluster, parts, poller.now()).status();
@@ -127,6 +134,9 @@ final class DeployWatcher {
       if (status.getProgress().getState() != Progress.State.WAITING) {
         return status.getProgress().getState() == Progress.State.DONE ? 0 : 1;
       }
+      if (untilHealthy && DeployReport.onlyMonitors(status)) {
+        return 0;
+      }
       awaitsUser = DeployReport.awaitsUser(status);
       if (awaitsUser && runsHere && (!submitted || deploy.getRollbackOnFailure())) {
         // Only this command can take the remaining steps.
@@ -139,7 +149,11 @@ final class DeployWatcher {
                 .formatted(deploy.getStack()));
         return 0;
       }
-      poller.pause();
+      if (untilHealthy || (brief && !runsHere)) {
+        poller.pauseBriefly();
+      } else {
+        poller.pause();
+      }
     }
   }
 
@@ -197,7 +211,10 @@ final class DeployWatcher {
   /** A terminal has a line for each service that is not done. A log gets only the obstacles. */
   private void showWait(String stack, ServiceProgress service) {
     String name = new StackNamespace(stack).descope(service.getName());
-    boolean waiting = service.getProgress().getState() == Progress.State.WAITING;
+    boolean ready =
+        service.getProgress().getState() == Progress.State.DONE
+            || (untilHealthy && service.getHealthy());
+    boolean waiting = !ready && service.getProgress().getState() == Progress.State.WAITING;
     boolean terminal = context.clientEnvironment().terminal();
     if (waiting && (terminal || service.getBlocked() || service.getHeld())) {
       shownWaits.add(name);
@@ -210,8 +227,7 @@ final class DeployWatcher {
               name,
               "waiting: "
                   + (terminal ? TextWidthCalculator.truncate(reason, REASON_WIDTH_MAX) : reason)));
-    } else if (service.getProgress().getState() == Progress.State.DONE
-        && shownWaits.contains(name)) {
+    } else if (ready && shownWaits.contains(name)) {
       waits.show(ProgressDisplay.Line.plain(name, "ready"));
     }
   }
