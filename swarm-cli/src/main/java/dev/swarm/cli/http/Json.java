@@ -8,8 +8,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes JSON as Jackson trees. Preserves field order and numeric precision, so that
@@ -65,14 +66,18 @@ public final class Json {
     throw new IOException("not a JSON object");
   }
 
-  private static Object plain(JsonNode node) {
+  private static @Nullable Object plain(JsonNode node) {
     return switch (node.getNodeType()) {
-      case OBJECT ->
-          node.properties().stream()
-              .collect(Collectors.toMap(Map.Entry::getKey, field -> plain(field.getValue())));
-      case ARRAY -> node.valueStream().map(Json::plain).toList();
+      case OBJECT -> {
+        Map<String, @Nullable Object> fields = new HashMap<>();
+        node.properties().forEach(field -> fields.put(field.getKey(), plain(field.getValue())));
+        yield fields;
+      }
+      case ARRAY -> node.valueStream().<@Nullable Object>map(Json::plain).toList();
       case STRING -> node.asText();
-      default -> node;
+      case BOOLEAN -> node.booleanValue();
+      case NUMBER -> node.numberValue();
+      default -> null;
     };
   }
 

@@ -7,8 +7,10 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Reads an image with the user's {@code docker}, which knows the contexts and credentials. */
 final class DockerImageSource extends ImageSource {
@@ -27,7 +29,28 @@ final class DockerImageSource extends ImageSource {
 
   @Override
   Found find(String name, String platform, JsonParser json) throws IOException {
-    Map<?, ?> details = json.object(run("image", "inspect", "--format", "{{json .}}", "--", image));
+    return found(inspect(List.of(image), json).getFirst(), name, platform, json);
+  }
+
+  /** With {@code --format}, an old CLI would drop the settings that it does not know. */
+  List<Map<?, ?>> inspect(List<String> names, JsonParser json) throws IOException {
+    String output =
+        run(
+            Stream.concat(Stream.of("image", "inspect", "--"), names.stream())
+                .toArray(String[]::new));
+    List<Map<?, ?>> images = new ArrayList<>();
+    for (Object each : SavedImage.list(json.object("{\"images\":" + output + "}"), "images")) {
+      if (each instanceof Map<?, ?> details) {
+        images.add(details);
+      }
+    }
+    if (images.size() != names.size()) {
+      throw new IOException("docker did not describe image " + image);
+    }
+    return images;
+  }
+
+  Found found(Map<?, ?> details, String name, String platform, JsonParser json) {
     String id = "sha256:" + String.valueOf(details.get("Id")).replace("sha256:", ""); // for Podman
     ExportedImage.Export whole = () -> SavedImage.read(save(id), name, platform, json);
     if (!platform.isEmpty()
@@ -35,10 +58,10 @@ final class DockerImageSource extends ImageSource {
       return new Found("", whole); // the ID is that of all the image's platforms
     }
     return new Found(
-        id,
+        InspectedImage.contentId(details),
         () ->
             hasFasterExport(details)
-                ? new SelectiveExport(details, json, tag -> push(id, tag), whole)
+                ? new SelectiveExport(details, json, new TemporaryTag(id), whole)
                 : whole.run());
   }
 
@@ -60,12 +83,43 @@ final class DockerImageSource extends ImageSource {
     }
   }
 
-  private void push(String id, String tag) throws IOException {
-    run("image", "tag", id, tag);
-    try {
-      run("image", "push", "--quiet", tag);
-    } finally {
-      run("image", "rm", "--no-prune", tag);
+  /** Tags the image for its pushes. Ctrl-C also removes the tag. */
+  private final class TemporaryTag implements SelectiveExport.Pusher {
+    private final String id;
+    private final Thread onExit = Thread.ofPlatform().unstarted(this::remove);
+    private volatile String tag = "";
+
+    TemporaryTag(String id) {
+      this.id = id;
+    }
+
+    @Override
+    public void push(String name) throws IOException {
+      if (tag.isEmpty()) {
+        tag = name;
+        Runtime.getRuntime().addShutdownHook(onExit);
+        run("image", "tag", id, name);
+      }
+      run("image", "push", "--quiet", name);
+    }
+
+    private void remove() {
+      try {
+        run("image", "rm", "--no-prune", tag);
+      } catch (IOException e) {
+        // The tag is gone, or the engine is. Neither affects the pushed image.
+      }
+    }
+
+    @Override
+    public void close() {
+      try {
+        if (Runtime.getRuntime().removeShutdownHook(onExit)) {
+          remove();
+        }
+      } catch (IllegalStateException exiting) {
+        // The hook is running.
+      }
     }
   }
 

@@ -3,17 +3,23 @@ package dev.swarm.host.image;
 import com.google.protobuf.ByteString;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 
-/** An image's config and layers on the client's disk. Closing it deletes temporary files. */
+/** An image's config and layers. Closing it deletes temporary files. */
 interface ExportedImage extends Closeable {
   /** Exports an image when it is needed. */
   interface Export {
     ExportedImage run() throws IOException;
   }
 
-  /** Called once, before {@link #layer}. */
+  /** Called once, before {@link #send}. */
   ByteString config() throws IOException;
 
-  /** Returns a layer by its position in the config. It may be compressed with gzip. */
-  FilePart layer(int position) throws IOException;
+  /** Reads a layer, which may be compressed with gzip. It must not read beyond {@code size}. */
+  interface Receiver {
+    void receive(InputStream content, long size) throws IOException;
+  }
+
+  /** Passes a layer, by its position in the config, to the receiver on this thread. */
+  void send(int position, Receiver receiver) throws IOException;
 }

@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.function.LongConsumer;
 
 /** A range of an open file. */
 record FilePart(FileChannel file, long offset, long size) {
@@ -26,11 +25,10 @@ record FilePart(FileChannel file, long offset, long size) {
     if (size == 0 || size > PushProtocol.CONFIG_BYTES_MAX) {
       throw new IOException("the image's config or manifest is empty or larger than 1 MiB");
     }
-    return ByteString.readFrom(read(unused -> {}));
+    return ByteString.readFrom(read());
   }
 
-  /** Returns the content. {@code progress} receives the number of bytes read so far. */
-  InputStream read(LongConsumer progress) {
+  InputStream read() {
     return new InputStream() {
       private long done;
 
@@ -52,7 +50,6 @@ record FilePart(FileChannel file, long offset, long size) {
           throw TarFile.invalid("ends too early");
         }
         done += count;
-        progress.accept(done);
         return count;
       }
     };

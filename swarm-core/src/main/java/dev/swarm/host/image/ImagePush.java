@@ -13,7 +13,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /** The client's side of a push. The managers verify every digest. */
 public record ImagePush(Connection managers, JsonParser json, Consumer<PushProgress> progress) {
@@ -85,24 +84,29 @@ public record ImagePush(Connection managers, JsonParser json, Consumer<PushProgr
   private void upload(String stack, BeginPushResponse push, ExportedImage image)
       throws IOException {
     for (String digest : push.getMissingList()) {
-      FilePart file = image.layer(push.getLayersList().indexOf(digest));
-      LongConsumer read =
-          bytes ->
-              progress.accept(
-                  new PushProgress(digest, PushProgress.State.PUSHING, bytes, file.size()));
-      try (BufferedInputStream content = new BufferedInputStream(file.read(read))) {
-        managers.upload(
-            WriteLayerRequest.newBuilder()
-                .setStack(stack)
-                .setPushId(push.getPushId())
-                .setDigest(digest)
-                .build(),
-            content,
-            TarFile.isGzip(content));
-      }
-      progress.accept(
-          new PushProgress(digest, PushProgress.State.PUSHED, file.size(), file.size()));
+      WriteLayerRequest layer =
+          WriteLayerRequest.newBuilder()
+              .setStack(stack)
+              .setPushId(push.getPushId())
+              .setDigest(digest)
+              .build();
+      image.send(
+          push.getLayersList().indexOf(digest), (content, size) -> upload(layer, content, size));
     }
+  }
+
+  private void upload(WriteLayerRequest layer, InputStream source, long size) throws IOException {
+    String digest = layer.getDigest();
+    BufferedInputStream content =
+        new BufferedInputStream(
+            new SizedStream(
+                source,
+                size,
+                bytes ->
+                    progress.accept(
+                        new PushProgress(digest, PushProgress.State.PUSHING, bytes, size))));
+    managers.upload(layer, content, TarFile.isGzip(content));
+    progress.accept(new PushProgress(digest, PushProgress.State.PUSHED, size, size));
   }
 
   /** Undoes any gzip, and splits a layer into the requests of {@code WriteLayer}. */

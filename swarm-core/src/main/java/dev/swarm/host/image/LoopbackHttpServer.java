@@ -25,7 +25,7 @@ public final class LoopbackHttpServer implements Closeable {
   private static final int CONNECTIONS_MAX = 256;
   private static final int HEAD_BYTES_MAX = 16 << 10;
   private static final int READ_TIMEOUT_MILLIS = 30_000;
-  private static final int BUFFER_BYTES = 32 << 10;
+  private static final int BUFFER_BYTES = 256 << 10;
 
   /** Answers a request. If it throws, the connection is closed. */
   public interface Handler {
@@ -56,26 +56,33 @@ public final class LoopbackHttpServer implements Closeable {
       out.write(text.toString().getBytes(StandardCharsets.US_ASCII));
     }
 
-    void copyBody(OutputStream to) throws IOException {
-      if (!header("Transfer-Encoding").equals("chunked")) {
-        copy(Long.parseLong("0" + header("Content-Length")), to);
-        return;
-      }
-      long size;
-      do {
-        size = Long.parseLong(readUntil("\r\n", in).strip(), 16);
-        copy(size, to);
-        in.skipNBytes(2);
-      } while (size > 0);
+    /** Returns 0 for a chunked body. */
+    long contentLength() {
+      return Long.parseLong("0" + header("Content-Length"));
     }
 
-    private void copy(long size, OutputStream to) throws IOException {
-      byte[] buffer = new byte[Math.clamp(size, 0, BUFFER_BYTES)];
-      for (long left = size; left > 0; left -= buffer.length) {
-        int count = (int) Math.min(left, buffer.length);
-        new DataInputStream(in).readFully(buffer, 0, count);
-        to.write(buffer, 0, count);
-      }
+    /** Buffers both sides, because an engine sends small chunks. */
+    void copyBody(OutputStream file) throws IOException {
+      DataInputStream body = new DataInputStream(new BufferedInputStream(in, BUFFER_BYTES));
+      boolean chunked = header("Transfer-Encoding").equals("chunked");
+      byte[] buffer = new byte[BUFFER_BYTES];
+      int filled = 0;
+      long size;
+      do {
+        size = chunked ? Long.parseLong(readUntil("\r\n", body).strip(), 16) : contentLength();
+        for (long left = size; left > 0; ) {
+          int count = (int) Math.min(left, buffer.length - filled);
+          body.readFully(buffer, filled, count);
+          left -= count;
+          filled += count;
+          if (filled == buffer.length) {
+            file.write(buffer);
+            filled = 0;
+          }
+        }
+        body.skipNBytes(chunked ? 2 : 0);
+      } while (chunked && size > 0);
+      file.write(buffer, 0, filled);
     }
   }
 

@@ -109,9 +109,14 @@ record SavedImage(TarFile archive, ByteString config, List<?> layers) implements
     return archive.find(path).orElseThrow(() -> TarFile.invalid("lacks " + path)).readSmall();
   }
 
-  /** The containerd store can omit a layer, and still report success. */
   @Override
-  public FilePart layer(int position) throws IOException {
+  public void send(int position, Receiver receiver) throws IOException {
+    FilePart file = layer(position);
+    receiver.receive(file.read(), file.size());
+  }
+
+  /** The containerd store can omit a layer, and still report success. */
+  private FilePart layer(int position) throws IOException {
     return layers.stream()
         .skip(position)
         .limit(1)

@@ -5,16 +5,21 @@ import dev.swarm.core.model.PushedImage;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.image.LoopbackHttpServer.Exchange;
 import dev.swarm.host.registry.JsonParser;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +39,13 @@ final class SelectiveExport implements ExportedImage {
               + REPOSITORY
               + "/(blobs|manifests)/(?:uploads/)?([\\w:-]*)(?:\\?digest=sha256%3A(\\w+))?");
 
-  /** Makes the engine push the image under a temporary name. */
-  interface Pusher {
+  /** Makes the engine push the image under a temporary name, which closing removes. */
+  interface Pusher extends Closeable {
     void push(String name) throws IOException;
   }
+
+  /** A request with the wanted layer, which stays open until {@code read} completes. */
+  private record Offer(InputStream content, long size, CompletableFuture<Boolean> read) {}
 
   private static final String TAG = "latest";
 
@@ -57,6 +65,8 @@ final class SelectiveExport implements ExportedImage {
   private final Map<String, FilePart> received = new ConcurrentHashMap<>();
   private final Set<String> manifests = ConcurrentHashMap.newKeySet();
   private volatile String wanted = "";
+  private volatile CompletableFuture<Optional<Offer>> offer =
+      CompletableFuture.completedFuture(Optional.empty());
   private @Nullable ExportedImage saved;
 
   /**
@@ -78,7 +88,10 @@ final class SelectiveExport implements ExportedImage {
   public ByteString config() throws IOException {
     try {
       push(id);
-      String config = fetch(manifest -> manifest.get("config"));
+      String config = digestIn(manifest().get("config"));
+      if (!received.containsKey(config)) {
+        push(config);
+      }
       if (!id.equals(config) && !manifests.contains(id)) {
         throw new IOException("the config does not follow from the image's ID");
       }
@@ -89,39 +102,71 @@ final class SelectiveExport implements ExportedImage {
   }
 
   @Override
-  public FilePart layer(int position) throws IOException {
+  public void send(int position, Receiver receiver) throws IOException {
     if (saved != null) {
-      return saved.layer(position);
+      saved.send(position, receiver);
+      return;
     }
+    Optional<String> missing =
+        layerDigest(position).filter(digest -> !received.containsKey(digest));
+    if (missing.isPresent() && stream(missing.get(), receiver)) {
+      return;
+    }
+    // Compressing a layer again can change its digest.
+    Optional<FilePart> file = layerDigest(position).map(received::get);
+    if (file.isPresent()) {
+      receiver.receive(file.get().read(), file.get().size());
+    } else {
+      fallBack().send(position, receiver);
+    }
+  }
+
+  private Optional<String> layerDigest(int position) {
     try {
-      return blob(
-          fetch(
-              manifest ->
-                  SavedImage.list(manifest, "layers").stream()
-                      .skip(position)
-                      .findFirst()
-                      .orElse(null)));
+      List<?> layers = SavedImage.list(manifest(), "layers");
+      return position < layers.size()
+          ? Optional.of(digestIn(layers.get(position)))
+          : Optional.empty();
     } catch (IOException e) {
-      return fallBack().layer(position);
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Has the engine push a layer, and returns whether the receiver got it directly. The classic
+   * store names a layer only after it has sent it, so that layer goes to a file.
+   */
+  private boolean stream(String digest, Receiver receiver) throws IOException {
+    CompletableFuture<Optional<Offer>> next = new CompletableFuture<>();
+    offer = next;
+    try (ExecutorService pushing = NodeThreads.executor("swarm-export")) {
+      pushing.execute(
+          () -> {
+            try {
+              push(digest);
+            } catch (IOException e) {
+              // If the layer has not arrived, the caller exports the whole image.
+            } finally {
+              next.complete(Optional.empty());
+            }
+          });
+      Optional<Offer> layer = next.join();
+      if (layer.isPresent()) {
+        try {
+          receiver.receive(layer.get().content(), layer.get().size());
+          layer.get().read().complete(true);
+        } finally {
+          wanted = ""; // the engine must not send the layer again after a failure
+          layer.get().read().complete(false);
+        }
+      }
+      return layer.isPresent();
     }
   }
 
   private ExportedImage fallBack() throws IOException {
     saved = whole.run();
     return saved;
-  }
-
-  private interface Selector {
-    @Nullable Object descriptorIn(Map<?, ?> manifest);
-  }
-
-  /** Gets a blob from the engine, and returns its digest, which compressing it again can change. */
-  private String fetch(Selector blob) throws IOException {
-    String digest = digestIn(blob.descriptorIn(manifest()));
-    if (!received.containsKey(digest)) {
-      push(digest);
-    }
-    return digestIn(blob.descriptorIn(manifest()));
   }
 
   private void push(String digest) throws IOException {
@@ -181,8 +226,15 @@ final class SelectiveExport implements ExportedImage {
       case "POST blobs" -> accept(exchange, newUpload());
       case "PATCH blobs" -> accept(exchange, name);
       case "PUT blobs" -> {
-        received.put("sha256:" + request.group(4), append(exchange, name));
-        exchange.reply("201 Created", 0, "Docker-Content-Digest: sha256:" + request.group(4));
+        String digest = "sha256:" + request.group(4);
+        Offer body = new Offer(exchange.in(), exchange.contentLength(), new CompletableFuture<>());
+        if (body.size() == 0 || !digest.equals(wanted) || !offer.complete(Optional.of(body))) {
+          received.put(digest, append(exchange, name));
+        } else if (!body.read().join()) {
+          exchange.reply("400 Bad Request", 0);
+          return;
+        }
+        exchange.reply("201 Created", 0, "Docker-Content-Digest: " + digest);
       }
       case "PUT manifests" -> {
         FilePart manifest = append(exchange, newUpload());
@@ -222,12 +274,14 @@ final class SelectiveExport implements ExportedImage {
 
   @Override
   public void close() throws IOException {
-    server.close();
-    for (FileChannel file : uploads.values()) {
-      file.close();
-    }
-    if (saved != null) {
-      saved.close();
+    try (engine) {
+      server.close();
+      for (FileChannel file : uploads.values()) {
+        file.close();
+      }
+      if (saved != null) {
+        saved.close();
+      }
     }
   }
 }

@@ -86,7 +86,7 @@ final class TarFile implements Closeable {
     long offset = 0;
     String pax = "";
     for (int entries = 0; entries < ENTRIES_MAX; entries++) {
-      byte[] header = new FilePart(channel, offset, BLOCK).read(unused -> {}).readAllBytes();
+      byte[] header = new FilePart(channel, offset, BLOCK).read().readAllBytes();
       if (header[0] == 0) {
         return;
       }
@@ -104,9 +104,7 @@ final class TarFile implements Closeable {
         // Docker links a layer that an image has twice.
         case '2' -> links.put(name, normalized(name + "/../" + field(header, 157, 100)));
         case 'x' ->
-            pax =
-                new String(
-                    member.read(unused -> {}).readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8);
+            pax = new String(member.read().readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8);
         default -> {}
       }
       offset = member.offset() + Math.ceilDiv(member.size(), BLOCK) * BLOCK;

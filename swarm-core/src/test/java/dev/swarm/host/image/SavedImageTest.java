@@ -2,6 +2,7 @@ package dev.swarm.host.image;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.host.tar.Entry;
 import dev.swarm.host.tar.TarEncoder;
 import java.io.IOException;
@@ -58,7 +59,9 @@ class SavedImageTest {
             .export()
             .run()) {
       assertEquals(expected, image.config().toStringUtf8());
-      assertEquals(expected, image.layer(0).readSmall().toStringUtf8());
+      ByteString.Output layer = ByteString.newOutput();
+      image.send(0, (content, size) -> content.transferTo(layer));
+      assertEquals(expected, layer.toByteString().toStringUtf8());
     }
   }
 }

@@ -5,15 +5,18 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.swarm.core.image.ImageSpace;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.NativeCrypto;
+import dev.swarm.core.port.Reason;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.PushProtocol;
 import dev.swarm.host.DurableFiles;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.v1.BlobChunk;
 import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.ImageBlob;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -33,7 +36,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -248,7 +255,7 @@ final class BlobStore {
   /** A blob that is being written. Closing it before the commit discards it. Not thread-safe. */
   final class Upload implements Closeable {
     /** A large flush would delay the Raft log's own flushes. */
-    private static final int UNFLUSHED_BYTES_MAX = 16 << 20;
+    private static final int FLUSH_BYTES = 8 << 20;
 
     private final String digest;
     private final MessageDigest hash = NativeCrypto.sha256();
@@ -256,6 +263,8 @@ final class BlobStore {
     private final FileChannel out = FileChannel.open(unfinished, StandardOpenOption.WRITE);
     private long size;
     private long flushed;
+    private Future<?> flush = CompletableFuture.completedFuture(true);
+    private final ByteBuffer buffer = ByteBuffer.allocate(64 << 10);
 
     private Upload(String digest) throws IOException {
       this.digest = digest;
@@ -272,14 +281,37 @@ final class BlobStore {
     void append(ByteString data) throws IOException {
       reserve(data.size());
       size += data.size();
-      ByteBuffer bytes = ByteBuffer.wrap(data.toByteArray());
-      hash.update(bytes.array());
-      while (bytes.hasRemaining()) {
-        out.write(bytes);
+      for (int done = 0; done < data.size(); done += buffer.limit()) {
+        data.substring(done, Math.min(data.size(), done + buffer.capacity()))
+            .copyTo(buffer.clear());
+        hash.update(buffer.array(), 0, buffer.flip().limit());
+        while (buffer.hasRemaining()) {
+          out.write(buffer);
+        }
       }
-      if (size - flushed >= UNFLUSHED_BYTES_MAX) {
-        out.force(false);
+      if (size - flushed >= FLUSH_BYTES) {
+        awaitFlush();
+        FutureTask<Boolean> next =
+            new FutureTask<>(
+                () -> {
+                  out.force(false);
+                  return true;
+                });
+        NodeThreads.start(next);
+        flush = next;
         flushed = size;
+      }
+    }
+
+    /** The kernel reports a write error only once, so no flush's result may be dropped. */
+    private void awaitFlush() throws IOException {
+      try {
+        flush.get();
+      } catch (ExecutionException e) {
+        throw new IOException(Reason.of(Objects.requireNonNullElse(e.getCause(), e)), e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("the manager has been shut down");
       }
     }
 
@@ -289,6 +321,7 @@ final class BlobStore {
         throw new IOException(
             "layer " + digest + " is damaged: its content has the digest " + actual);
       }
+      awaitFlush();
       out.force(true);
       publish(unfinished, digest, size);
     }

@@ -88,10 +88,7 @@ final class ImagePushBenchmark {
                   awaitContainer(stock, label);
                 });
       }
-      lab.journal()
-          .step(
-              "the first deploy took %d ms against %d ms"
-                  .formatted(firstPush.median().toMillis(), firstRegistry.median().toMillis()));
+      lab.journal().compared("the first deploy, " + store, firstPush, firstRegistry, 1);
       lab.journal().compared("a redeploy, " + store, withPush, withRegistry, 1);
       lab.journal().atMost("MB that a redeploy sends", mostBytes / 1e6, 5);
       lab.journal()

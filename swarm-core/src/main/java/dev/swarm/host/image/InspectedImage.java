@@ -1,0 +1,92 @@
+package dev.swarm.host.image;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.core.model.PushedImage;
+import dev.swarm.host.registry.JsonParser;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** An image of the user's engine, as {@code docker image inspect} described it. */
+public final class InspectedImage extends ImageSource {
+  /** The fields that describe how the engine names and stores an image. */
+  private static final Set<String> STORAGE_FIELDS =
+      Set.of(
+          "Id",
+          "RepoTags",
+          "RepoDigests",
+          "Descriptor",
+          "Manifests",
+          "Identity",
+          "Metadata",
+          "Parent",
+          "Size",
+          "VirtualSize",
+          "GraphDriver");
+
+  private final DockerImageSource docker;
+  private final Map<?, ?> details;
+
+  private InspectedImage(DockerImageSource docker, Map<?, ?> details) {
+    this.docker = docker;
+    this.details = details;
+  }
+
+  /** Inspects one or more images with a single process. */
+  public static List<InspectedImage> all(List<String> names, JsonParser json) throws IOException {
+    List<Map<?, ?>> details =
+        new DockerImageSource(String.join(" or ", names), System.getenv()).inspect(names, json);
+    return IntStream.range(0, names.size())
+        .mapToObj(
+            i ->
+                new InspectedImage(
+                    new DockerImageSource(names.get(i), System.getenv()), details.get(i)))
+        .toList();
+  }
+
+  public boolean sharesLayerWith(InspectedImage other) {
+    return !Collections.disjoint(layers(details), layers(other.details));
+  }
+
+  static List<?> layers(Map<?, ?> details) {
+    return details.get("RootFS") instanceof Map<?, ?> root
+        ? SavedImage.list(root, "Layers")
+        : List.of();
+  }
+
+  /**
+   * Returns an ID that changes with the image's layers and settings. The containerd store's own ID
+   * also covers the attestations, which differ after every build.
+   */
+  static String contentId(Map<?, ?> details) {
+    Map<?, ?> content = new HashMap<>(details);
+    if (!layers(details).isEmpty()) {
+      content.keySet().removeAll(STORAGE_FIELDS);
+    }
+    return PushedImage.digestOf(ByteString.copyFromUtf8(canonical(content)));
+  }
+
+  private static String canonical(@Nullable Object value) {
+    return switch (value) {
+      case Map<?, ?> fields ->
+          fields.entrySet().stream()
+              .map(field -> canonical(field.getKey()) + canonical(field.getValue()))
+              .sorted()
+              .collect(Collectors.joining(",", "{", "}"));
+      case List<?> items -> items.stream().map(InspectedImage::canonical).toList().toString();
+      case String text -> text.length() + ":" + text;
+      case null, default -> String.valueOf(value);
+    };
+  }
+
+  @Override
+  Found find(String name, String platform, JsonParser json) {
+    return docker.found(details, name, platform, json);
+  }
+}
