@@ -200,8 +200,10 @@ final class Assemble {
     try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
       Future<Path> read = beside.submit(() -> train(home, "read"));
       Future<Path> change = beside.submit(() -> train(home, "change"));
+      Future<Path> project = beside.submit(() -> train(home, "project"));
       trainDaemon(home);
       read.get();
+      project.get();
       change.get();
     }
   }
@@ -334,11 +336,14 @@ final class Assemble {
               "dev.swarm.cli.Training",
               "unix://" + socket,
               commands));
-      Process process =
+      ProcessBuilder builder =
           new ProcessBuilder(command)
               .redirectOutput(folder.resolve("out").toFile())
-              .redirectErrorStream(true)
-              .start();
+              .redirectErrorStream(true);
+      if (commands.equals("project")) {
+        command.add(ProjectStubs.prepare(folder, socket, builder));
+      }
+      Process process = builder.start();
       int code = process.waitFor();
       if (code != 0 || !Files.exists(partial)) {
         throw new IllegalStateException(
@@ -599,7 +604,7 @@ final class Assemble {
   private static String answer(String path) {
     String node =
         "{'ID':'n1','Version':{'Index':9},'CreatedAt':'2026-01-01T00:00:00.123Z','Spec':{'Labels':{'a':'b'},"
-            + "'Role':'manager','Availability':'active'},'Description':{'Hostname':'h1','Platform':{},"
+            + "'Role':'manager','Availability':'active'},'Description':{'Hostname':'h1','Platform':{'Architecture':'x86_64'},"
             + "'Resources':{'NanoCPUs':2000000000},'Engine':{'EngineVersion':'28.0'}},"
             + "'Status':{'State':'ready','Addr':'10.0.0.1'},'ManagerStatus':{'Leader':true,"
             + "'Reachability':'reachable','Addr':'10.0.0.1:2377'}}";
@@ -617,7 +622,7 @@ final class Assemble {
     answers.put("/version", "{'Version':'1','ApiVersion':'1.44'}");
     answers.put(
         "/swarm",
-        "{'ID':'c1','Version':{'Index':1},'Spec':{},'JoinTokens':{'Worker':'w','Manager':'m'},"
+        "{'ID':'c1','FeatureLevel':9,'Version':{'Index':1},'Spec':{},'JoinTokens':{'Worker':'w','Manager':'m'},"
             + "'TLSInfo':{'TrustRoot':'pem'}}");
     answers.put("/swarm/init", "'n1'");
     answers.put("/swarm/join", "{}");
@@ -640,6 +645,16 @@ final class Assemble {
     // One response serves both POST and GET.
     answers.put("/stacks/app/deploy", "{'Status':" + deploy + "," + deploy.substring(1));
     answers.put("/stacks/app/plan", "{'Services':[{'Name':'app_web','Action':'created'}]}");
+    String spec =
+        "{'Name':'shop_web','Labels':{'a':'b'},'TaskTemplate':{'ContainerSpec':{'Image':'%s'}}}";
+    answers.put(
+        "/stacks/shop/plan",
+        "{'Services':[{'Name':'shop_web','Action':'updated','Before':%s,'After':%s,'ImageVolumes':{'State':'known'}}]}"
+            .formatted(spec.formatted("a"), spec.formatted("b")));
+    answers.put("/stacks/shop/deploy", answers.get("/stacks/app/deploy"));
+    answers.put("/swarm/volumes", "{}");
+    answers.put("/swarm/images/pushes", "{'ID':'p1','Layers':['sha256:0123456789ab']}");
+    answers.put("/swarm/images/pushes/p1/finish", "{'Image':{'Reference':'pushed.swarm/web:1'}}");
     answers.put("/tasks", "[" + task + "," + task + "]");
     answers.put("/tasks/t1", task);
     // Engine routes: a node that cannot list its leftovers takes a minute to leave.

@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * A build tool that runs common client commands, so that the JVM can record the client's
- * ahead-of-time (AOT) cache. Its arguments are a daemon's address, and {@code read} or {@code
- * change}.
+ * ahead-of-time (AOT) cache. Its arguments are a daemon's address, and {@code read}, {@code
+ * change}, or {@code project} with the same daemon's TLS address.
  */
 final class Training {
   private static final List<List<String>> READS =
@@ -74,6 +74,10 @@ secrets: {key: {content: k}}
   private Training() {}
 
   public static void main(String[] arguments) throws Exception {
+    if (arguments[1].equals("project")) {
+      project(arguments[0], arguments[2]);
+      return;
+    }
     for (List<String> command : arguments[1].equals("read") ? READS : CHANGES) {
       String[] words = new String[command.size() + 2];
       words[0] = "--host";
@@ -83,6 +87,17 @@ secrets: {key: {content: k}}
       }
       System.setIn(new ByteArrayInputStream(STACK.getBytes(StandardCharsets.UTF_8)));
       Main.run(words);
+    }
+  }
+
+  /** A command that ended early would leave most of its classes out of the cache. */
+  private static void project(String local, String remote) throws Exception {
+    String tls =
+        "--tlsverify --tlscacert=cert.pem --tlscert=cert.pem --tlskey=key.pem --host=" + remote;
+    if (Main.run(new String[] {"--host", local, "compose", "up", "--wait"}) != 0
+        || Main.run((tls + " compose up").split(" ")) != 0
+        || Main.run((tls + " image push web").split(" ")) != 0) {
+      throw new IllegalStateException("a command failed");
     }
   }
 }

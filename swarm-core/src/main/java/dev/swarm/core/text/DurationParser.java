@@ -1,11 +1,13 @@
 package dev.swarm.core.text;
 
-import java.math.BigDecimal;
-import java.math.RoundingMode;
+import java.math.BigInteger;
 
 /** Parses durations in Go's syntax: {@code 1h30m}, {@code 1.5s}, {@code 300ms}, {@code 0}. */
 public final class DurationParser {
   private static final int LENGTH_MAX = 64;
+
+  /** Numbers are fixed-point, because initializing BigDecimal takes a command 35 ms. */
+  private static final BigInteger SCALE = BigInteger.TEN.pow(LENGTH_MAX);
 
   private DurationParser() {}
 
@@ -26,7 +28,7 @@ public final class DurationParser {
     if (rest.isEmpty()) {
       throw invalid(text);
     }
-    BigDecimal total = BigDecimal.ZERO;
+    BigInteger total = BigInteger.ZERO;
     int at = 0;
     while (at < rest.length()) {
       int number = at;
@@ -41,10 +43,10 @@ public final class DurationParser {
           total.add(
               number(text, rest.substring(number, unit)).multiply(unit(text, rest, unit, at)));
     }
-    if (total.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
+    if (total.compareTo(BigInteger.valueOf(Long.MAX_VALUE).multiply(SCALE)) > 0) {
       throw invalid(text);
     }
-    long nanos = total.setScale(0, RoundingMode.DOWN).longValueExact();
+    long nanos = total.divide(SCALE).longValueExact();
     if (negative && nanos > 0) {
       throw new InvalidValueException("a duration of 0 or more", text);
     }
@@ -55,26 +57,27 @@ public final class DurationParser {
     return (c >= '0' && c <= '9') || c == '.';
   }
 
-  private static BigDecimal number(String text, String digits) {
+  private static BigInteger number(String text, String digits) {
     if (digits.isEmpty() || digits.equals(".") || digits.indexOf('.') != digits.lastIndexOf('.')) {
       throw invalid(text);
     }
-    return new BigDecimal(digits);
+    int decimals = digits.contains(".") ? digits.length() - 1 - digits.indexOf('.') : 0;
+    return new BigInteger(digits.replace(".", "") + "0".repeat(LENGTH_MAX - decimals));
   }
 
-  private static BigDecimal unit(String text, String rest, int from, int to) {
+  private static BigInteger unit(String text, String rest, int from, int to) {
     if (from == to) {
       throw new InvalidValueException(
           "a duration with its unit, such as " + text + "s or " + text + "m", text);
     }
     String unit = rest.substring(from, to);
     return switch (unit) {
-      case "ns" -> BigDecimal.ONE;
-      case "us", "µs", "μs" -> BigDecimal.valueOf(1_000);
-      case "ms" -> BigDecimal.valueOf(1_000_000);
-      case "s" -> BigDecimal.valueOf(1_000_000_000);
-      case "m" -> BigDecimal.valueOf(60_000_000_000L);
-      case "h" -> BigDecimal.valueOf(3_600_000_000_000L);
+      case "ns" -> BigInteger.ONE;
+      case "us", "µs", "μs" -> BigInteger.valueOf(1_000);
+      case "ms" -> BigInteger.valueOf(1_000_000);
+      case "s" -> BigInteger.valueOf(1_000_000_000);
+      case "m" -> BigInteger.valueOf(60_000_000_000L);
+      case "h" -> BigInteger.valueOf(3_600_000_000_000L);
       default -> throw invalid(text);
     };
   }

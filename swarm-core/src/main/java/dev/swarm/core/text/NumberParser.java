@@ -17,7 +17,6 @@ public final class NumberParser {
   private static final String CPUS = "a number of CPUs such as 1.5";
   public static final int PORT_MAX = 65_535;
   private static final int DECIMAL_LENGTH_MAX = 40;
-  private static final BigDecimal NANO = BigDecimal.valueOf(1_000_000_000);
 
   private NumberParser() {}
 
@@ -83,7 +82,7 @@ public final class NumberParser {
   public static long nanoCpus(String text) {
     BigInteger nanos;
     try {
-      nanos = decimal(text, CPUS).multiply(NANO).toBigIntegerExact();
+      nanos = decimal(text, CPUS).multiply(BigDecimal.valueOf(1_000_000_000)).toBigIntegerExact();
     } catch (ArithmeticException e) {
       throw new InvalidValueException(CPUS + ", with at most nine decimals", text);
     }
