@@ -11,6 +11,7 @@ import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.host.image.ImageSource;
 import dev.swarm.host.registry.ImageLookups;
+import dev.swarm.host.registry.JsonParser;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.FileSyncResult;
@@ -117,6 +118,11 @@ public class FakeProjectCluster implements ProjectCluster {
 
   @Override
   public String push(String name, ImageSource source) {
+    throw new AssertionError("nothing is built");
+  }
+
+  @Override
+  public JsonParser json() {
     throw new AssertionError("nothing is built");
   }
 

@@ -3,6 +3,7 @@ package dev.swarm.compose;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Node;
 import dev.swarm.host.image.ImageSource;
+import dev.swarm.host.registry.JsonParser;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackPlan;
@@ -26,8 +27,12 @@ public interface ProjectCluster {
 
   /**
    * Pushes an image of the client's engine under a name, and returns its reference in the swarm.
+   * Called concurrently.
    */
   String push(String name, ImageSource image) throws IOException;
+
+  /** Returns the parser for the output of {@code docker}. */
+  JsonParser json();
 
   /** Sends the data of a sync, and returns the node's result. */
   ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException;
@@ -35,7 +40,7 @@ public interface ProjectCluster {
   /** Shows a line of progress. */
   void report(String line);
 
-  /** Shows a line of a build's output. */
+  /** Shows a line of a build's output. Called concurrently. */
   default void reportBuild(String line) {
     report(line);
   }

@@ -6,7 +6,7 @@ import dev.swarm.core.image.ImageVolumeQuery;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.host.image.ImageSource;
+import dev.swarm.host.image.InspectedImage;
 import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployRequest.ImageInspection;
@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -90,7 +91,14 @@ public final class ProjectDeploy {
     volumes =
         new ProjectVolumes(project, stack, translator.binds().local(), listing, deployed.values());
     checkPlan();
-    volumes.plan(base, options, cluster);
+    volumes.plan(
+        base,
+        options,
+        cluster,
+        volume ->
+            listing.getCopiesList().stream()
+                .filter(copy -> copy.getName().equals(volume))
+                .anyMatch(copy -> receivesFiles(copy.getNodeName())));
     volumes.created().forEach(this::requireNode);
     // A program reads a single file when it starts, as it does a config.
     volumes.edited().stream()
@@ -296,15 +304,7 @@ public final class ProjectDeploy {
     volumes.created().forEach(volumes::requireUnused);
     Map<String, String> built = translator.build(cluster, nodes, deployed.values());
     built.keySet().retainAll(project.selection().all());
-    for (var image : built.entrySet()) {
-      String name = image.getKey();
-      image.setValue(
-          cluster.push(
-              translator.images().pushedName(name),
-              ImageSource.docker(image.getValue())
-                  .preferring(translator.platformFor(name, nodes, deployed.values()))));
-    }
-    base = withImages(base, built);
+    base = built.isEmpty() ? base : withImages(base, push(built));
     pull();
     for (SourceVolume volume : volumes.created()) {
       Optional<String> node = requireNode(volume);
@@ -317,6 +317,24 @@ public final class ProjectDeploy {
       volume.sendEdits();
     }
     return request.toBuilder().clearInspect().build();
+  }
+
+  /** Pushes local images, and returns their references by service. */
+  private Map<String, String> push(Map<String, String> built) throws IOException {
+    List<String> names = built.keySet().stream().sorted().toList();
+    List<InspectedImage> images =
+        InspectedImage.all(names.stream().map(built::get).toList(), cluster.json());
+    Function<String, InspectedImage> image = name -> images.get(names.indexOf(name));
+    // Concurrent pushes would each send a common layer.
+    return ConcurrentSteps.run(
+        names,
+        (name, earlier) -> image.apply(name).sharesLayerWith(image.apply(earlier)),
+        name ->
+            cluster.push(
+                translator.images().pushedName(name),
+                image
+                    .apply(name)
+                    .preferring(translator.platformFor(name, nodes, deployed.values()))));
   }
 
   /** Waits until a node has each service's image, and adds the image's volumes to the request. */
@@ -384,13 +402,14 @@ public final class ProjectDeploy {
    * Returns the node that the managers chose for a new volume, if they and the node can fill it.
    */
   private Optional<String> nodeFor(String volume) {
-    return nodes.stream()
-        .filter(node -> node.name().equals(planned(volume).getImportNode()))
-        .filter(ImageVolumeQuery::keepsVolumes)
-        .filter(
-            node -> plan.getServicesList().stream().anyMatch(StackPlan.Service::hasImageVolumes))
-        .map(Node::name)
-        .findFirst();
+    return Optional.of(planned(volume).getImportNode()).filter(this::receivesFiles);
+  }
+
+  private boolean receivesFiles(String node) {
+    return plan.getServicesList().stream().anyMatch(StackPlan.Service::hasImageVolumes)
+        && nodes.stream()
+            .filter(each -> each.name().equals(node))
+            .anyMatch(ImageVolumeQuery::keepsVolumes);
   }
 
   /** Returns no node if the tasks may create the volume, because its source is missing. */

@@ -12,23 +12,32 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Decides which images of a project come from the client, and builds them. */
 final class ProjectImages {
   private static final Map<String, String> NODE_ARCHITECTURES =
       Map.of("amd64", "x86_64", "arm64", "aarch64");
   private static final String SERVICE_CONTEXT = "service:";
+
+  /** A base image with a variable in its name, not only in its tag. */
+  private static final Pattern COMPUTED_BASE =
+      Pattern.compile("(?im)^\\s*FROM\\s+(?:--\\S+\\s+)*+[^\\s:]*\\$");
 
   /** Cleared for a build that needs a local image, which only the engine's own builder sees. */
   private static final String BUILDER = "BUILDX_BUILDER";
@@ -37,7 +46,8 @@ final class ProjectImages {
   private final StackNamespace stack;
   private final List<ProjectBinds.Embedded> embedded;
   private final Map<String, String> builders = new HashMap<>();
-  private Optional<Boolean> hasBuildx = Optional.empty();
+  private Optional<Boolean> hasBuildx =
+      "0".equals(System.getenv("DOCKER_BUILDKIT")) ? Optional.of(false) : Optional.empty();
 
   ProjectImages(
       ComposeProject project, StackNamespace stack, List<ProjectBinds.Embedded> embedded) {
@@ -132,8 +142,73 @@ final class ProjectImages {
     return isPushed(name) ? service.with("image", pushedName(name)) : service;
   }
 
+  /** Builds each service's image for its platform, and returns the local names by service. */
+  Map<String, String> build(Map<String, String> platforms, LocalBinds binds, ProjectCluster cluster)
+      throws IOException {
+    List<String> names = List.copyOf(platforms.keySet());
+    boolean several = names.size() > 1;
+    if (!names.isEmpty()) {
+      cluster.report(
+          "Building the image" + (several ? "s of " : " of ") + String.join(", ", names));
+    }
+    // The classic builder would run a common step twice, and the next build would then take the
+    // other result from the cache and change an image.
+    return ConcurrentSteps.run(
+        names,
+        (name, earlier) -> !hasBuildx() || mayUse(name, earlier),
+        name ->
+            build(
+                name,
+                Objects.requireNonNull(platforms.get(name)),
+                binds,
+                line -> cluster.reportBuild(several ? name + " | " + line : line)));
+  }
+
+  /** Whether a service's build may read or replace an image that another service builds. */
+  boolean mayUse(String name, String other) {
+    List<String> tags = tags(other);
+    if (!Collections.disjoint(tags(name), tags)) {
+      return true;
+    }
+    Mapping build = service(name).child("build");
+    try {
+      String inputs =
+          String.join(
+              " ",
+              dockerfile(build),
+              pairs(build.child("args")).toString(),
+              build.texts("cache_from").toString(),
+              build.map("additional_contexts").values().stream()
+                  .map(this::context)
+                  .toList()
+                  .toString());
+      return COMPUTED_BASE.matcher(inputs).find()
+          || tags.stream()
+              .map(tag -> ImageReference.parse(tag).name().replaceFirst(".*/", ""))
+              .anyMatch(inputs::contains);
+    } catch (IOException | InvalidPathException remoteContext) {
+      return true;
+    }
+  }
+
+  private List<String> tags(String name) {
+    return Stream.concat(
+            Stream.of(localName(name)),
+            service(name).child("build").texts("tags").stream().map(ImageReference::normalized))
+        .toList();
+  }
+
+  private static String dockerfile(Mapping build) throws IOException {
+    return build.has("dockerfile_inline") || !build.has("context")
+        ? build.text("dockerfile_inline").orElse("")
+        : Files.readString(
+            Path.of(build.text("context").orElseThrow())
+                .resolve(build.text("dockerfile").orElse("Dockerfile")));
+  }
+
   /** Builds a service's image, and returns its name in the client's engine. */
-  String build(String name, String nodePlatform, LocalBinds binds, Consumer<String> output) {
+  private String build(
+      String name, String nodePlatform, LocalBinds binds, Consumer<String> output) {
     Mapping service = service(name);
     String platform = "--platform=" + nodePlatform;
     try {
@@ -168,17 +243,25 @@ final class ProjectImages {
   }
 
   /** Other builders than the engine's keep the image to themselves. The classic one has no flag. */
-  private List<String> loading(List<String> arguments) throws IOException {
-    if (hasBuildx.isEmpty()) {
-      List<String> help = new ArrayList<>();
-      LocalCommands.docker(List.of("build", "--help"), help::add);
-      hasBuildx = Optional.of(help.stream().anyMatch(line -> line.strip().startsWith("--load")));
-    }
+  private List<String> loading(List<String> arguments) {
     List<String> words = new ArrayList<>(arguments);
-    if (hasBuildx.get()) {
+    if (hasBuildx()) {
       words.add(1, "--load");
     }
     return words;
+  }
+
+  private synchronized boolean hasBuildx() {
+    if (hasBuildx.isEmpty()) {
+      List<String> help = new ArrayList<>();
+      try {
+        LocalCommands.docker(List.of("build", "--help"), help::add);
+      } catch (IOException e) {
+        return false; // the build reports the failure
+      }
+      hasBuildx = Optional.of(help.stream().anyMatch(line -> line.strip().startsWith("--load")));
+    }
+    return hasBuildx.get();
   }
 
   /** Returns the arguments of {@code docker}, and adds the build's secrets to {@code variables}. */

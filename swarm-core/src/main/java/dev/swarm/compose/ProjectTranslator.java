@@ -129,13 +129,9 @@ final class ProjectTranslator {
   Map<String, String> build(
       ProjectCluster cluster, List<Node> nodes, Collection<ServiceSpec> deployed)
       throws IOException {
-    Map<String, String> built = new LinkedHashMap<>();
-    for (String name : images.services()) {
-      String platform = platformFor(name, nodes, deployed);
-      cluster.report("Building the image of " + name);
-      built.put(name, images.build(name, platform, binds.local(), cluster::reportBuild));
-    }
-    return built;
+    Map<String, String> platforms = new LinkedHashMap<>();
+    images.services().forEach(name -> platforms.put(name, platformFor(name, nodes, deployed)));
+    return images.build(platforms, binds.local(), cluster);
   }
 
   String platformFor(String name, List<Node> nodes, Collection<ServiceSpec> deployed) {

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,7 +49,12 @@ final class ProjectVolumes {
   }
 
   /** Compares the sources that the stack mounts with their volumes. */
-  void plan(StackSpec spec, ProjectOptions options, ProjectCluster cluster) throws IOException {
+  void plan(
+      StackSpec spec,
+      ProjectOptions options,
+      ProjectCluster cluster,
+      Predicate<String> receivesEdits)
+      throws IOException {
     Set<String> mounted =
         spec.getServicesList().stream()
             .flatMap(service -> service.getSpec().getTask().getContainer().getMountsList().stream())
@@ -71,7 +77,7 @@ final class ProjectVolumes {
         volume.planCreation();
         created.add(volume);
       } else {
-        volume.planEdits();
+        volume.planEdits(receivesEdits.test(volume.name()));
         existing.add(volume);
       }
       notes.add(note(volume));

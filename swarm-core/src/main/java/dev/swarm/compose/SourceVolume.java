@@ -143,9 +143,10 @@ final class SourceVolume {
   /**
    * Finds the local edits to an existing volume.
    *
-   * @throws ComposeError if a task has changed one of the files too
+   * @param supported false if the managers or the volume's node are too old to receive edits
+   * @throws ComposeError if a task has changed one of the files too, or the volume is unreachable
    */
-  void planEdits() throws IOException {
+  void planEdits(boolean supported) throws IOException {
     // A checkout without the ignored files must not empty the volume.
     if (Files.notExists(source) || isEmptyDirectory()) {
       return;
@@ -157,6 +158,11 @@ final class SourceVolume {
     } catch (IOException e) {
       if (!send.isEmpty()) {
         throw error("cannot send %s: %s".formatted(shown, Reason.of(e)));
+      }
+      if (supported && !skip.contains("")) {
+        throw error(
+            "cannot compare %1$s with its volume: %2$s; try again, or pass --skip %1$s to deploy without its edits"
+                .formatted(shown, Reason.of(e)));
       }
       warnings.add("%s: local edits are not sent: %s".formatted(shown, Reason.of(e)));
       return;

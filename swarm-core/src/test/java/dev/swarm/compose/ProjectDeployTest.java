@@ -7,14 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.testing.FakeProjectCluster;
 import dev.swarm.v1.ImageVolumes;
+import dev.swarm.v1.SyncVolumeRequest;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,6 +70,29 @@ class ProjectDeployTest {
     assertLinesMatch(
         List.of("./data: local edits are not sent.*--send ./data.*--skip ./data.*"),
         deploy.warnings());
+  }
+
+  @Test
+  void unreachableVolumeFailsTheDeployUnlessItIsSkippedOrItsNodeIsOld() throws IOException {
+    var unused = deploy();
+    FakeProjectCluster broken =
+        new FakeProjectCluster() {
+          @Override
+          public ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException {
+            throw new IOException("no answer");
+          }
+        };
+    var copy = broken.listing.addCopiesBuilder().setName("app_dir-data").setNodeName("one");
+    ComposeError error =
+        assertThrows(ComposeError.class, () -> broken.plan(folder, ProjectOptions.DEFAULTS));
+    assertTrue(
+        String.valueOf(error.getMessage()).contains("no answer; try again, or pass --skip ./data"));
+
+    List<String> warning = List.of("./data: local edits are not sent: no answer");
+    var skip = new ProjectOptions(false, false, List.of(), List.of(folder.resolve("data")));
+    assertEquals(warning, broken.plan(folder, skip).warnings());
+    copy.setNodeName("old");
+    assertEquals(warning, broken.plan(folder, ProjectOptions.DEFAULTS).warnings());
   }
 
   private ServiceSpec up(String service, ProjectOptions options) throws IOException {

@@ -136,6 +136,35 @@ class ProjectTranslatorTest {
     assertEquals(List.of("web"), project.images().services());
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      false | build: plain
+      false | build: {dockerfile_inline: "FROM --platform=$$P node:$$V"}
+      true  | build: derived
+      true  | build: {dockerfile_inline: "FROM $${P}-base"}
+      true  | build: {dockerfile_inline: COPY --from=extra / /}
+      true  | build: {context: plain, args: [BASE=app-base]}
+      true  | build: {context: plain, additional_contexts: [b=service:base]}
+      true  | build: "https://example.invalid/web.git"
+      true  | image: app-base
+      """)
+  void buildWaitsOnlyForAnImageThatItMayUse(boolean waits, String web) throws IOException {
+    ProjectTranslator project =
+        translate(
+            """
+            services: {base: {build: {context: plain, tags: [extra]}}, web: {%s}}
+            == plain/Dockerfile
+            FROM busybox
+            == derived/Dockerfile
+            FROM app-base
+            """
+                .formatted(web));
+    assertEquals(waits, project.images().mayUse("web", "base"));
+  }
+
   @Test
   void buildComesBeforeTheUsersOfItsImageAndKeepsItsSecretsLocal() throws IOException {
     ProjectTranslator project =

@@ -1,11 +1,13 @@
 package dev.swarm.node.client;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.swarm.compose.ProjectCluster;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.host.image.ImageSource;
+import dev.swarm.host.registry.JsonParser;
 import dev.swarm.manager.volume.ArchiveCall;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ListVolumesRequest;
@@ -61,6 +63,11 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
   @Override
   public String push(String name, ImageSource image) throws IOException {
     return client.images().pushed().inStack(stack).push(name, image).getReference();
+  }
+
+  @Override
+  public JsonParser json() {
+    return text -> new ObjectMapper().readValue(text, Map.class);
   }
 
   @Override

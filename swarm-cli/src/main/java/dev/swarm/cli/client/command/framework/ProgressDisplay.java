@@ -74,7 +74,7 @@ public final class ProgressDisplay {
     return new ProgressDisplay(out, outputMode, displayedLines, name + " ");
   }
 
-  public void show(List<Line> lines) {
+  public synchronized void show(List<Line> lines) {
     switch (outputMode) {
       case SILENT -> {}
       case PLAIN -> lines.forEach(this::append);

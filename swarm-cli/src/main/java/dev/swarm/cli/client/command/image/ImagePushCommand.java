@@ -58,7 +58,13 @@ public final class ImagePushCommand {
     context.requireFeatureLevel(FeatureLevel.PUSHED_IMAGES, "push an image");
     source = ProjectPlatforms.ofMost(nodes(context)).map(source::preferring).orElse(source);
     context.line(
-        push(context, flags.text("stack"), name, source, flags.on("quiet")).getReference());
+        push(
+                context,
+                flags.text("stack"),
+                name,
+                source,
+                ProgressDisplay.of(context, flags.on("quiet")))
+            .getReference());
     return 0;
   }
 
@@ -72,9 +78,12 @@ public final class ImagePushCommand {
 
   /** Pushes an image and shows the progress. An empty {@code stack} shares it with all services. */
   public static PushedImageInfo push(
-      CommandContext context, String stack, String name, ImageSource source, boolean quiet)
+      CommandContext context,
+      String stack,
+      String name,
+      ImageSource source,
+      ProgressDisplay display)
       throws IOException {
-    ProgressDisplay display = ProgressDisplay.of(context, quiet);
     return new ImagePush(
             new PushRequests(context.api()), Json::fields, progress -> display.show(line(progress)))
         .run(stack, name, source);

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.image.ImagePushCommand;
 import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestBody;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.VolumeJsonMappings;
@@ -14,6 +16,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.text.Printable;
 import dev.swarm.host.image.ImageSource;
+import dev.swarm.host.registry.JsonParser;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackPlan;
@@ -36,6 +39,7 @@ final class RemoteProjectCluster implements ProjectCluster {
   private final String stack;
   private final boolean quiet;
   private final boolean verbose;
+  private final ProgressDisplay pushes;
   private final List<String> withheld = new ArrayList<>();
   private Instant stepStart = Instant.EPOCH;
 
@@ -44,6 +48,8 @@ final class RemoteProjectCluster implements ProjectCluster {
     this.stack = stack;
     quiet = flags.isDeclared("quiet") && flags.on("quiet");
     this.verbose = verbose;
+    pushes =
+        ProgressDisplay.of(context, quiet || !(verbose || context.clientEnvironment().terminal()));
   }
 
   @Override
@@ -69,13 +75,12 @@ final class RemoteProjectCluster implements ProjectCluster {
 
   @Override
   public String push(String name, ImageSource image) throws IOException {
-    return ImagePushCommand.push(
-            context,
-            stack,
-            name,
-            image,
-            quiet || !(verbose || context.clientEnvironment().terminal()))
-        .getReference();
+    return ImagePushCommand.push(context, stack, name, image, pushes).getReference();
+  }
+
+  @Override
+  public JsonParser json() {
+    return Json::fields;
   }
 
   @Override
@@ -111,7 +116,7 @@ final class RemoteProjectCluster implements ProjectCluster {
   }
 
   @Override
-  public void reportBuild(String line) {
+  public synchronized void reportBuild(String line) {
     withheld.add(line);
     if (verbose
         || context.clientEnvironment().clock().instant().isAfter(stepStart.plus(QUIET_BUILD))) {
