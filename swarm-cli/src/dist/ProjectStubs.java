@@ -42,9 +42,10 @@ final class ProjectStubs {
       """
       #!/bin/sh
       image='{"Id":"1","Architecture":"amd64","Config":{"Cmd":["a"]},"RootFS":{"Layers":["1"]}}'
-      case $1$5 in
+      case $1$2$5 in
         build*) echo --load ;;
-        image) echo "[$image]" ;;
+        imagesave) tar -cf - manifest.json Dockerfile ;;
+        imageinspect) echo "[$image]" ;;
         *) echo "[$image,$image]" ;;
       esac
       """;
@@ -57,11 +58,12 @@ final class ProjectStubs {
     Files.writeString(folder.resolve("compose.yaml"), PROJECT);
     Files.writeString(folder.resolve("Dockerfile"), "FROM scratch");
     Files.writeString(folder.resolve(".env"), "B=c");
+Files.writeString(folder.resolve("manifest.json"), "[{\"Config\":\"Dockerfile\",\"Layers\":[\"Dockerfile\"]}]");
     Files.setPosixFilePermissions(
         Files.writeString(folder.resolve("docker"), DOCKER),
         PosixFilePermissions.fromString("rwx------"));
     client.directory(folder.toFile()).environment().clear();
-    client.environment().put("PATH", folder.toString());
+    client.environment().put("PATH", folder + ":" + System.getenv("PATH"));
     var server =
         (SSLServerSocket)
             tls(folder)

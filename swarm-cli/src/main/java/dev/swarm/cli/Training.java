@@ -95,7 +95,7 @@ secrets: {key: {content: k}}
     String tls =
         "--tlsverify --tlscacert=cert.pem --tlscert=cert.pem --tlskey=key.pem --host=" + remote;
     if (Main.run(new String[] {"--host", local, "compose", "up", "--wait"}) != 0
-        || Main.run((tls + " compose up").split(" ")) != 0
+        || Main.run((tls + " compose up --wait").split(" ")) != 0
         || Main.run((tls + " image push web").split(" ")) != 0) {
       throw new IllegalStateException("a command failed");
     }

@@ -39,6 +39,9 @@ final class ProjectImages {
   private static final Pattern COMPUTED_BASE =
       Pattern.compile("(?im)^\\s*FROM\\s+(?:--\\S+\\s+)*+[^\\s:]*\\$");
 
+  /** A stage's base image without its tag, and the next instruction. */
+  private static final Pattern FIRST_STEP = Pattern.compile("(?im)^\\s*FROM\\s+(?:--\\S+\\s+)*+([^\\s:@]+).*+(?:\\s*#.*)*+\\s*(?=(.*))");
+
   /** Cleared for a build that needs a local image, which only the engine's own builder sees. */
   private static final String BUILDER = "BUILDX_BUILDER";
 
@@ -151,11 +154,9 @@ final class ProjectImages {
       cluster.report(
           "Building the image" + (several ? "s of " : " of ") + String.join(", ", names));
     }
-    // The classic builder would run a common step twice, and the next build would then take the
-    // other result from the cache and change an image.
     return ConcurrentSteps.run(
         names,
-        (name, earlier) -> !hasBuildx() || mayUse(name, earlier),
+        (name, earlier) -> mayUse(name, earlier) || (mayShareStep(name, earlier) && !hasBuildx()),
         name ->
             build(
                 name,
@@ -189,6 +190,26 @@ final class ProjectImages {
     } catch (IOException | InvalidPathException remoteContext) {
       return true;
     }
+  }
+
+  /**
+   * The classic builder would run a common step of concurrent builds twice. The next build would
+   * then take the other result from the cache, and change an image.
+   */
+  boolean mayShareStep(String name, String other) {
+    try {
+      return !Collections.disjoint(firstSteps(name), firstSteps(other));
+    } catch (IOException | InvalidPathException remoteContext) {
+      return true;
+    }
+  }
+
+  /** Describes how each stage of a build begins. */
+  private List<String> firstSteps(String name) throws IOException {
+    Mapping build = service(name).child("build");
+    return FIRST_STEP.matcher(dockerfile(build)).results()
+        .map(stage -> String.join(" ", stage.group(1), stage.group(2), stage.group(2).matches("(?i)(COPY|ADD) (?!.*(--from|://)).*") ? build.text("context").orElse("") : ""))
+        .toList();
   }
 
   private List<String> tags(String name) {

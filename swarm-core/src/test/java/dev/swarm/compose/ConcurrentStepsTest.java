@@ -10,13 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
-import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
 class ConcurrentStepsTest {
   private static final List<String> SERVICES = List.of("base", "web", "other");
-  private static final BiPredicate<String, String> WEB_AFTER_BASE =
-      (name, earlier) -> name.equals("web");
+
   private final List<String> ended = new CopyOnWriteArrayList<>();
 
   @Test
@@ -25,7 +23,7 @@ class ConcurrentStepsTest {
     Map<String, String> results =
         ConcurrentSteps.run(
             SERVICES,
-            WEB_AFTER_BASE,
+            (name, earlier) -> name.equals("web"),
             name -> {
               if (name.equals("base")) {
                 assertDoesNotThrow(() -> otherEnded.acquire());
@@ -51,7 +49,9 @@ class ConcurrentStepsTest {
         };
     assertSame(
         failure,
-        assertThrows(IOException.class, () -> ConcurrentSteps.run(SERVICES, WEB_AFTER_BASE, step)));
+        assertThrows(
+            IOException.class,
+            () -> ConcurrentSteps.run(SERVICES, (name, earlier) -> name.equals("web"), step)));
     assertEquals(List.of("other"), ended);
   }
 }

@@ -165,6 +165,22 @@ class ProjectTranslatorTest {
     assertEquals(waits, project.images().mayUse("web", "base"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, node, b, RUN make", "false, golang, b, RUN make", "true, node, a, COPY . /", "false, node, b, COPY . /"})
+  void buildsShareAStepIfTheyBeginAlike(boolean shared, String base, String context, String step) throws IOException {
+    ProjectTranslator project = translate("""
+            services: {a: {build: a}, b: {build: {context: %2$s, dockerfile: Other}}}
+            == a/Dockerfile
+            FROM node AS first
+            # a comment
+            %3$s
+            == %2$s/Other
+            FROM %1$s
+            %3$s
+            """.formatted(base, context, step));
+    assertEquals(shared, project.images().mayShareStep("b", "a"));
+  }
+
   @Test
   void buildComesBeforeTheUsersOfItsImageAndKeepsItsSecretsLocal() throws IOException {
     ProjectTranslator project =

@@ -36,12 +36,12 @@ final class EditLoopBenchmark {
       """;
   private static final String SERVICE =
       """
-      == %1$s/Dockerfile
+      == NAME/Dockerfile
       FROM busybox
       COPY index.html /www/
       CMD ["httpd", "-f", "-h", "/www"]
-      == %1$s/index.html
-      %1$s
+      == NAME/index.html
+      NAME
       """;
 
   @Test
@@ -64,7 +64,7 @@ final class EditLoopBenchmark {
       Path project = manager.disk().resolve("shop");
       ComposeFixture.write(project, PROJECT);
       for (String service : List.of("api", "web", "worker")) {
-        ComposeFixture.write(project, SERVICE.formatted(service));
+        ComposeFixture.write(project, SERVICE.replace("NAME", service));
       }
       Loop swarm =
           new Loop(
