@@ -565,8 +565,8 @@ final class Assemble {
       for (String request = head(channel); !request.isEmpty(); request = head(channel)) {
         String path = request.split(" ", 3)[1].replaceAll("^/v1\\.\\d+|\\?.*", "");
         // A push without a config finds no image, so the client exports one.
-boolean lookUp = path.endsWith("/pushes") && request.contains("Content-Length: 0");
-byte[] body = (lookUp ? "{}" : answer(path)).getBytes(StandardCharsets.UTF_8);
+        boolean lookUp = path.endsWith("/pushes") && request.contains("Content-Length: 0");
+        byte[] body = (lookUp ? "{}" : answer(path)).getBytes(StandardCharsets.UTF_8);
         String head =
             "HTTP/1.1 "
                 + (body.length == 0 ? "404 Not Found" : "200 OK")
@@ -597,8 +597,8 @@ byte[] body = (lookUp ? "{}" : answer(path)).getBytes(StandardCharsets.UTF_8);
           ByteBuffer body = ByteBuffer.allocate(length);
           while (body.hasRemaining() && channel.read(body) > 0) {}
         } else if (text.contains("chunked")) {
-head(channel); // a chunked body also ends with an empty line
-}
+          head(channel); // a chunked body also ends with an empty line
+        }
         return text;
       }
     }
@@ -655,10 +655,17 @@ head(channel); // a chunked body also ends with an empty line
         "/stacks/shop/plan",
         "{'Services':[{'Name':'shop_web','Action':'updated','Before':%s,'After':%s,'ImageVolumes':{'State':'known'}}]}"
             .formatted(spec.formatted("a"), spec.formatted("b")));
-    answers.put("/stacks/shop/deploy", answers.get("/stacks/app/deploy").replace("'Progress':{'State':'done'}", "'Submitted':true,'Healthy':true,'StableIn':1"));
+    answers.put(
+        "/stacks/shop/deploy",
+        answers
+            .get("/stacks/app/deploy")
+            .replace(
+                "'Progress':{'State':'done'}", "'Submitted':true,'Healthy':true,'StableIn':1"));
     answers.put("/swarm/volumes", "{}");
-    answers.put("/swarm/images/pushes", "{'ID':'p1','Layers':['sha256:0123456789ab','sha256:123456789abc'],'Missing':['sha256:0123456789ab']}");
-answers.put("/swarm/images/pushes/p1/layer", "{}");
+    answers.put(
+        "/swarm/images/pushes",
+        "{'ID':'p1','Layers':['sha256:0123456789ab','sha256:123456789abc'],'Missing':['sha256:0123456789ab']}");
+    answers.put("/swarm/images/pushes/p1/layer", "{}");
     answers.put("/swarm/images/pushes/p1/finish", "{'Image':{'Reference':'pushed.swarm/web:1'}}");
     answers.put("/tasks", "[" + task + "," + task + "]");
     answers.put("/tasks/t1", task);

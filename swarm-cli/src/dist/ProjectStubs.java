@@ -58,7 +58,9 @@ final class ProjectStubs {
     Files.writeString(folder.resolve("compose.yaml"), PROJECT);
     Files.writeString(folder.resolve("Dockerfile"), "FROM scratch");
     Files.writeString(folder.resolve(".env"), "B=c");
-Files.writeString(folder.resolve("manifest.json"), "[{\"Config\":\"Dockerfile\",\"Layers\":[\"Dockerfile\"]}]");
+    Files.writeString(
+        folder.resolve("manifest.json"),
+        "[{\"Config\":\"Dockerfile\",\"Layers\":[\"Dockerfile\"]}]");
     Files.setPosixFilePermissions(
         Files.writeString(folder.resolve("docker"), DOCKER),
         PosixFilePermissions.fromString("rwx------"));

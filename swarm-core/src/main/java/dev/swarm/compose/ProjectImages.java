@@ -40,7 +40,8 @@ final class ProjectImages {
       Pattern.compile("(?im)^\\s*FROM\\s+(?:--\\S+\\s+)*+[^\\s:]*\\$");
 
   /** A stage's base image without its tag, and the next instruction. */
-  private static final Pattern FIRST_STEP = Pattern.compile("(?im)^\\s*FROM\\s+(?:--\\S+\\s+)*+([^\\s:@]+).*+(?:\\s*#.*)*+\\s*(?=(.*))");
+  private static final Pattern FIRST_STEP =
+      Pattern.compile("(?im)^\\s*FROM\\s+(?:--\\S+\\s+)*+([^\\s:@]+).*+(?:\\s*#.*)*+\\s*(?=(.*))");
 
   /** Cleared for a build that needs a local image, which only the engine's own builder sees. */
   private static final String BUILDER = "BUILDX_BUILDER";
@@ -207,8 +208,18 @@ final class ProjectImages {
   /** Describes how each stage of a build begins. */
   private List<String> firstSteps(String name) throws IOException {
     Mapping build = service(name).child("build");
-    return FIRST_STEP.matcher(dockerfile(build)).results()
-        .map(stage -> String.join(" ", stage.group(1), stage.group(2), stage.group(2).matches("(?i)(COPY|ADD) (?!.*(--from|://)).*") ? build.text("context").orElse("") : ""))
+    return FIRST_STEP
+        .matcher(dockerfile(build))
+        .results()
+        .map(
+            stage ->
+                String.join(
+                    " ",
+                    stage.group(1),
+                    stage.group(2),
+                    stage.group(2).matches("(?i)(COPY|ADD) (?!.*(--from|://)).*")
+                        ? build.text("context").orElse("")
+                        : ""))
         .toList();
   }
 

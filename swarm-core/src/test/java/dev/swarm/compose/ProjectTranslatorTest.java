@@ -166,9 +166,17 @@ class ProjectTranslatorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, node, b, RUN make", "false, golang, b, RUN make", "true, node, a, COPY . /", "false, node, b, COPY . /"})
-  void buildsShareAStepIfTheyBeginAlike(boolean shared, String base, String context, String step) throws IOException {
-    ProjectTranslator project = translate("""
+  @CsvSource({
+    "true, node, b, RUN make",
+    "false, golang, b, RUN make",
+    "true, node, a, COPY . /",
+    "false, node, b, COPY . /"
+  })
+  void buildsShareAStepIfTheyBeginAlike(boolean shared, String base, String context, String step)
+      throws IOException {
+    ProjectTranslator project =
+        translate(
+            """
             services: {a: {build: a}, b: {build: {context: %2$s, dockerfile: Other}}}
             == a/Dockerfile
             FROM node AS first
@@ -177,7 +185,8 @@ class ProjectTranslatorTest {
             == %2$s/Other
             FROM %1$s
             %3$s
-            """.formatted(base, context, step));
+            """
+                .formatted(base, context, step));
     assertEquals(shared, project.images().mayShareStep("b", "a"));
   }
 

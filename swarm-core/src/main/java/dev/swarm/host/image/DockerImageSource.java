@@ -83,10 +83,10 @@ final class DockerImageSource extends ImageSource {
     }
   }
 
-  /** Tags the image for its pushes. Ctrl-C also removes the tag. */
+  /** Tags the image for its pushes. */
   private final class TemporaryTag implements SelectiveExport.Pusher {
     private final String id;
-    private final Thread onExit = Thread.ofPlatform().unstarted(this::remove);
+
     private volatile String tag = "";
 
     TemporaryTag(String id) {
@@ -96,29 +96,18 @@ final class DockerImageSource extends ImageSource {
     @Override
     public void push(String name) throws IOException {
       if (tag.isEmpty()) {
-        tag = name;
-        Runtime.getRuntime().addShutdownHook(onExit);
         run("image", "tag", id, name);
+        tag = name;
       }
       run("image", "push", "--quiet", name);
     }
 
-    private void remove() {
-      try {
-        run("image", "rm", "--no-prune", tag);
-      } catch (IOException e) {
-        // The tag is gone, or the engine is. Neither affects the pushed image.
-      }
-    }
-
     @Override
-    public void close() {
-      try {
-        if (Runtime.getRuntime().removeShutdownHook(onExit)) {
-          remove();
-        }
-      } catch (IllegalStateException exiting) {
-        // The hook is running.
+    public void untag() throws IOException {
+      String name = tag;
+      tag = "";
+      if (!name.isEmpty()) {
+        run("image", "rm", "--no-prune", name);
       }
     }
   }

@@ -5,7 +5,6 @@ import dev.swarm.core.model.PushedImage;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.image.LoopbackHttpServer.Exchange;
 import dev.swarm.host.registry.JsonParser;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -39,9 +38,12 @@ final class SelectiveExport implements ExportedImage {
               + REPOSITORY
               + "/(blobs|manifests)/(?:uploads/)?([\\w:-]*)(?:\\?digest=sha256%3A(\\w+))?");
 
-  /** Makes the engine push the image under a temporary name, which closing removes. */
-  interface Pusher extends Closeable {
+  /** Makes the engine push the image under a temporary name. */
+  interface Pusher {
     void push(String name) throws IOException;
+
+    /** Removes that name before an upload, which a user may interrupt. A running push continues. */
+    void untag() throws IOException;
   }
 
   /** A request with the wanted layer, which stays open until {@code read} completes. */
@@ -115,6 +117,7 @@ final class SelectiveExport implements ExportedImage {
     // Compressing a layer again can change its digest.
     Optional<FilePart> file = layerDigest(position).map(received::get);
     if (file.isPresent()) {
+      engine.untag();
       receiver.receive(file.get().read(), file.get().size());
     } else {
       fallBack().send(position, receiver);
@@ -153,6 +156,7 @@ final class SelectiveExport implements ExportedImage {
       Optional<Offer> layer = next.join();
       if (layer.isPresent()) {
         try {
+          engine.untag();
           receiver.receive(layer.get().content(), layer.get().size());
           layer.get().read().complete(true);
         } finally {
@@ -165,6 +169,7 @@ final class SelectiveExport implements ExportedImage {
   }
 
   private ExportedImage fallBack() throws IOException {
+    engine.untag();
     saved = whole.run();
     return saved;
   }
@@ -274,14 +279,13 @@ final class SelectiveExport implements ExportedImage {
 
   @Override
   public void close() throws IOException {
-    try (engine) {
-      server.close();
-      for (FileChannel file : uploads.values()) {
-        file.close();
-      }
-      if (saved != null) {
-        saved.close();
-      }
+    server.close();
+    for (FileChannel file : uploads.values()) {
+      file.close();
     }
+    if (saved != null) {
+      saved.close();
+    }
+    engine.untag();
   }
 }

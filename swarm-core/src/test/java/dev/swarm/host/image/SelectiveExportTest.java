@@ -61,7 +61,7 @@ class SelectiveExportTest implements SelectiveExport.Pusher {
   }
 
   @Override
-  public void close() {
+  public void untag() {
     events.add("untagged");
   }
 
@@ -89,13 +89,13 @@ class SelectiveExportTest implements SelectiveExport.Pusher {
   @Test
   void layerIsReadWhileTheEngineSendsIt() throws IOException {
     export(() -> {});
-    assertEquals(List.of("config 201", "read layer", "layer 201", "untagged"), events);
+    assertEquals(List.of("config 201", "untagged", "read layer", "layer 201", "untagged"), events);
   }
 
   @Test
   void truncatedLayerFailsAndReleasesTheEngine() {
     assertThrows(EOFException.class, () -> export(() -> lostBytes = 1));
-    assertEquals(List.of("config 201", "layer 400", "untagged"), events);
+    assertEquals(List.of("config 201", "untagged", "layer 400", "untagged"), events);
   }
 
   @Test

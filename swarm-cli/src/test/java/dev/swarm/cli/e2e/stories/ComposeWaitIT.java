@@ -1,7 +1,9 @@
 package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.SwarmSetup;
@@ -49,7 +51,8 @@ final class ComposeWaitIT {
               .lines()
               .count());
       Files.writeString(project.resolve("page"), "broken");
-      client.swarm(up).assertRejected("health");
+      CommandResult failed = client.swarm(up);
+      assertTrue(failed.code() == 1 && failed.err().contains("unhealthy"), failed::toString);
     }
   }
 }
