@@ -69,7 +69,11 @@ final class Relay implements Closeable {
 
   private void send() {
     try (InputStream from = Channels.newInputStream(sent.source())) {
-      from.transferTo(socket.getOutputStream());
+      // The 16 KiB of transferTo exceed a TLS record, so each write would add a tiny record.
+      byte[] buffer = new byte[256 << 10];
+      for (int count = from.read(buffer); count >= 0; count = from.read(buffer)) {
+        socket.getOutputStream().write(buffer, 0, count);
+      }
       socket.shutdownOutput();
     } catch (IOException e) {
       // The link's next write fails, and the reader reports why.
