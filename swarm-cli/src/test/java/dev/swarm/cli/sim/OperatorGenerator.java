@@ -42,7 +42,8 @@ final class OperatorGenerator {
                       choose.of(
                           "swarm rebalance",
                           "swarm rebalance " + name,
-                          "swarm service restart" + choose.maybe(30, "--exited")
+                          "swarm service restart"
+                              + choose.maybe(30, "--exited")
                               + choose.maybe(40, "--node=" + choose.host())
                               + " "
                               + name));

@@ -110,7 +110,8 @@ record ServiceCommands(SimClient client) {
               .call(
                   TaskMovesGrpc.getRestartServiceMethod(),
                   RestartServiceRequest.newBuilder()
-                      .setServiceId(id).setExited(line.has("exited"))
+                      .setServiceId(id)
+                      .setExited(line.has("exited"))
                       .setNodeId(line.value("node").map(client::nodeId).orElse(""))
                       .build())
               .thenCompose(this::awaitMoves);
