@@ -141,16 +141,16 @@ class ProjectTranslatorTest {
       delimiter = '|',
       textBlock =
           """
-      false | build: plain
-      false | build: {dockerfile_inline: "FROM --platform=$$P node:$$V"}
-      true  | build: derived
-      true  | build: {dockerfile_inline: "FROM $${P}-base"}
-      true  | build: {dockerfile_inline: COPY --from=extra / /}
-      true  | build: {context: plain, args: [BASE=app-base]}
-      true  | build: {context: plain, additional_contexts: [b=service:base]}
-      true  | build: "https://example.invalid/web.git"
-      true  | image: app-base
-      """)
+          false | build: plain
+          false | build: {dockerfile_inline: "FROM --platform=$$P node:$$V"}
+          true  | build: derived
+          true  | build: {dockerfile_inline: "FROM $${P}-base"}
+          true  | build: {dockerfile_inline: COPY --from=extra / /}
+          true  | build: {context: plain, args: [BASE=app-base]}
+          true  | build: {context: plain, additional_contexts: [b=service:base]}
+          true  | build: "https://example.invalid/web.git"
+          true  | image: app-base
+          """)
   void buildWaitsOnlyForAnImageThatItMayUse(boolean waits, String web) throws IOException {
     ProjectTranslator project =
         translate(

@@ -10,7 +10,8 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 class InspectedImageTest {
   private static final String IMAGE =
-      "{Id: one, Size: 1, Metadata: {LastTagTime: one}, Architecture: amd64, RootFS: {Layers: [x]}, Config: {Cmd: [a, b]}}";
+      "{Id: one, Size: 1, Metadata: {LastTagTime: one}, Architecture: amd64, RootFS: {Layers: [x]},"
+          + " Config: {Cmd: [a, b]}}";
 
   static Map<?, ?> parse(String text) {
     return (Map<?, ?>) new Load(LoadSettings.builder().build()).loadFromString(text);
@@ -21,14 +22,14 @@ class InspectedImageTest {
       delimiter = '|',
       textBlock =
           """
-      true  | one    | two
-      true  | 1      | 2
-      false | [x]    | [y]
-      false | amd64  | arm64
-      false | [a, b] | [b, a]
-      false | [a, b] | ["a, b"]
-      false | Size   | UnknownSetting
-      """)
+          true  | one    | two
+          true  | 1      | 2
+          false | [x]    | [y]
+          false | amd64  | arm64
+          false | [a, b] | [b, a]
+          false | [a, b] | ["a, b"]
+          false | Size   | UnknownSetting
+          """)
   void contentIdChangesOnlyWithLayersAndSettings(boolean same, String before, String after) {
     assertEquals(
         same,

@@ -102,9 +102,9 @@ class BackupJobsTest {
       var unused =
           out.test(
               """
-          {"message_type": "summary", "snapshot_id": "0123456789abcdef0123", "dirs_new": 1,
-           "total_files_processed": 2, "total_bytes_processed": 3}
-          """);
+              {"message_type": "summary", "snapshot_id": "0123456789abcdef0123", "dirs_new": 1,
+               "total_files_processed": 2, "total_bytes_processed": 3}
+              """);
       return fails(command) ? 1 : 0;
     }
 

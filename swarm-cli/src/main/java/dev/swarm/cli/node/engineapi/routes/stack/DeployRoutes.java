@@ -75,8 +75,8 @@ public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
           .ifPresent(request::setGoal);
     } catch (IllegalArgumentException e) {
       throw ApiErrorException.badRequest(
-          "since and rollout must be versions of the service, and goal must be converged, healthy, started,"
-              + " running or completed");
+          "since and rollout must be versions of the service, and goal must be converged, healthy,"
+              + " started, running or completed");
     }
     request.setServiceId(serviceId(exchange));
     exchange.reply(
