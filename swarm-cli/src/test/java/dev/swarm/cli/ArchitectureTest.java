@@ -324,7 +324,8 @@ class ArchitectureTest {
                   "text",
                   "volume",
                   "wire")),
-          Map.entry("bootstrap", Set.of("control", "model", "plan", "spec", "store", "volume")),
+          Map.entry(
+              "bootstrap", Set.of("control", "model", "pki", "plan", "spec", "store", "volume")),
           Map.entry(
               "proxy",
               Set.of(

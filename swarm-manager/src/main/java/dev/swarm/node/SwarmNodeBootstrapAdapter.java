@@ -1,7 +1,7 @@
 package dev.swarm.node;
 
+import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.bootstrap.PeerReplacement;
-import dev.swarm.core.control.node.Readmission;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
@@ -122,7 +122,7 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
     try {
       return leader == null
           ? ""
-          : Readmission.forExpiredCopy(
+          : Copies.readmissionToken(
                   leader.requests().snapshot(), new NodeId(nodeId), new SystemClock().now())
               .map(JoinToken::format)
               .orElse("");

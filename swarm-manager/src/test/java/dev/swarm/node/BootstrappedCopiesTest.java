@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.control.node.Readmission;
+import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.CertificateAuthority;
@@ -136,10 +136,10 @@ class BootstrappedCopiesTest {
       NodeId id = new NodeId(worker.id());
       worker.close();
       Instant now = Instant.now();
-      assertEquals(Optional.empty(), Readmission.forExpiredCopy(state(manager), id, now));
+      assertEquals(Optional.empty(), Copies.readmissionToken(state(manager), id, now));
       assertEquals(
           Optional.empty(),
-          Readmission.forExpiredCopy(
+          Copies.readmissionToken(
               state(manager), new NodeId(manager.id()), now.plus(Duration.ofDays(365))));
 
       SecureRandom random = new SecureRandom();

@@ -42,8 +42,7 @@ final class OperatorGenerator {
                       choose.of(
                           "swarm rebalance",
                           "swarm rebalance " + name,
-                          "swarm service restart"
-                              + choose.maybe(30, "--exited")
+                          (random.percent(30) ? "client service start" : "swarm service restart")
                               + choose.maybe(40, "--node=" + choose.host())
                               + " "
                               + name));

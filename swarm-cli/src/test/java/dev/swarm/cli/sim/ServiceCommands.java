@@ -105,13 +105,13 @@ record ServiceCommands(SimClient client) {
                   .setServiceId(id)
                   .setRequestId(client.simulation().ids().next())
                   .build());
-      case "swarm service restart" ->
+      case "swarm service restart", "client service start" ->
           client
               .call(
                   TaskMovesGrpc.getRestartServiceMethod(),
                   RestartServiceRequest.newBuilder()
                       .setServiceId(id)
-                      .setExited(line.has("exited"))
+                      .setExited(line.name().equals("client service start"))
                       .setNodeId(line.value("node").map(client::nodeId).orElse(""))
                       .build())
               .thenCompose(this::awaitMoves);

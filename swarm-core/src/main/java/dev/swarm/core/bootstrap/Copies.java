@@ -1,8 +1,12 @@
 package dev.swarm.core.bootstrap;
 
+import dev.swarm.core.control.node.Readmission;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.VolumeRule;
@@ -34,6 +38,17 @@ public final class Copies {
 
   public static boolean isCopy(Node node) {
     return node.description().getEngine().getPluginsList().contains(PLUGIN);
+  }
+
+  /**
+   * Returns the token that a holder of the bootstrap secret may have for this node. The secret must
+   * not give a manager's identity, or one that is still usable.
+   */
+  public static Optional<JoinToken> readmissionToken(Snapshot state, NodeId id, Instant now)
+      throws CredentialException {
+    return state.nodes().find(id).filter(Copies::isCopy).isPresent()
+        ? Readmission.forExpiredWorker(state, id, now)
+        : Optional.empty();
   }
 
   /**

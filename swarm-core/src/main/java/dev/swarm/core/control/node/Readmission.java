@@ -1,6 +1,5 @@
 package dev.swarm.core.control.node;
 
-import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
@@ -62,15 +61,11 @@ public final class Readmission {
     }
   }
 
-  /**
-   * Returns the token that a holder of the bootstrap secret may have for this node. The secret must
-   * not give a manager's identity, or one that is still usable.
-   */
-  public static Optional<JoinToken> forExpiredCopy(Snapshot now, NodeId id, Instant at)
+  /** Returns a token only for a worker whose certificate has expired. */
+  public static Optional<JoinToken> forExpiredWorker(Snapshot now, NodeId id, Instant at)
       throws CredentialException {
     Node node = now.nodes().get(id);
     return node != null
-            && Copies.isCopy(node)
             && node.role() == NodeRole.WORKER
             && node.spec().getDesiredRole() == NodeRole.WORKER
             && !hasValidCertificate(node, at)

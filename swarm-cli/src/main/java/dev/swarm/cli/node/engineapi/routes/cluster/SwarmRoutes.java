@@ -74,7 +74,10 @@ public final class SwarmRoutes {
                 AddressRules.specific("DataPathAddr", "data path address", in.dataPathAddr()),
                 dataPathPort,
                 in.forceNewCluster(),
-                defaults -> withLabelsOf(defaults, settings(spec, defaults)),
+                defaults ->
+                    in.forceNewCluster()
+                        ? settings(spec, defaults)
+                        : withLabelsOf(defaults, settings(spec, defaults)),
                 in.autoLockManagers(),
                 availability(in.availability(), body),
                 pool,
