@@ -17,6 +17,7 @@ import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.node.client.Rollout;
 import dev.swarm.node.client.ServiceBuilder;
 import dev.swarm.node.client.SwarmClient;
+import dev.swarm.testing.TestSuite;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.SimpleEngine;
@@ -116,19 +117,19 @@ class TestClusterTest {
   }
 
   @Test
-  void healthyNodesAndAtMostOneTasksSurviveAMonth(TestCluster cluster) {
+  void healthyNodesAndAtMostOneTasksSurviveALongAdvance(TestCluster cluster) {
+    int days = TestSuite.FULL ? 30 : 3;
     run(cluster, container("db", "db").label(OnDisconnect.LABEL, "stop=10s"));
     SwarmClient client = cluster.client();
     var nodes = client.nodes().list();
     Instant before = cluster.clock().now();
 
-    cluster.advance(ofDays(30));
-
+    cluster.advance(ofDays(days));
     assertEquals(nodes, client.nodes().list());
     assertEquals(List.of(), stops);
     Instant created =
         Durations.toJava(client.configs().create("late", new byte[] {1}).getMeta().getCreatedAt());
-    assertEquals(30, Duration.between(before.minusMillis(1), created).toDays());
+    assertEquals(days, Duration.between(before.minusMillis(1), created).toDays());
   }
 
   @Test

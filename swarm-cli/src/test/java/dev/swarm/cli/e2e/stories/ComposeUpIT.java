@@ -188,7 +188,8 @@ final class ComposeUpIT {
     CommandResult job =
         compose("deployer", "run", "--rm", "web", "sh", "-c", "cat /data/new; exit 7");
     assertEquals("7 new\n", job.code() + " " + job.out());
-    String binary = "$0 --credential=$1 compose run --rm web printf '\\377\\n\\nx' | od -An -tx1";
+    String binary =
+        "$0 --credential=$1 compose run --rm web busybox printf '\\377\\n\\nx' | od -An -tx1";
     assertEquals(
         "ff 0a 0a 78",
         inProject(

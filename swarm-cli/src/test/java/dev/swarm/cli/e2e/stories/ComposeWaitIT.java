@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.SwarmSetup;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Edits a project whose monitor period would outlast the test. */
 @NeedsHosts
+@FullSuiteOnly
 final class ComposeWaitIT {
   private static final String PROJECT =
       """

@@ -70,7 +70,7 @@ final class ProxyIT {
       s.send(b"GET /chat/1 HTTP/1.1\\r\\nHost: shop.example.com\\r\\nConnection: Upgrade\\r\\nUpgrade: websocket\\r\\n\\r\\n")
       print(s.recv(4096).split()[1].decode())
       s.send(b"ping")
-      print(s.recv(4).decode())
+      print(s.makefile().read(4))
       """;
 
   private static final String SITE = "https://shop.example.com/";
