@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -24,6 +25,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,7 @@ final class RaftReplica {
   private final ApplyLoop loop;
   private final RatisStateMachineAdapter machine;
   private final RaftServer server;
+  private final Optional<Thread> cacheEviction;
   private final RaftServer.Division division;
   private final RatisRequestTracker ratisRequestTracker;
   private final RaftMembershipAdmin members;
@@ -74,6 +77,7 @@ final class RaftReplica {
             options.membershipTimeout(),
             options.electionTimeoutMax().multipliedBy(2));
     RatisTimers.stop(server, division);
+    cacheEviction = takeEvictionThread(division.getRaftLog());
     new EarlyElectionTrigger(server, division, transport, options.electionTimeoutMin())
         .watch(executors.timer());
     CompletableFuture<Void> unused = state.failure().thenAccept(this::stopAfterFailure);
@@ -83,6 +87,24 @@ final class RaftReplica {
             .whenComplete(
                 (end, failure) ->
                     ratisRequestTracker.stop(new IOException("the Raft log has shut down")));
+  }
+
+  /**
+   * Takes over the end of the log's cache eviction thread. Ratis would join that thread while it
+   * holds the lock that the thread waits for, so a manager that failed at a new segment never
+   * restarted.
+   */
+  private static Optional<Thread> takeEvictionThread(RaftLog log) {
+    try {
+      Object eviction = RatisTimers.field(log, "cacheEviction").get(log);
+      @SuppressWarnings("unchecked")
+      var thread =
+          (AtomicReference<@Nullable Thread>) RatisTimers.field(eviction, "daemon").get(eviction);
+      return Optional.ofNullable(thread.getAndSet(null));
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      LOG.debug("cannot take over the Raft library's cache eviction thread", e);
+      return Optional.empty();
+    }
   }
 
   /** Starts Ratis on {@code directory}; leaves nothing running if that fails. */
@@ -288,6 +310,7 @@ final class RaftReplica {
     } catch (IOException e) {
       LOG.warn("the Raft library did not close cleanly", e);
     }
+    cacheEviction.ifPresent(Thread::interrupt);
     state.ended(false);
   }
 

@@ -23,11 +23,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.util.AwaitToRun;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +83,40 @@ class RatisLogTest {
             Thread.sleep(10);
           }
         });
+  }
+
+  /** A failed write to a new segment closes the log just as that segment starts an eviction. */
+  @Test
+  void logClosesWhileACacheEvictionWaitsForItsLock() throws Exception {
+    Manager one = raftTestCluster.bootstrap("evicting");
+    RaftServer server =
+        ((RaftReplica) ((Optional<?>) field(one.log(), "replica")).orElseThrow()).server();
+    RaftLogBase log =
+        (RaftLogBase) server.getDivision(server.getGroupIds().iterator().next()).getRaftLog();
+    Object cache = field(log, "cache");
+    RatisTimers.field(cache, "maxCachedSegments").setInt(cache, -1);
+    Thread eviction =
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> thread.getName().matches("evicting@.*cacheEviction.*"))
+            .findAny()
+            .orElseThrow();
+
+    assertTimeoutPreemptively(
+        ENDS_WITHIN,
+        () -> {
+          try (var unused = log.writeLock()) {
+            while (!Arrays.toString(eviction.getStackTrace()).contains("writeLock")) {
+              ((AwaitToRun) field(log, "cacheEviction")).signal();
+            }
+            log.close();
+          }
+          one.log().close();
+          eviction.join();
+        });
+  }
+
+  private static Object field(Object owner, String name) throws ReflectiveOperationException {
+    return Objects.requireNonNull(RatisTimers.field(owner, name).get(owner));
   }
 
   @Test
