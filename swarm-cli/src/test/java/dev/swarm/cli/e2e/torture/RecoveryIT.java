@@ -129,6 +129,16 @@ final class RecoveryIT {
             manager ->
                 Poller.await(
                     manager + " accepts a change", RECOVERY, () -> write(manager, "eA==", 1)));
+        Poller.await(
+            "all nodes are Ready",
+            RECOVERY,
+            () ->
+                leader
+                    .host()
+                    .swarm("node", "ls", "--format={{.Status}}")
+                    .ok()
+                    .lines()
+                    .allMatch("Ready"::equals));
         cluster.create("everywhere", cluster.machines().size());
         cluster.awaitConvergence();
         assertEquals(
