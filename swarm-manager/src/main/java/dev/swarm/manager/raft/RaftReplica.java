@@ -91,8 +91,7 @@ final class RaftReplica {
 
   /**
    * Takes over the end of the log's cache eviction thread. Ratis would join that thread while it
-   * holds the lock that the thread waits for, so a manager that failed at a new segment never
-   * restarted.
+   * holds the lock that the thread waits for, which is a deadlock.
    */
   private static Optional<Thread> takeEvictionThread(RaftLog log) {
     try {

@@ -114,6 +114,9 @@ final class VolumeMoveBenchmark {
       writer.write(part);
     }
     Duration copy = copyWithSsh();
+    Instant copied = Instant.now();
+    run(destination, "sync -f " + destination.disk());
+    Duration synced = copy.plus(Duration.between(copied, Instant.now()));
     Map<Host, Long> residentBefore = new HashMap<>();
     for (Host node : List.of(source, destination, leader)) {
       Files.writeString(Path.of("/proc/" + node.daemon().pid(), "clear_refs"), "5"); // resets VmHWM
@@ -126,8 +129,9 @@ final class VolumeMoveBenchmark {
 
     log.step(
         "%s: tar | ssh tar and sync %d ms, copy while the task runs %d ms, outage %d ms"
-            .formatted(what, copy.toMillis(), live.toMillis(), outage.toMillis()));
-    log.atMost(what + ": time against tar | ssh tar and sync", ratio(live.plus(outage), copy), 1.5);
+            .formatted(what, synced.toMillis(), live.toMillis(), outage.toMillis()));
+    log.atMost(
+        what + ": time against tar | ssh tar and sync", ratio(live.plus(outage), synced), 1.5);
     log.measurement(what + ": outage with 1% changed", outage, copy.dividedBy(3));
     for (Host node : List.of(source, destination, leader)) {
       long growth = node.daemon().kilobytes("VmHWM") - residentBefore.getOrDefault(node, 0L);
@@ -177,7 +181,7 @@ final class VolumeMoveBenchmark {
     return ExampleDatabase.container(source, volume);
   }
 
-  /** Includes the flush of the copy, as a move does, but not that of earlier writes. */
+  /** Flushes the disk first, so that the copy does not pay for earlier writes. */
   private Duration copyWithSsh() throws IOException {
     SshHost server = SshHost.start(destination);
     server.knownTo(source);
@@ -188,7 +192,7 @@ final class VolumeMoveBenchmark {
         source,
         "tar -C %s -c . | ssh -i %s %s tar -C %s -x"
             .formatted(data(source), server.key(), server.url(), target));
-    run(destination, "sync -f " + target);
+
     return Duration.between(start, Instant.now());
   }
 
