@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * cancellation follow the caller's context.
  */
 final class GrpcCallProxy<Q, R> {
+  /** With gRPC's 32 KiB, each message would wait until the previous one is on the wire. */
+  private static final int BULK_QUEUE_BYTES = 512 << 10;
+
   private final ServerCall<Q, R> caller;
   private final ClientCall<Q, R> leader;
   private final Object lock = new Object();
@@ -23,17 +26,21 @@ final class GrpcCallProxy<Q, R> {
 
   private volatile boolean endedByLeader;
 
-  private GrpcCallProxy(ServerCall<Q, R> caller, Channel leader) {
+  private GrpcCallProxy(ServerCall<Q, R> caller, Channel leader, CallOptions options) {
     this.caller = caller;
     this.leader =
         leader.newCall(
-            caller.getMethodDescriptor(),
-            CallOptions.DEFAULT.withStreamTracerFactory(new TrailerDetector()));
+            caller.getMethodDescriptor(), options.withStreamTracerFactory(new TrailerDetector()));
   }
 
   static <Q, R> ServerCall.Listener<Q> start(
-      ServerCall<Q, R> call, Metadata headers, Channel leader) {
-    GrpcCallProxy<Q, R> grpcCallProxy = new GrpcCallProxy<>(call, leader);
+      ServerCall<Q, R> call, Metadata headers, Channel leader, boolean isBulk) {
+    CallOptions options = CallOptions.DEFAULT;
+    if (isBulk) {
+      options = options.withOnReadyThreshold(BULK_QUEUE_BYTES);
+      call.setOnReadyThreshold(BULK_QUEUE_BYTES);
+    }
+    GrpcCallProxy<Q, R> grpcCallProxy = new GrpcCallProxy<>(call, leader, options);
     grpcCallProxy.leader.start(grpcCallProxy.new ResponseForwarder(), headers);
     grpcCallProxy.leader.request(1);
     call.request(1);

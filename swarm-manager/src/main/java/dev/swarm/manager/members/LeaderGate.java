@@ -116,7 +116,7 @@ public final class LeaderGate implements ServerInterceptor {
         ? Optional.empty()
         : (isBulk ? bulk : leader)
             .get()
-            .map(channel -> GrpcCallProxy.start(call, headers, channel));
+            .map(channel -> GrpcCallProxy.start(call, headers, channel, isBulk));
   }
 
   /** Retries the calls that wait for a leader. Call when the leader may have changed. */

@@ -249,7 +249,8 @@ class GrpcCallProxyProperties {
     CompletableFuture<Leader> began = new CompletableFuture<>();
     Server leader = listening(leading(began::complete, count, seed));
     ManagedChannel toLeader = connected(leader);
-    Server own = listening(talk((call, headers) -> GrpcCallProxy.start(call, headers, toLeader)));
+    Server own =
+        listening(talk((call, headers) -> GrpcCallProxy.start(call, headers, toLeader, false)));
     ManagedChannel channel = connected(own);
     try {
       Caller caller =
@@ -315,7 +316,8 @@ class GrpcCallProxyProperties {
     Server own =
         InProcessServerBuilder.forName(ownName)
             .directExecutor()
-            .addService(talk((call, headers) -> GrpcCallProxy.start(call, headers, toLeader)))
+            .addService(
+                talk((call, headers) -> GrpcCallProxy.start(call, headers, toLeader, false)))
             .build()
             .start();
     ManagedChannel channel = InProcessChannelBuilder.forName(ownName).directExecutor().build();

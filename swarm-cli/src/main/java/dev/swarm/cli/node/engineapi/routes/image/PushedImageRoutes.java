@@ -58,15 +58,14 @@ public final class PushedImageRoutes extends LeaderRoutes<PushedImagesBlockingSt
             .setPushId(exchange.variable("id"))
             .setDigest(exchange.parameter("digest").orElse(""))
             .build();
+    PendingWrite pending = new PendingWrite();
     boolean deflated = exchange.strictFlag("deflate");
     try (Inflater inflater = new Inflater();
         InputStream body = exchange.bodyStream(Long.MAX_VALUE)) {
       ImagePush.inChunks(
           layer,
           deflated ? new InflaterInputStream(body, inflater, BUFFER_BYTES) : body,
-          chunk -> {
-            var _ = leader().writeLayer(chunk);
-          });
+          chunk -> pending.send(swarm.stub(PushedImagesGrpc::newStub), chunk));
       if (body.read() >= 0) {
         throw ApiErrorException.badRequest("the request has data after the layer's end");
       }
