@@ -9,6 +9,7 @@ import dev.swarm.core.port.Disk;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Promises;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.port.SessionError;
 import dev.swarm.core.wire.ExecProtocol;
 import dev.swarm.core.wire.UsageSampling;
 import dev.swarm.host.NodeThreads;
@@ -465,7 +466,7 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  private final class SessionWork implements Agent.Work {
+  private final class SessionWork implements Agent.Handler {
     private final Supplier<String> nodeId;
     private boolean asked; // whether the new session's manager wants this node's task list
 
@@ -479,34 +480,37 @@ public final class Worker implements AutoCloseable {
     }
 
     @Override
-    public void refused(String cause) {
-      if (cause.contains(AgentLink.COPY_OF_NODE)) {
-        // The tasks on this disk run on the original, so they must not restart here.
-        assigned = assigned.newSession();
-        var unused =
-            assignments(
-                AssignmentsMessage.newBuilder().setType(AssignmentsMessage.Type.COMPLETE).build());
-      }
-      if (cause.equals(Generation.LEFT_OVER)) {
-        pendingSeek.completeExceptionally(new IllegalStateException(cause));
-      }
-      if (cause.endsWith(AgentLink.UNKNOWN_NODE)) {
-        registered.completeExceptionally(
-            new IllegalStateException(
-                "the manager does not know the node "
-                    + nodeId.get()
-                    + ": add the node to that manager's swarm first, or connect the worker to a"
-                    + " manager of the swarm that the node joined"));
+    public void failed(SessionError error) {
+      switch (error.kind()) {
+        case COPY_OF_NODE -> {
+          // The tasks on this disk run on the original, so they must not restart here.
+          assigned = assigned.newSession();
+          var unused =
+              applyAssignments(
+                  AssignmentsMessage.newBuilder()
+                      .setType(AssignmentsMessage.Type.COMPLETE)
+                      .build());
+        }
+        case OUTDATED_MANAGER ->
+            pendingSeek.completeExceptionally(new IllegalStateException(error.message()));
+        case UNKNOWN_NODE ->
+            registered.completeExceptionally(
+                new IllegalStateException(
+                    "the manager does not know the node "
+                        + nodeId.get()
+                        + ": add the node to that manager's swarm first, or connect the worker to a"
+                        + " manager of the swarm that the node joined"));
+        case UNIMPLEMENTED, HEARTBEAT_TIMEOUT, OTHER -> {}
       }
     }
 
     @Override
-    public String refusal(SessionMessage first) {
+    public Optional<SessionError> checkManager(SessionMessage first) {
       asked = first.getAsksForTasks();
       if (asked || generation.precedes(first)) {
         tasks.managersRestored();
       }
-      return generation.refusal(first);
+      return generation.check(first);
     }
 
     @Override
@@ -536,21 +540,23 @@ public final class Worker implements AutoCloseable {
     }
 
     @Override
-    public String assignments(AssignmentsMessage message) {
+    public Optional<SessionError> applyAssignments(AssignmentsMessage message) {
       return switch (assigned.apply(message)) {
         case Outcome.Applied applied -> {
           assigned = applied.next();
           tasks.apply(applied.delta());
           gossiped.ifPresent(GossipedNetworks::changed);
-          yield "";
+          yield Optional.empty();
         }
         case Outcome.Gap gap ->
-            "this node missed a task assignment update from the manager: the new update follows"
-                + " assignment version \""
-                + gap.wanted()
-                + "\", but this node has version \""
-                + gap.have()
-                + "\"";
+            Optional.of(
+                SessionError.other(
+                    "this node missed a task assignment update from the manager: the new update"
+                        + " follows assignment version \""
+                        + gap.wanted()
+                        + "\", but this node has version \""
+                        + gap.have()
+                        + "\""));
       };
     }
 
@@ -569,18 +575,18 @@ public final class Worker implements AutoCloseable {
     }
 
     @Override
-    public String update(NodeUpdate update) {
+    public Optional<SessionError> applyUpdate(NodeUpdate update) {
       return switch (update.getUpdateCase()) {
-        case ASSIGNMENTS -> assignments(update.getAssignments());
+        case ASSIGNMENTS -> applyAssignments(update.getAssignments());
         case NETWORKS -> {
           gossiped.ifPresent(GossipedNetworks::end);
-          yield networks.map(to -> to.accept(update.getNetworks())).orElse("");
+          yield networks.flatMap(to -> to.apply(update.getNetworks()));
         }
         case WITHDRAWN -> {
           networks.ifPresent(to -> to.withdrawn(update.getWithdrawn().getTaskIdsList()));
-          yield "";
+          yield Optional.empty();
         }
-        case UPDATE_NOT_SET -> ""; // ignore update types from newer managers
+        case UPDATE_NOT_SET -> Optional.empty(); // ignore update types from newer managers
       };
     }
 

@@ -5,7 +5,7 @@ public final class HealthCheckError {
   /** Both Docker Engine and native nodes use this text, and clients match on it. */
   private static final String UNHEALTHY = "unhealthy container";
 
-  private static final String LAST_CHECK = UNHEALTHY + ": the last health check ";
+  static final String LAST_CHECK = "the last health check ";
 
   /** The error if the result of the last check is unknown. */
   public static final String PLAIN = "dockerexec: " + UNHEALTHY;
@@ -18,10 +18,19 @@ public final class HealthCheckError {
    * @param exitCode negative if the check timed out or could not be started
    */
   public static String of(int exitCode, String output) {
-    return "dockerexec: "
-        + LAST_CHECK
-        + (exitCode < 0 ? "failed" : "exited with code " + exitCode)
-        + (output.isEmpty() ? " and no output" : ": " + output);
+    String check;
+    if (exitCode < 0) {
+      check =
+          output.isEmpty()
+              ? TaskPhrase.CHECK_FAILED_WITHOUT_OUTPUT.text()
+              : TaskPhrase.CHECK_FAILED.text(output);
+    } else {
+      check =
+          output.isEmpty()
+              ? TaskPhrase.CHECK_EXITED_WITHOUT_OUTPUT.text(exitCode)
+              : TaskPhrase.CHECK_EXITED.text(exitCode, output);
+    }
+    return PLAIN + ": " + check;
   }
 
   public static boolean isIn(String error) {
@@ -30,6 +39,6 @@ public final class HealthCheckError {
 
   /** Whether {@code error} ends with a check's output, which can be any text. */
   public static boolean quotesCheck(String error) {
-    return error.contains(LAST_CHECK);
+    return error.contains(UNHEALTHY + ": " + LAST_CHECK);
   }
 }

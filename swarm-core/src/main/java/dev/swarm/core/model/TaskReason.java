@@ -46,7 +46,7 @@ public sealed interface TaskReason {
 
   /** The task can be placed only after an earlier task of its slot has stopped. */
   record AwaitsTask(TaskId previous) implements TaskReason {
-    private static final String BEFORE = "waiting for the previous task ";
+    static final String BEFORE = "waiting for the previous task ";
     private static final String AFTER = " to stop on node ";
 
     /** Returns the error for the waiting task's status. */

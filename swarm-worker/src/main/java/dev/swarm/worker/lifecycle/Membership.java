@@ -8,6 +8,7 @@ import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.port.SessionError;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
@@ -100,6 +101,7 @@ public final class Membership implements AutoCloseable {
   private final AtomicBoolean following = new AtomicBoolean();
   private volatile NodeDirectory.State state;
   private volatile String problem = "";
+  private volatile Optional<SessionError> refusedAsCopy = Optional.empty();
   private volatile boolean connectsRemotely;
   private volatile boolean connected;
   private volatile Optional<Channel> agentChannel = Optional.empty();
@@ -238,8 +240,9 @@ public final class Membership implements AutoCloseable {
 
   /** Throws if the managers have refused this machine as a copy of another. */
   void requireOriginal() {
-    if (problem.contains(AgentLink.COPY_OF_NODE)) {
-      throw new NodeStateException(problem);
+    Optional<SessionError> refusal = refusedAsCopy;
+    if (refusal.isPresent()) {
+      throw new NodeStateException(refusal.get().message());
     }
   }
 
@@ -310,7 +313,9 @@ public final class Membership implements AutoCloseable {
     @Override
     public void sessionLost(String cause, Duration retryIn) {
       connected = false;
-      if (cause.contains(AgentLink.COPY_OF_NODE)) {
+      SessionError error = SessionError.decode(cause);
+      if (error.kind() == SessionError.Kind.COPY_OF_NODE) {
+        refusedAsCopy = Optional.of(error);
         problem = cause;
         blocking.execute(manager::close); // it would ask for Raft votes in the original's name
       }

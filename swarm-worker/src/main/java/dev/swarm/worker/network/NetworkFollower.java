@@ -1,6 +1,7 @@
 package dev.swarm.worker.network;
 
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.network.NetworkChange;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkNode;
@@ -11,6 +12,7 @@ import dev.swarm.core.network.Tombstones;
 import dev.swarm.core.network.UpdateReader;
 import dev.swarm.core.network.ViewChange;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.SessionError;
 import dev.swarm.v1.NetworkUpdate;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
@@ -120,19 +122,27 @@ public final class NetworkFollower {
     peers.ifPresent(DeadPeerMonitor::close);
   }
 
-  /**
-   * Handles an update from the manager, and returns an error message if it is invalid, otherwise an
-   * empty string.
-   */
-  public String accept(NetworkUpdate message) {
+  /** Handles an update from the manager, and returns an error if it is invalid. */
+  public Optional<SessionError> apply(NetworkUpdate message) {
     Optional<ViewChange> change;
     try {
       change = reader.take(message);
     } catch (IllegalArgumentException e) {
-      return "invalid network update from the manager: " + e.getMessage();
+      return Optional.of(
+          SessionError.other("invalid network update from the manager: " + e.getMessage()));
     }
     change.ifPresent(this::accept);
-    return "";
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the error's text, or "".
+   *
+   * @deprecated use {@link #apply}
+   */
+  @Deprecated
+  public String accept(NetworkUpdate message) {
+    return apply(message).map(SessionError::message).orElse("");
   }
 
   private void accept(ViewChange change) {
@@ -265,9 +275,7 @@ public final class NetworkFollower {
               String problem = plane.problem();
               explain.accept(
                   mine.task().getId(),
-                  "waiting for network "
-                      + network
-                      + " on this node"
+                  TaskPhrase.AWAITS_NETWORK.text(network)
                       + (problem.isEmpty() ? "" : ": " + problem));
             });
     loop.schedule(SILENT_FOR, () -> explain(mine));

@@ -6,6 +6,7 @@ import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.port.SessionError;
 import dev.swarm.v1.AgentRequest;
 import dev.swarm.v1.NodeUpdate;
 import dev.swarm.v1.TakeBreakRequest;
@@ -40,10 +41,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class Agent {
   /** The worker's handler for session events and manager messages. Called on the event loop. */
-  public interface Work {
+  public interface Handler {
     /** Returns a reason to reject the manager based on its first message, or empty to accept it. */
-    default String refusal(SessionMessage first) {
-      return "";
+    default Optional<SessionError> checkManager(SessionMessage first) {
+      return Optional.empty();
     }
 
     /** Returns the value for {@code SessionRequest.machine}. */
@@ -54,19 +55,21 @@ public final class Agent {
     /** Called when a session opens. Calling {@code failed} with a cause ends the session. */
     void opened(AgentLink link, String sessionId, Consumer<String> failed);
 
-    /** Applies the tasks, secrets and configs that the manager assigns. Returns an error or "". */
-    String assignments(AssignmentsMessage message);
+    /**
+     * Applies the tasks, secrets and configs that the manager assigns. An error ends the session.
+     */
+    Optional<SessionError> applyAssignments(AssignmentsMessage message);
 
     default boolean followsNetworks() {
       return false;
     }
 
     /**
-     * Applies changes to this node's tasks and networks, if {@link #followsNetworks}. Returns an
-     * error or "".
+     * Applies changes to this node's tasks and networks, if {@link #followsNetworks}. An error ends
+     * the session.
      */
-    default String update(NodeUpdate update) {
-      return "the manager sent a network update, but this node does not handle network updates";
+    default Optional<SessionError> applyUpdate(NodeUpdate update) {
+      return Optional.of(SessionError.other(NO_NETWORKS));
     }
 
     /** Called if the manager is a Docker Engine, which sends assignments but no network updates. */
@@ -94,10 +97,57 @@ public final class Agent {
     default void request(AgentLink link, String sessionId, AgentRequest request) {}
 
     /** Called when a session is lost or cannot be established. */
-    void refused(String cause);
+    void failed(SessionError error);
 
     void closed();
   }
+
+  /**
+   * A handler whose errors are texts, with "" for success.
+   *
+   * @deprecated use {@link Handler}
+   */
+  @Deprecated
+  public interface Work extends Handler {
+    default String refusal(SessionMessage first) {
+      return "";
+    }
+
+    String assignments(AssignmentsMessage message);
+
+    default String update(NodeUpdate update) {
+      return NO_NETWORKS;
+    }
+
+    void refused(String cause);
+
+    @Override
+    default Optional<SessionError> checkManager(SessionMessage first) {
+      return errorOf(refusal(first));
+    }
+
+    @Override
+    default Optional<SessionError> applyAssignments(AssignmentsMessage message) {
+      return errorOf(assignments(message));
+    }
+
+    @Override
+    default Optional<SessionError> applyUpdate(NodeUpdate update) {
+      return errorOf(update(update));
+    }
+
+    @Override
+    default void failed(SessionError error) {
+      refused(error.message());
+    }
+
+    private static Optional<SessionError> errorOf(String text) {
+      return text.isEmpty() ? Optional.empty() : Optional.of(SessionError.decode(text));
+    }
+  }
+
+  private static final String NO_NETWORKS =
+      "the manager sent a network update, but this node does not handle network updates";
 
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
@@ -107,7 +157,7 @@ public final class Agent {
   private final LinkFactory links;
   private final Managers managers;
   private final Supplier<CompletionStage<NodeDescription>> describe;
-  private final Work work;
+  private final Handler work;
   private final AgentListener listener;
   private final ReconnectBackoff pauses = new ReconnectBackoff();
   private final Map<String, Long> silentSince = new HashMap<>();
@@ -146,7 +196,7 @@ public final class Agent {
       LinkFactory links,
       Managers managers,
       Supplier<CompletionStage<NodeDescription>> describe,
-      Work work,
+      Handler work,
       AgentListener listener) {
     this.loop = new ExceptionCatchingLoop(loop, this::fault);
     this.clock = clock;
@@ -156,6 +206,24 @@ public final class Agent {
     this.describe = describe;
     this.work = work;
     this.listener = listener;
+  }
+
+  /**
+   * Creates an agent whose handler has texts as errors.
+   *
+   * @deprecated pass a {@link Handler}
+   */
+  @Deprecated
+  public Agent(
+      EventLoop loop,
+      Clock clock,
+      RandomGenerator random,
+      LinkFactory links,
+      Managers managers,
+      Supplier<CompletionStage<NodeDescription>> describe,
+      Work work,
+      AgentListener listener) {
+    this(loop, clock, random, links, managers, describe, (Handler) work, listener);
   }
 
   public void start() {
@@ -284,7 +352,9 @@ public final class Agent {
                       }
                       if (error != null) {
                         retry(
-                            "cannot get the node description from the engine: " + Reason.of(error),
+                            SessionError.other(
+                                "cannot get the node description from the engine: "
+                                    + Reason.of(error)),
                             pauses::nextEnginePoll);
                       } else {
                         register(description);
@@ -328,16 +398,17 @@ public final class Agent {
   }
 
   private void retry(String cause) {
-    retry(cause, pauses::next);
+    retry(SessionError.other(cause), pauses::next);
   }
 
-  private void retry(String cause, Function<RandomGenerator, Duration> delay) {
+  private void retry(SessionError error, Function<RandomGenerator, Duration> delay) {
     attempt++;
     timer.cancel();
     if (closed) {
       return;
     }
     Duration wait = delay.apply(random);
+    String cause = error.message();
     failureLogThrottle
         .count(cause, clock.nanoTime())
         .ifPresent(
@@ -346,7 +417,7 @@ public final class Agent {
                     "this node has no session with a manager{}, retrying: {}",
                     tries == 1 ? "" : " after " + tries + " tries",
                     cause));
-    work.refused(cause);
+    work.failed(error);
     listener.sessionLost(cause, wait);
     timer = loop.schedule(wait, this::connect);
     restarted.complete(null);
@@ -447,7 +518,7 @@ public final class Agent {
       silentSince.clear();
       LOG.info("registered with the manager at {}", address);
       failureLogThrottle.reset();
-      work.opened(current.link(), current.id(), current::fail);
+      work.opened(current.link(), current.id(), cause -> current.fail(SessionError.decode(cause)));
       timer = loop.schedule(SessionTimeouts.DESCRIPTION_CHECK, () -> recheck(current));
       listener.registered(current.id());
       restarted.complete(null);
@@ -463,13 +534,13 @@ public final class Agent {
     }
 
     @Override
-    public String refusal(SessionMessage first) {
-      return work.refusal(first);
+    public Optional<SessionError> checkManager(SessionMessage first) {
+      return work.checkManager(first);
     }
 
     @Override
-    public String assignments(AssignmentsMessage message) {
-      return work.assignments(message);
+    public Optional<SessionError> applyAssignments(AssignmentsMessage message) {
+      return work.applyAssignments(message);
     }
 
     @Override
@@ -478,8 +549,8 @@ public final class Agent {
     }
 
     @Override
-    public String update(NodeUpdate update) {
-      return work.update(update);
+    public Optional<SessionError> applyUpdate(NodeUpdate update) {
+      return work.applyUpdate(update);
     }
 
     @Override
@@ -508,18 +579,18 @@ public final class Agent {
     }
 
     @Override
-    public void lost(Session current, String cause) {
+    public void lost(Session current, SessionError error) {
       if (session != current) {
         return;
       }
-      refusedAsCopy |= cause.contains(AgentLink.COPY_OF_NODE);
+      refusedAsCopy |= error.kind() == SessionError.Kind.COPY_OF_NODE;
       boolean proven =
           !current.id().isEmpty()
               && clock.nanoTime() - registeredAt >= SessionTimeouts.STABLE_SESSION.toNanos();
       boolean silent =
           current.id().isEmpty()
               ? clock.nanoTime() - triedAt >= SessionTimeouts.SILENT_TRY.toNanos()
-              : cause.equals(HeartbeatSender.NO_ANSWER);
+              : error.kind() == SessionError.Kind.HEARTBEAT_TIMEOUT;
       if (silent) {
         silentSince.put(address, clock.nanoTime());
       }
@@ -536,7 +607,7 @@ public final class Agent {
         managers.observe(address, false);
       }
       end(current);
-      retry(cause);
+      retry(error, pauses::next);
     }
   }
 }

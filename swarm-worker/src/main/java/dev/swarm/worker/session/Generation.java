@@ -2,9 +2,11 @@ package dev.swarm.worker.session;
 
 import dev.swarm.core.port.Disk;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.port.SessionError;
 import docker.swarmkit.v1.SessionMessage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,12 +38,12 @@ public final class Generation {
 
   /**
    * Returns an error if the manager's state predates a restore that this node has seen. Otherwise
-   * saves the manager's generation and returns "".
+   * saves the manager's generation.
    */
-  public String refusal(SessionMessage first) {
+  public Optional<SessionError> check(SessionMessage first) {
     long told = Integer.toUnsignedLong(first.getGeneration());
     if (told < latest) {
-      return LEFT_OVER;
+      return Optional.of(new SessionError(SessionError.Kind.OUTDATED_MANAGER, LEFT_OVER));
     }
     if (told > latest) {
       latest = told;
@@ -54,7 +56,17 @@ public final class Generation {
             Reason.of(e));
       }
     }
-    return "";
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the error's text, or "".
+   *
+   * @deprecated use {@link #check}
+   */
+  @Deprecated
+  public String refusal(SessionMessage first) {
+    return check(first).map(SessionError::message).orElse("");
   }
 
   /** Whether the swarm has been restored since this node's last session. */

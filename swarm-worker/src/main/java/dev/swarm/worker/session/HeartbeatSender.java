@@ -4,6 +4,7 @@ import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.SessionError;
 import docker.swarmkit.v1.HeartbeatRequest;
 import docker.swarmkit.v1.HeartbeatResponse;
 import java.time.Duration;
@@ -22,14 +23,16 @@ import org.jspecify.annotations.Nullable;
  * persistent connection stays stalled. Confined to the event loop.
  */
 final class HeartbeatSender {
-  static final String NO_ANSWER = "the manager did not answer a heartbeat";
+  private static final SessionError NO_ANSWER =
+      new SessionError(
+          SessionError.Kind.HEARTBEAT_TIMEOUT, "the manager did not answer a heartbeat");
 
   private final EventLoop loop;
   private final Clock clock;
   private final AgentLink link;
   private final String sessionId;
   private final AckListener answeredBeat;
-  private final Consumer<String> lost;
+  private final Consumer<SessionError> lost;
   private Duration period = SessionTimeouts.FEW_NODES_PERIOD_MAX;
   private long standingAnsweredAt;
 
@@ -64,7 +67,7 @@ final class HeartbeatSender {
       AgentLink link,
       String sessionId,
       AckListener answeredBeat,
-      Consumer<String> lost) {
+      Consumer<SessionError> lost) {
     this.loop = loop;
     this.clock = clock;
     this.link = link;
@@ -189,7 +192,9 @@ final class HeartbeatSender {
       hedge();
     } else if (waiting == 0) {
       lose(
-          "heartbeats to the manager failed: " + (error == null ? "no reply" : error.getMessage()));
+          SessionError.decode(
+              "heartbeats to the manager failed: "
+                  + (error == null ? "no reply" : error.getMessage())));
     }
   }
 
@@ -203,8 +208,9 @@ final class HeartbeatSender {
     Duration silence = Duration.ofNanos(now - standingAnsweredAt);
     if (silence.compareTo(SessionTimeouts.STANDING_SILENCE_MAX.plus(period)) > 0) {
       lose(
-          "this node's connection to the manager is stalled: heartbeats succeed only on new"
-              + " connections");
+          SessionError.other(
+              "this node's connection to the manager is stalled: heartbeats succeed only on new"
+                  + " connections"));
       return;
     }
     awaitBeat();
@@ -234,7 +240,7 @@ final class HeartbeatSender {
     timer = loop.schedule(interval.minusNanos(clock.nanoTime() - sentAt), this::beat);
   }
 
-  private void lose(String cause) {
+  private void lose(SessionError cause) {
     if (!stopped) {
       stop();
       lost.accept(cause);

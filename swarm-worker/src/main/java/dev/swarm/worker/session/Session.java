@@ -4,6 +4,7 @@ import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.SessionError;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.v1.AgentRequest;
 import dev.swarm.v1.FollowRequest;
@@ -37,15 +38,15 @@ final class Session {
     void message(SessionMessage message);
 
     /** Returns a reason to reject the manager based on its first message, or empty to accept it. */
-    String refusal(SessionMessage first);
+    Optional<SessionError> checkManager(SessionMessage first);
 
-    /** Applies the tasks, secrets and configs that the manager assigns. Returns an error or "". */
-    String assignments(AssignmentsMessage message);
+    /** Applies the tasks, secrets and configs that the manager assigns. */
+    Optional<SessionError> applyAssignments(AssignmentsMessage message);
 
     boolean followsNetworks();
 
-    /** Applies changes to this node's tasks and networks. Returns an error or "". */
-    String update(NodeUpdate update);
+    /** Applies changes to this node's tasks and networks. */
+    Optional<SessionError> applyUpdate(NodeUpdate update);
 
     /** Called if the manager sends only assignments, without network updates. */
     void assignsOnly();
@@ -61,7 +62,7 @@ final class Session {
 
     Optional<Duration> disconnectLimit();
 
-    void lost(Session session, String cause);
+    void lost(Session session, SessionError cause);
   }
 
   private static final String ASSIGNMENTS_ENDED = "the manager's task assignment stream ended: ";
@@ -125,7 +126,9 @@ final class Session {
             patience,
             () -> {
               if (id.isEmpty()) {
-                fail("the manager did not answer this node's registration request");
+                fail(
+                    SessionError.other(
+                        "the manager did not answer this node's registration request"));
               }
             }));
     SessionRequest request = caller.setDescription(description).setAcceptsRequests(true).build();
@@ -135,8 +138,8 @@ final class Session {
         this::message);
   }
 
-  /** Ends the session and notifies the listener, at most once. {@code cause} is shown to users. */
-  void fail(String cause) {
+  /** Ends the session and notifies the listener, at most once. */
+  void fail(SessionError cause) {
     if (!over) {
       close();
       listener.lost(this, cause);
@@ -154,12 +157,14 @@ final class Session {
   private void message(SessionMessage message) {
     if (id.isEmpty()) {
       if (message.getSessionId().isEmpty()) {
-        fail("the manager's response to this node's registration has no session ID");
+        fail(
+            SessionError.other(
+                "the manager's response to this node's registration has no session ID"));
         return;
       }
-      String refusal = listener.refusal(message);
-      if (!refusal.isEmpty()) {
-        fail(refusal);
+      Optional<SessionError> refusal = listener.checkManager(message);
+      if (refusal.isPresent()) {
+        fail(refusal.get());
         return;
       }
       id = message.getSessionId();
@@ -195,13 +200,13 @@ final class Session {
         FollowRequest.newBuilder().setSessionId(id).setAcceptsCompression(true).build();
     receive(
         receiver -> link.follow(request, receiver),
-        (NodeUpdate update) -> applied(listener.update(update)),
+        (NodeUpdate update) -> applied(listener.applyUpdate(update)),
         cause -> {
-          if (cause.startsWith(AgentLink.UNIMPLEMENTED)) { // a Docker Engine manager
+          if (cause.kind() == SessionError.Kind.UNIMPLEMENTED) { // a Docker Engine manager
             assignments();
             listener.assignsOnly();
           } else {
-            fail(ASSIGNMENTS_ENDED + cause);
+            fail(cause.withPrefix(ASSIGNMENTS_ENDED));
           }
         });
   }
@@ -211,12 +216,12 @@ final class Session {
     stream(
         ASSIGNMENTS_ENDED,
         receiver -> link.assignments(request, receiver),
-        (AssignmentsMessage message) -> applied(listener.assignments(message)));
+        (AssignmentsMessage message) -> applied(listener.applyAssignments(message)));
   }
 
-  private void applied(String problem) {
-    if (!problem.isEmpty()) {
-      fail(problem);
+  private void applied(Optional<SessionError> problem) {
+    if (problem.isPresent()) {
+      fail(problem.get());
     } else if (heartbeats != null) {
       heartbeats.limit(listener.disconnectLimit());
     }
@@ -232,20 +237,22 @@ final class Session {
         listener::subscription,
         cause -> {
           // A manager without a log broker is still usable.
-          if (!cause.startsWith(AgentLink.UNIMPLEMENTED)) {
-            fail("the manager's stream of service log requests ended: " + cause);
+          if (cause.kind() != SessionError.Kind.UNIMPLEMENTED) {
+            fail(cause.withPrefix("the manager's stream of service log requests ended: "));
           }
         });
   }
 
   private <T> void stream(
       String ended, Function<StreamReceiver<T>, Cancellable> call, Consumer<T> next) {
-    receive(call, next, cause -> fail(ended + cause));
+    receive(call, next, cause -> fail(cause.withPrefix(ended)));
   }
 
   /** Delivers the stream's messages on the event loop until the session ends. */
   private <T> void receive(
-      Function<StreamReceiver<T>, Cancellable> call, Consumer<T> next, Consumer<String> closed) {
+      Function<StreamReceiver<T>, Cancellable> call,
+      Consumer<T> next,
+      Consumer<SessionError> closed) {
     if (over) {
       return;
     }
@@ -267,7 +274,7 @@ final class Session {
                 loop.execute(
                     () -> {
                       if (!over) {
-                        closed.accept(cause);
+                        closed.accept(SessionError.decode(cause));
                       }
                     });
               }

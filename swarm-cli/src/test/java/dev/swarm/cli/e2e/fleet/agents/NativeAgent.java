@@ -4,6 +4,7 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.network.UpdateCompression;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.SessionError;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.EndpointRecord;
 import dev.swarm.v1.NetworkPiece;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * acknowledges every network update, but programs no kernel. Only the first agent decodes the
  * endpoints, so that the benchmark can verify them. Confined to the host's event loop.
  */
-final class NativeAgent implements Agent.Work, AgentListener {
+final class NativeAgent implements Agent.Handler, AgentListener {
   /** The time that a real worker's task waits for its removal from load balancing. */
   private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(2);
 
@@ -103,19 +105,19 @@ final class NativeAgent implements Agent.Work, AgentListener {
   }
 
   @Override
-  public String assignments(AssignmentsMessage message) {
+  public Optional<SessionError> applyAssignments(AssignmentsMessage message) {
     tasks.apply(message);
     host.progress().assignmentsReceived();
-    return "";
+    return Optional.empty();
   }
 
   @Override
-  public String update(NodeUpdate update) {
+  public Optional<SessionError> applyUpdate(NodeUpdate update) {
     if (update.hasNetworks()) {
       networks(update.getNetworks());
     }
     update.getWithdrawn().getTaskIdsList().forEach(tasks::withdrawn);
-    return update.hasAssignments() ? assignments(update.getAssignments()) : "";
+    return update.hasAssignments() ? applyAssignments(update.getAssignments()) : Optional.empty();
   }
 
   private void networks(NetworkUpdate update) {
@@ -162,8 +164,8 @@ final class NativeAgent implements Agent.Work, AgentListener {
   }
 
   @Override
-  public void refused(String cause) {
-    LoadGenerator.log(host, "has no session: " + cause);
+  public void failed(SessionError error) {
+    LoadGenerator.log(host, "has no session: " + error.message());
   }
 
   @Override

@@ -1,0 +1,44 @@
+package dev.swarm.core.port;
+
+/**
+ * Why an agent lost its session or could not open one. An {@link AgentLink} reports only a text, so
+ * {@link #decode} classifies that text. No other code may interpret it.
+ *
+ * @param message the explanation for users
+ */
+public record SessionError(Kind kind, String message) {
+  /** The errors to which a node reacts with more than a retry. */
+  public enum Kind {
+    /** The manager does not know this node. */
+    UNKNOWN_NODE,
+    /** Another machine has this node's identity. */
+    COPY_OF_NODE,
+    /** The manager does not implement the method. */
+    UNIMPLEMENTED,
+    /** The manager's state predates a restore from a backup. */
+    OUTDATED_MANAGER,
+    HEARTBEAT_TIMEOUT,
+    OTHER
+  }
+
+  /** Classifies a text that is, or ends with, an error of a manager or of its connection. */
+  public static SessionError decode(String text) {
+    if (text.startsWith(AgentLink.UNIMPLEMENTED)) {
+      return new SessionError(Kind.UNIMPLEMENTED, text);
+    }
+    if (text.contains(AgentLink.COPY_OF_NODE)) {
+      return new SessionError(Kind.COPY_OF_NODE, text);
+    }
+    return text.endsWith(AgentLink.UNKNOWN_NODE)
+        ? new SessionError(Kind.UNKNOWN_NODE, text)
+        : other(text);
+  }
+
+  public static SessionError other(String message) {
+    return new SessionError(Kind.OTHER, message);
+  }
+
+  public SessionError withPrefix(String prefix) {
+    return new SessionError(kind, prefix + message);
+  }
+}
