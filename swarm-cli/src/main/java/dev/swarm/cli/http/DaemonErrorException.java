@@ -1,9 +1,11 @@
 package dev.swarm.cli.http;
 
+import dev.swarm.core.model.WireMarker;
 import java.io.IOException;
 
 /**
  * Thrown for an HTTP error response from the daemon. Carries the status and the daemon's message.
+ * Docker's API has no error codes, so this class decodes the texts that commands act on.
  */
 public final class DaemonErrorException extends IOException {
   private static final long serialVersionUID = 1;
@@ -32,7 +34,30 @@ public final class DaemonErrorException extends IOException {
 
   /** Returns whether this is a version conflict: the object changed after it was read. */
   public boolean isVersionConflict() {
-    return String.valueOf(getMessage()).contains("update out of sequence");
+    return verbatim.contains("update out of sequence");
+  }
+
+  /** Whether a join timed out and continues in the background. */
+  public boolean isJoinTimeout() {
+    return verbatim.contains("will continue in the background");
+  }
+
+  public boolean isAlreadyInSwarm() {
+    return verbatim.contains("already part of a swarm");
+  }
+
+  /**
+   * Whether the daemon needs an advertise address and, like Docker Engine, does not name the flag.
+   */
+  public boolean needsAdvertiseAddressHint() {
+    return (verbatim.contains("could not choose an IP address to advertise")
+            || verbatim.contains("could not find the system's IP address"))
+        && !verbatim.contains("--advertise-addr");
+  }
+
+  /** Whether the route does not exist, as opposed to the requested object. */
+  public boolean isUnknownRoute() {
+    return notFound() && verbatim.equals("page not found");
   }
 
   /**
@@ -42,7 +67,7 @@ public final class DaemonErrorException extends IOException {
   public boolean isUnsupported() {
     return notFound()
         || status == 501
-        || (status == 403 && String.valueOf(getMessage()).contains("unknown gRPC method"));
+        || (status == 403 && WireMarker.UNKNOWN_GRPC_METHOD.isIn(verbatim));
   }
 
   public boolean notFound() {

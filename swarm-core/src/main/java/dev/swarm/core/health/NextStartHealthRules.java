@@ -118,7 +118,7 @@ final class NextStartHealthRules {
     return Optional.of(
         node.isActive()
             ? new Obstacle(
-                where + filters.explain(List.of(node)).replace("no suitable node", "cannot run it"),
+                where + "cannot run it " + filters.reasons(List.of(node)),
                 "change the node or the service's placement" + move)
             : new Obstacle(
                 where + (node.isDrained() ? "is drained" : "is paused"),

@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskReason;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +23,7 @@ final class PendingTaskHealthRules {
                 tasks.service(),
                 tasks.count(),
                 tasks.count() == 1 ? " is" : "s are",
-                tasks.reason().isEmpty() ? "not scheduled yet" : tasks.reason());
+                tasks.reason().isEmpty() ? TaskPhrase.NOT_SCHEDULED.text() : tasks.reason());
     if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_VOLUME) {
       // The reason has its own remedy.
       int end = tasks.reason().contains(": ") ? pending.lastIndexOf(": ") : -1;

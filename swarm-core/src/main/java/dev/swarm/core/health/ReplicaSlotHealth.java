@@ -6,6 +6,7 @@ import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
@@ -220,14 +221,14 @@ final class ReplicaSlotHealth {
    */
   String reason() {
     if (current.flatMap(this::downSince).isPresent()) {
-      return "the task's node is down";
+      return TaskPhrase.NODE_DOWN.text();
     }
     for (Task task : tasks.reversed()) {
       if (!task.status().err().isEmpty()) {
         return task.status().err();
       }
       if (hasCrashed(task)) {
-        return "the task exited with status " + task.status().run().exitCode();
+        return TaskPhrase.TASK_EXITED.text(task.status().run().exitCode());
       }
       if (task.attempt().hasRun() && !task.isRunnable()) {
         break; // Older errors were followed by a successful start.

@@ -78,7 +78,7 @@ public sealed interface Cause {
   record NodeDown(NodeId node, Instant since) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
-      return "node down since " + at(since) + ": " + nodeName.apply(node);
+      return TaskPhrase.NODE_DOWN_SINCE.text(at(since) + ": " + nodeName.apply(node));
     }
 
     @Override
@@ -94,10 +94,7 @@ public sealed interface Cause {
   record MassFailure(NodeId node, Instant since) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
-      return "node down since "
-          + at(since)
-          + ": "
-          + nodeName.apply(node)
+      return TaskPhrase.NODE_DOWN_SINCE.text(at(since) + ": " + nodeName.apply(node))
           + ", together with several other nodes; the node did not return within the grace period";
     }
 
@@ -111,7 +108,7 @@ public sealed interface Cause {
   record NodeRemoved(NodeId node) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
-      return "node removed: " + nodeName.apply(node);
+      return TaskPhrase.NODE_REMOVED.text(nodeName.apply(node));
     }
 
     @Override
@@ -148,7 +145,7 @@ public sealed interface Cause {
   record Exited(int code) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
-      return "exited with " + code;
+      return TaskPhrase.EXITED.text(code);
     }
   }
 

@@ -5,6 +5,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Command;
@@ -120,7 +121,7 @@ public final class NodeReconciler {
             Command.report(
                 task.id(),
                 TaskStatus.of(TaskState.REJECTED, now, task.status().message())
-                    .withErr("assigned node no longer has the resources the task reserves"),
+                    .withErr(TaskPhrase.OUTGROWN.text()),
                 Cause.Plain.OUTGROWN));
         nanoCpusOver -= nanoCpus;
         memoryBytesOver -= memoryBytes;

@@ -6,6 +6,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.store.Change;
@@ -171,7 +172,8 @@ public final class TaskMoves {
         "waiting for the new task on %s to %s"
             .formatted(snapshot.nodeName(replacement.node()), goal);
     int failures = replacement.attempt().failures();
-    String detail = failures > 0 ? "attempt " + (failures + 1) : replacement.status().err();
+    String detail =
+        failures > 0 ? TaskPhrase.ATTEMPT.text(failures + 1) : replacement.status().err();
     return new Progress(slot, move, Phase.STARTING, withDetail(waitingFor, detail));
   }
 

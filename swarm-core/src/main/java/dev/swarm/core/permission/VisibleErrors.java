@@ -1,13 +1,20 @@
 package dev.swarm.core.permission;
 
+import dev.swarm.core.model.Interruption;
+import dev.swarm.core.model.TaskPhrase;
+import dev.swarm.core.model.TaskState;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Shortens task errors for viewers. An engine or a task can quote a command, an environment value
- * or output in any words, so an error is shown only as far as it consists of known phrases.
+ * or output in any words, so an error is shown only as far as it consists of {@link TaskPhrase}s,
+ * {@link Interruption}s and task states.
  */
 public final class VisibleErrors {
   static final String HIDDEN = "(hidden)";
@@ -16,33 +23,54 @@ public final class VisibleErrors {
   private static final Pattern QUOTE =
       Pattern.compile("\\b(task|canary|replacement|failed on)\\b.{0,400}?: |tasks running \\(");
 
-  /** One phrase per line. Only a manager's own explanations may end with any text. */
-  private static final String PHRASES =
-      """
-      (no suitable node|waiting for (node|the previous task)|(See|Run|run) 'swarm).*
-      (node (down since|removed|\\S+ could not stop the previous task)|remove its container).*
-      (a process was )?OOM-killed \\((no )?memory limit[\\w; ]+\\)
-      (task|canary) [\\w.-]+( on node [\\w.-]+)?(?=: )
-      the previous task \\w+ was asked to stop, but still runs
-      (the task is )?(new|pending|assigned|accepted|preparing|ready|starting|running|complete|shutdown)(?![^),\\n])
-      (exit code|attempt|the task exited with status|exited with) -?\\d+
-      but the node is down or drained|the task's node is down|the new task exited|not scheduled yet
-      (task: )?non-zero exit \\(-?\\d+\\)
-      dockerexec: unhealthy container
-      the last health check (failed|exited with code \\d+)( and no output)?
-      the task did not finish|its host shut down|Docker Engine stopped
-      its container was stopped from outside the swarm
-      the node's application shut down|restarting after the node's conversion
-      No such image: \\S+|pull failed|starting container failed|invalid mount config
-      failed to expand templated|invalid environment variable|executable file not found
-      """;
+  private static final String HIDDEN_REST = "{hidden}";
 
+  /** The text around an error in a manager's message: a task's name or state, or a remedy. */
+  private static final String CONTEXT =
+      "(task|canary) [\\w.-]+( on node [\\w.-]+)?(?=: )|(See|Run|run) 'swarm.*|(the task is )?("
+          + Stream.of(TaskState.values())
+              .map(state -> state.name().toLowerCase(Locale.ROOT))
+              .collect(Collectors.joining("|"))
+          + ")(?![^),\\n])";
+
+  /** A phrase with a hidden rest comes last, because that rest could resemble another phrase. */
   private static final Pattern KNOWN =
-      Pattern.compile("((" + String.join("|", PHRASES.lines().toList()) + ")[):,.\\s]*){0,20}");
+      Pattern.compile(
+          "((%s|%s)[):,.\\s]*){0,20}(%s)?"
+              .formatted(
+                  anyOf(templates().filter(template -> !template.endsWith(HIDDEN_REST))),
+                  CONTEXT,
+                  anyOf(templates().filter(template -> template.endsWith(HIDDEN_REST)))));
 
   private static final Pattern DIGEST = Pattern.compile("([0-9a-f]{12})[0-9a-f]{52}");
 
   private VisibleErrors() {}
+
+  private static Stream<String> templates() {
+    return Stream.concat(
+            Stream.of(TaskPhrase.values()).map(TaskPhrase::template),
+            Stream.of(Interruption.values()).map(Interruption::error))
+        .flatMap(VisibleErrors::withQuotedParts);
+  }
+
+  /** A phrase that mentions a task looks like a quote, so its remainder must be known too. */
+  private static Stream<String> withQuotedParts(String template) {
+    return Stream.concat(
+        Stream.of(template),
+        QUOTE.matcher(template).results().map(quote -> template.substring(quote.end())));
+  }
+
+  private static String anyOf(Stream<String> templates) {
+    return templates.map(VisibleErrors::regex).collect(Collectors.joining("|"));
+  }
+
+  private static String regex(String template) {
+    return Pattern.quote(template.replaceFirst("[: ]*" + Pattern.quote(HIDDEN_REST), ""))
+        .replace("{number}", "\\E-?\\d+\\Q")
+        .replace("{time}", "\\E[\\d: -]+UTC\\Q")
+        .replace("{word}", "\\E\\S+\\Q")
+        .replace("{text}", "\\E.*\\Q");
+  }
 
   /** An engine would give a pushed image's content to an image that names its whole digest. */
   static String withShortDigests(String text) {

@@ -109,7 +109,7 @@ public record CertificateChain(List<X509Certificate> certificates) {
     for (int length = 1; length <= certificates.size() && anchor.isEmpty(); length++) {
       anchor = anchor(certificates.subList(0, length), root, at);
     }
-    return anchor.orElseThrow(() -> new CredentialException(OTHER_ROOT));
+    return anchor.orElseThrow(CredentialException::otherRoot);
   }
 
   /** Like {@link #requireSignedBy}, but also checks the root CA's dates. */

@@ -24,7 +24,7 @@ final class MemberTrustManager extends PeerTrustManager {
     try {
       super.checkServerTrusted(chain, authType);
     } catch (CertificateException e) {
-      if (!CertificateChain.OTHER_ROOT.equals(e.getMessage())) {
+      if (!(e.getCause() instanceof CredentialException cause && cause.isOtherRoot())) {
         throw e;
       }
       checkCrossSigned(chain, authType);

@@ -4,6 +4,7 @@ import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
@@ -158,8 +159,13 @@ public final class Filters {
    * @param nodes the nodes that were checked
    */
   public String explain(Collection<Node> nodes) {
-    StringJoiner reasons = new StringJoiner("; ", "no suitable node (", ")");
-    reasons.setEmptyValue("no suitable node (there are no nodes)");
+    return TaskPhrase.NO_SUITABLE_NODE.text(" " + reasons(nodes));
+  }
+
+  /** Returns each reason and its node count, in parentheses. */
+  public String reasons(Collection<Node> nodes) {
+    StringJoiner reasons = new StringJoiner("; ", "(", ")");
+    reasons.setEmptyValue("(there are no nodes)");
     for (int i = 0; i < ofNode.length; i++) {
       int refusing = i;
       add(

@@ -6,6 +6,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.placement.Filters;
@@ -104,7 +105,7 @@ record ServiceObservation(
   }
 
   String describeStopping(Task task) {
-    return describe(task, "the previous task " + task.id() + " was asked to stop, but still runs");
+    return describe(task, TaskPhrase.PREVIOUS_STILL_RUNS.text(task.id()));
   }
 
   /** Returns a text such as {@code task web.2 on node host1: task: non-zero exit (1)}. */
@@ -131,19 +132,21 @@ record ServiceObservation(
     }
     String state = task.state().name().toLowerCase(Locale.ROOT);
     if (hasExited(task) && task.status().run() != TaskStatus.Run.NONE) {
-      return state + ", exit code " + task.status().run().exitCode();
+      return state + ", " + TaskPhrase.EXIT_CODE.text(task.status().run().exitCode());
     }
     return isStranded(task) ? whyStranded(task) : state;
   }
 
   String whyStranded(Task task) {
-    return "node %s is %s"
-        .formatted(
-            nodeName(task.node()),
-            nodes
-                .apply(task.node())
-                .map(node -> node.isDown() ? "down" : node.isDrained() ? "drained" : "not ready")
-                .orElse("gone"));
+    return nodes
+        .apply(task.node())
+        .map(
+            node ->
+                node.isDown()
+                    ? TaskPhrase.NODE_IS_DOWN
+                    : node.isDrained() ? TaskPhrase.NODE_IS_DRAINED : TaskPhrase.NODE_IS_NOT_READY)
+        .orElse(TaskPhrase.NODE_IS_GONE)
+        .text(nodeName(task.node()));
   }
 
   /** Describes the task whose ID ends the message of an update status, if it still exists. */

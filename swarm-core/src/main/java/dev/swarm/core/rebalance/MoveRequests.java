@@ -9,6 +9,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.orchestrator.TaskMoves;
 import dev.swarm.core.plan.Rejection;
@@ -82,7 +83,9 @@ public final class MoveRequests {
                     .formatted(
                         name(snapshot, service, task.slot()),
                         snapshot.nodeName(task.node()),
-                        hasFailed(task) ? task.status().err() : "the new task exited"))
+                        hasFailed(task)
+                            ? task.status().err()
+                            : TaskPhrase.REPLACEMENT_EXITED.text()))
         .toList();
   }
 

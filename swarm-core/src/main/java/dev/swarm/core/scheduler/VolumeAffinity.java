@@ -493,7 +493,7 @@ final class VolumeAffinity {
   }
 
   private static String refusal(Filters filters, Node node) {
-    return filters.explain(List.of(node)).replaceFirst("^no suitable node", "cannot run the task");
+    return "cannot run the task " + filters.reasons(List.of(node));
   }
 
   private Stream<VolumeConflict> conflicts(Task task) {

@@ -3,6 +3,7 @@ package dev.swarm.core.store;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.StopGrace;
@@ -77,8 +78,8 @@ public final class StoppingTasks {
   public static String explain(Snapshot snapshot, Task stopping) {
     String node = snapshot.nodeName(stopping.node());
     return stopping.state().isTerminal()
-        ? "node %s could not stop the previous task %s: remove its container, then restart the service: run 'swarm service update --force %s'"
-            .formatted(node, stopping.id(), stopping.template().service().getName())
+        ? TaskPhrase.PREVIOUS_NOT_STOPPED.text(
+            node, stopping.id(), stopping.template().service().getName())
         : new TaskReason.AwaitsTask(stopping.id()).error(node);
   }
 }

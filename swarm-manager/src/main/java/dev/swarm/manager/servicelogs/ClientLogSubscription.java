@@ -5,6 +5,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogSubscriptionOptions;
@@ -42,8 +43,8 @@ final class ClientLogSubscription {
 
   private static final int REASONS_MAX = 20;
   private static final String INCOMPLETE =
-      "warning: incomplete log stream. some logs could not be retrieved for the following reasons:"
-          + " ";
+      WireMarker.INCOMPLETE_LOGS.text()
+          + ". some logs could not be retrieved for the following reasons: ";
 
   final LogSelector selector;
   final LogSubscriptionOptions options;

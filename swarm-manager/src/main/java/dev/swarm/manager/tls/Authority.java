@@ -2,6 +2,7 @@ package dev.swarm.manager.tls;
 
 import dev.swarm.core.control.node.CertificateStanding;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.PeerCertificate;
 import docker.swarmkit.v1.NodeRole;
@@ -177,7 +178,7 @@ public final class Authority {
       String method, Optional<PeerCertificate> peer, StateFreshness stateFreshness) {
     Optional<Access> access = access(method);
     if (access.isEmpty()) {
-      return new Verdict.Denied("unknown gRPC method " + method);
+      return new Verdict.Denied(WireMarker.UNKNOWN_GRPC_METHOD.text() + " " + method);
     }
     if (access.get() == Access.ANYONE) {
       // A non-member's certificate counts as none, since a machine may move between clusters.

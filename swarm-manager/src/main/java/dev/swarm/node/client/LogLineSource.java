@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.wire.LogCursor;
 import dev.swarm.host.SystemClock;
@@ -22,8 +23,6 @@ import java.util.List;
  */
 final class LogLineSource
     implements ResumingFeed.Source<SubscribeLogsRequest, SubscribeLogsMessage, LogLine> {
-  /** Docker's error text for logs that some nodes did not deliver. */
-  private static final String INCOMPLETE = "warning: incomplete log stream";
 
   private static final long TAIL_NONE = -1;
 
@@ -77,6 +76,6 @@ final class LogLineSource
   @Override
   public boolean resumesAfter(Status status) {
     return RetryingManagerConnection.isTransient(status)
-        && !String.valueOf(status.getDescription()).startsWith(INCOMPLETE);
+        && !WireMarker.INCOMPLETE_LOGS.isIn(status.getDescription());
   }
 }

@@ -1,6 +1,7 @@
 package dev.swarm.worker.engine;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.TaskPhrase;
 import java.util.Objects;
 
 /**
@@ -20,7 +21,7 @@ public record Exit(Unit unit, String failure) {
     if (code == 0 && cause.isEmpty()) {
       return new Exit(unit, "");
     }
-    String text = "task: non-zero exit (" + code + ")";
+    String text = TaskPhrase.NON_ZERO_EXIT.text(code);
     return new Exit(unit, cause.isEmpty() ? text : text + ": " + cause);
   }
 }

@@ -2,10 +2,10 @@ package dev.swarm.worker.task;
 
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.model.HealthCheckError;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.spec.Durations;
-import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.v1.TaskRecord;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
@@ -249,9 +249,7 @@ final class TaskRunner {
   void stopAfterDisconnect(Duration limit) {
     if (!closed && !failing && !isEnding()) {
       withheldReport = Optional.empty();
-      disconnectError =
-          "no manager answered this node for %d s, so the task was stopped, as the service's label %s requires"
-              .formatted(limit.toSeconds(), OnDisconnect.LABEL);
+      disconnectError = TaskPhrase.DISCONNECTED.text(limit.toSeconds());
       runnerListener.changed(this);
       fail(new EngineException(disconnectError));
     }

@@ -1,5 +1,6 @@
 package dev.swarm.worker.task;
 
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Disk;
 import dev.swarm.core.port.EventLoop;
@@ -181,9 +182,7 @@ public final class TaskSet {
   private Optional<String> volumeInUse(TaskRunner starting) {
     if (starting.volumes().isEmpty()) {
       Task task = starting.task();
-      return Optional.of(
-              "waiting for the removal of leftover containers that may use this task's ports or"
-                  + " resources")
+      return Optional.of(TaskPhrase.AWAITS_LEFTOVER_PORTS.text())
           .filter(
               unused ->
                   orphanContainerCleaner.mayRun()
@@ -195,14 +194,13 @@ public final class TaskSet {
         Optional<WritableMounts.Location> shared = starting.volumes().sharedWith(other.volumes());
         if (shared.isPresent()) {
           return Optional.of(
-              "waiting for task %s to stop: that task writes to %s"
-                  .formatted(TaskContext.nameOf(other.task()), shared.get().describe()));
+              TaskPhrase.AWAITS_WRITER.text(
+                  TaskContext.nameOf(other.task()), shared.get().describe()));
         }
       }
     }
     return orphanContainerCleaner.mayRun()
-        ? Optional.of(
-            "waiting for the removal of leftover containers that may use this task's volumes")
+        ? Optional.of(TaskPhrase.AWAITS_LEFTOVER_VOLUMES.text())
         : Optional.empty();
   }
 

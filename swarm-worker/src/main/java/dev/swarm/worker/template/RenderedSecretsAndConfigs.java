@@ -1,6 +1,7 @@
 package dev.swarm.worker.template;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.template.TaskContext;
@@ -81,7 +82,7 @@ final class RenderedSecretsAndConfigs implements Dependencies {
   private ByteString render(String what, Driver templating, ByteString data) {
     if (!templating.getName().equals(GO_TEMPLATES)) {
       throw new EngineException(
-          "failed to expand templated " + what + ": unrecognized template type");
+          TaskPhrase.TEMPLATE_FAILED.text(what) + ": unrecognized template type");
     }
     Map<String, Template.Function> functions =
         TaskContext.withJoin(
@@ -89,7 +90,7 @@ final class RenderedSecretsAndConfigs implements Dependencies {
     try {
       return ByteString.copyFromUtf8(context.expand(data.toStringUtf8(), functions));
     } catch (TemplateError e) {
-      throw new EngineException("failed to expand templated " + what + ": " + e.getMessage(), e);
+      throw new EngineException(TaskPhrase.TEMPLATE_FAILED.text(what) + ": " + e.getMessage(), e);
     }
   }
 

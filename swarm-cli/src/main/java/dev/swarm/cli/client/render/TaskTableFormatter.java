@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.model.WireMarker;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -72,7 +73,8 @@ public final class TaskTableFormatter {
     for (NamedTask entry : named) {
       boolean history = table && entry.name().equals(previous);
       boolean canary =
-          options.format().isEmpty() && entry.task().path("Reason").asText().startsWith("canary");
+          options.format().isEmpty()
+              && WireMarker.CANARY.isIn(entry.task().path("Reason").asText());
       rows.add(
           row(entry.task(), (history ? HISTORY : "") + entry.name() + (canary ? " (canary)" : "")));
       previous = entry.name();
@@ -119,7 +121,7 @@ public final class TaskTableFormatter {
     String reason = task.path("Reason").asText();
     boolean notable =
         SHUTDOWN_STATES.contains(task.path("DesiredState").asText())
-            || reason.contains(" stayed behind ");
+            || WireMarker.VOLUME_LEFT_BEHIND.isIn(reason);
     return error.isEmpty() && options.full() && options.format().isEmpty() && notable
         ? reason
         : error;

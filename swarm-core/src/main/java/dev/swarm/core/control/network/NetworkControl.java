@@ -11,6 +11,7 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
@@ -164,8 +165,12 @@ public final class NetworkControl {
                     .min(Comparator.comparing(Task::id))
                     .map(
                         task ->
-                            "network '%s' is in use by task %s%s"
-                                .formatted(network.name(), task.id(), whereabouts(task, draft))));
+                            "network '%s' is %s %s%s"
+                                .formatted(
+                                    network.name(),
+                                    WireMarker.NETWORK_USED_BY_TASK.text(),
+                                    task.id(),
+                                    whereabouts(task, draft))));
   }
 
   /**

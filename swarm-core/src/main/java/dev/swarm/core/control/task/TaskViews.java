@@ -9,6 +9,8 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskPhrase;
+import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
@@ -71,14 +73,17 @@ public final class TaskViews {
             .find(task.serviceId())
             .filter(service -> service.isCanary(task.slot()))
             .isPresent()) {
-      return ofPredecessor ? "canary; " + reason : "canary";
+      return WireMarker.CANARY.text() + (ofPredecessor ? "; " + reason : "");
     }
     NodeId left = task.attempt().volumeLeftOn();
     return left.isNone()
         ? reason
-        : "%s; %s stayed behind on node %s"
-            .formatted(
-                reason, Storage.describeLocal(task.template().spec()), snapshot.nodeName(left));
+        : reason
+            + "; "
+            + Storage.describeLocal(task.template().spec())
+            + WireMarker.VOLUME_LEFT_BEHIND.text()
+            + "on node "
+            + snapshot.nodeName(left);
   }
 
   /** Explains why a task on a Down node has not been replaced. */
@@ -91,7 +96,7 @@ public final class TaskViews {
     if (service == null) {
       return Optional.empty();
     }
-    String waiting = "node down: waiting for " + node.name();
+    String waiting = TaskPhrase.AWAITS_NODE.text(node.name());
     Instant until = VolumeRule.delay(snapshot, service, task).endsAt(node.status().since());
     if (service.mode().isGlobal() || !until.isAfter(snapshot.at())) {
       return Optional.of(waiting);
@@ -125,9 +130,8 @@ public final class TaskViews {
   private static String nextTry(Task task) {
     String when = time(RestartDelay.dueAt(task), task.meta().createdAt());
     int failures = task.attempt().failures();
-    return "next try at "
-        + when
-        + (failures > 1 ? ", after " + failures + " consecutive failures" : "");
+    return TaskPhrase.NEXT_TRY.text(when)
+        + (failures > 1 ? ", " + TaskPhrase.CONSECUTIVE_FAILURES.text(failures) : "");
   }
 
   /** Returns the task's name in logs, filters and containers: {@code web.1.<id>}. */

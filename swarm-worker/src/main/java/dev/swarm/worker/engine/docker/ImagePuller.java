@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
@@ -259,7 +260,7 @@ final class ImagePuller {
             : digest.flatMap(wanted -> local.withDigest(wanted::equals));
     if (found.isEmpty()) {
       LOG.warn("cannot pull {}: {}", image, reason);
-      throw new EngineException("pull failed: " + reason + " (image " + image + ")");
+      throw new EngineException(TaskPhrase.PULL_FAILED.text(reason) + " (image " + image + ")");
     }
     String warning =
         "using the local image %s, which %s, because the pull failed: %s"

@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.Interruption;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.worker.engine.Exit;
@@ -166,11 +167,17 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
       return error;
     }
     long limit = inspected.at("/HostConfig/Memory").asLong();
-    String size = limit % MIB == 0 ? limit / MIB + " MiB" : limit + " bytes";
-    return (state().path("ExitCode").asInt() == KILLED ? "OOM-killed" : "a process was OOM-killed")
-        + (limit > 0
-            ? " (memory limit " + size + ")"
-            : " (no memory limit; the node ran out of memory)")
+    String size =
+        limit % MIB == 0
+            ? TaskPhrase.MEMORY_LIMIT.text(limit / MIB, "MiB")
+            : TaskPhrase.MEMORY_LIMIT.text(limit, "bytes");
+    TaskPhrase kill =
+        state().path("ExitCode").asInt() == KILLED
+            ? TaskPhrase.OOM_KILLED
+            : TaskPhrase.PROCESS_OOM_KILLED;
+    return kill.text()
+        + " "
+        + (limit > 0 ? size : TaskPhrase.NO_MEMORY_LIMIT.text())
         + (error.isEmpty() ? "" : ": " + error);
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.PushedImage;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
@@ -121,6 +122,6 @@ final class PushedImagePuller {
   }
 
   private static EngineException failed(String image, String reason) {
-    return new EngineException("pull failed: " + reason + " (image " + image + ")");
+    return new EngineException(TaskPhrase.PULL_FAILED.text(reason) + " (image " + image + ")");
   }
 }

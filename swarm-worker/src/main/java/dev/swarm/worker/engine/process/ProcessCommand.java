@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.process;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.v1.ProcessSpec;
 import dev.swarm.worker.engine.EngineException;
@@ -93,9 +94,10 @@ record ProcessCommand(
   private static void checkVariable(String variable) {
     if (!VARIABLE.matcher(variable).matches() || variable.indexOf('\0') >= 0) {
       throw new EngineException(
-          "invalid environment variable for a process (expected NAME=VALUE, with only letters,"
-              + " digits and underscores in NAME): "
-              + variable.split("=", 2)[0]);
+          TaskPhrase.INVALID_VARIABLE.text(
+              "for a process (expected NAME=VALUE, with only letters, digits and underscores in"
+                  + " NAME): "
+                  + variable.split("=", 2)[0]));
     }
   }
 
@@ -120,7 +122,7 @@ record ProcessCommand(
         return check(candidate);
       }
     }
-    throw new EngineException("executable file not found in PATH: " + name);
+    throw new EngineException(TaskPhrase.NO_EXECUTABLE.text("in PATH: " + name));
   }
 
   private static String check(Path program) {

@@ -17,6 +17,7 @@ import dev.swarm.core.adopt.ClusterFacts.Host;
 import dev.swarm.core.adopt.ClusterFacts.Phase;
 import dev.swarm.core.adopt.ClusterRecord.Machine;
 import dev.swarm.core.doctor.PortChecks;
+import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.text.Printable;
 import java.io.Closeable;
 import java.io.IOException;
@@ -161,7 +162,7 @@ final class MachineSession implements Closeable {
   /** Docker's swarm mode uses the ports until its engine stops. */
   private static boolean isAboutDockerSwarm(JsonNode check) {
     return check.path("Name").asText().equals(PortChecks.CHECK)
-        || check.toString().contains("swarm adopt");
+        || WireMarker.ADOPTION_HINT.isIn(check.toString());
   }
 
   /** Completes the installation, if {@link #examine} has begun one. */

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.cluster;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.RecordJson;
+import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
 
@@ -18,7 +19,7 @@ final class AdoptionHint {
     try {
       for (String warning :
           RecordJson.readResponse(ApiViews.Info.class, context.info()).warnings()) {
-        if (warning.contains("swarm adopt --check")) {
+        if (WireMarker.ADOPTION_HINT.isIn(warning)) {
           context.warn(Printable.lines(warning));
           return;
         }

@@ -19,9 +19,8 @@ final class PendingJoinErrorRewriter {
    */
   static IOException explained(CommandContext commandContext, DaemonErrorException e)
       throws IOException {
-    String message = String.valueOf(e.getMessage());
-    boolean timedOut = message.contains("will continue in the background");
-    if (!timedOut && !message.contains("already part of a swarm")) {
+    boolean timedOut = e.isJoinTimeout();
+    if (!timedOut && !e.isAlreadyInSwarm()) {
       return e;
     }
     SwarmBodies.LocalNode node = commandContext.localNode();

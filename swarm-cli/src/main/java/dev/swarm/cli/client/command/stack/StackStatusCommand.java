@@ -67,7 +67,7 @@ public final class StackStatusCommand {
       return DeployJsonMappings.STATUS.readResponse(
           DeployStatus.class, context.api().get(RequestTarget.of("stacks", stack, "deploy")));
     } catch (DaemonErrorException e) {
-      if (e.notFound() && "page not found".equals(e.getMessage())) {
+      if (e.isUnknownRoute()) {
         throw new IOException(
             "this daemon does not store deploys; 'swarm stack ps %s' shows the stack's tasks"
                 .formatted(stack),

@@ -21,6 +21,7 @@ import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
 import dev.swarm.cli.node.engineapi.routes.backend.LocalSwarmStatus;
 import dev.swarm.core.doctor.EngineChecks;
+import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.ListClustersResponse;
@@ -189,10 +190,11 @@ public final class SystemRoutes {
 
   private static String dockerSwarmWarning(LocalNodeStatus status) {
     return "WARNING: Docker Engine on this machine is part of a Docker swarm. To take over that"
-        + " swarm or this node, run "
+        + " swarm or this node, run '"
+        + WireMarker.ADOPTION_HINT.text()
         + (status.state() == LocalNodeStatus.State.INACTIVE
-            ? "'swarm adopt --check'."
-            : "'swarm adopt --check'; this daemon must leave its own swarm first.");
+            ? "'."
+            : "'; this daemon must leave its own swarm first.");
   }
 
   private static String warning(String address) {

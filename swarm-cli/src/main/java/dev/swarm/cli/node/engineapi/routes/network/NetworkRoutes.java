@@ -17,6 +17,7 @@ import dev.swarm.cli.terminal.Deadline;
 import dev.swarm.core.control.network.NetworkReferences;
 import dev.swarm.core.control.network.NetworkReferences.Candidate;
 import dev.swarm.core.control.network.NetworkRequestFields;
+import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.CreateNetworkRequest;
@@ -370,7 +371,6 @@ public final class NetworkRoutes {
                 failure ->
                     failure instanceof StatusRuntimeException e
                         && e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
-                        && String.valueOf(e.getStatus().getDescription())
-                            .contains("in use by task"));
+                        && WireMarker.NETWORK_USED_BY_TASK.isIn(e.getStatus().getDescription()));
   }
 }
