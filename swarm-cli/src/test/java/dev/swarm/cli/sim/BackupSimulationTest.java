@@ -8,18 +8,23 @@ import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Injects a fault into one phase. The simulation then checks that the writer runs with its data.
  */
 @ExtendWith(QuietLog.class)
 class BackupSimulationTest {
-  private final Simulation simulation =
-      new Simulation(Script.of("cluster --seed=1 --managers=3 --workers=1").setup());
+  private Simulation simulation = cluster(1);
+
+  private static Simulation cluster(int workers) {
+    return new Simulation(Script.of("cluster --seed=1 --managers=3 --workers=" + workers).setup());
+  }
 
   @ParameterizedTest
   @CsvSource({
@@ -49,6 +54,40 @@ class BackupSimulationTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void writerOfAHalfInstalledGroupWaitsUntilTheRestoreIsRepeated(boolean repeats) {
+    simulation = cluster(2);
+    simulation.simulate(
+        () -> {
+          enable("--mount=target=/log,source=log --reschedule-after=5s");
+          run("fault power-off --for=60s " + writers().getFirst() + "\nsleep 45s");
+          SimWorkerHost refuge = writers().getFirst();
+
+          simulation.repository().failsBetweenVolumes = _ -> true;
+          run("swarm volume restore data");
+          assertTrue(operation().getMessage().contains("the disk is full"), operation()::toString);
+          run(
+              "fault crash --for=2s "
+                  + refuge
+                  + " "
+                  + simulation.raft().leaderId()
+                  + "\nsleep 60s");
+          assertEquals(List.of(), writers());
+
+          if (repeats) {
+            simulation.repository().failsBetweenVolumes = _ -> false;
+            run("swarm volume restore data --node=" + refuge + "\nidle");
+            assertEquals("Restored volume data, log.", operation().getMessage());
+            assertEquals(List.of(refuge), writers());
+          }
+        });
+  }
+
+  private List<SimWorkerHost> writers() {
+    return simulation.hosts().stream().filter(host -> host.engine().isInUse("data")).toList();
+  }
+
   @Test
   void restoredSwarmBacksUpInANewRepository() {
     simulation.simulate(
@@ -61,14 +100,15 @@ class BackupSimulationTest {
         });
   }
 
-  private void enable() {
+  private void enable(String... flags) {
     simulation.repository().fails = _ -> false;
     run(
         """
-        swarm service create --name=db --mount=target=/data,source=data db:0 serve
+        swarm service create --name=db --mount=target=/data,source=data %s db:0 serve
         idle
         swarm backup enable s3:https://store/bucket
-        """);
+        """
+            .formatted(String.join(" ", flags)));
     await(Phase.DONE);
   }
 

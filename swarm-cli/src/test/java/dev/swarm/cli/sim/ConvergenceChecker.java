@@ -17,6 +17,7 @@ import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.UnfinishedInstalls;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec.Availability;
@@ -347,10 +348,12 @@ final class ConvergenceChecker {
 
   private static boolean isIncomplete(Snapshot now, Task task, Node node) {
     return listedCopies(now, task, node)
-        .anyMatch(
-            copy ->
-                copy.state() == NodeVolume.State.INCOMPLETE
-                    || copy.state() == NodeVolume.State.MISSING);
+            .anyMatch(
+                copy ->
+                    copy.state() == NodeVolume.State.INCOMPLETE
+                        || copy.state() == NodeVolume.State.MISSING)
+        || volumes(task, node)
+            .anyMatch(name -> UnfinishedInstalls.find(now, name, node.id()).isPresent());
   }
 
   private static Stream<NodeVolume> listedCopies(Snapshot now, Task task, Node node) {

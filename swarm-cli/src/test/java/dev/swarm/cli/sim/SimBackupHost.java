@@ -44,6 +44,7 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
     private final SimRandom random;
     private int count;
     Predicate<SimRandom> fails = dice -> dice.oneIn(60);
+    Predicate<SimRandom> failsBetweenVolumes = dice -> dice.oneIn(3);
 
     Repository(long seed) {
       random = SimRandom.of(seed + 1);
@@ -206,6 +207,12 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
       return failed("a container is running with the volume");
     }
     for (VolumeRestore restore : restores) {
+      if (!restore.equals(restores.getFirst())
+          && simulation.faultsAreOn()
+          && repository.failsBetweenVolumes.test(repository.random)) {
+        simulation.history().backupStoreFailed();
+        return failed("the disk is full");
+      }
       Set<Container.Write> writes =
           Objects.requireNonNull(
                   repository.snapshots.get(restore.getBackup().getSnapshot().getId()))

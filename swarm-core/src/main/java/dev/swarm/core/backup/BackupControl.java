@@ -152,6 +152,13 @@ public record BackupControl(String requestId) {
         return Verdict.reject(
             Refuse.precondition("cannot disable backups during a restore: finish it first"));
       }
+      // Without the keys, the restore could not be repeated.
+      Optional<String> unfinished =
+          BackupCoverage.unfinishedRestore(draft, BackupCoverage.withData(draft));
+      if (unfinished.isPresent()) {
+        return Verdict.reject(
+            Refuse.precondition("cannot disable backups while " + unfinished.get()));
+      }
       List<Change> changes = new ArrayList<>();
       running.ifPresent(
           one ->

@@ -12,6 +12,7 @@ import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.Excerpt;
@@ -129,6 +130,7 @@ public final class BackupCoverage {
               .toList();
       String error =
           VolumeGroup.nodeObstacle(state, first.node())
+              .or(() -> unfinishedRestore(state, copies))
               .or(
                   () ->
                       copies.stream()
@@ -142,6 +144,13 @@ public final class BackupCoverage {
               .toList());
     }
     return groups;
+  }
+
+  static Optional<String> unfinishedRestore(Snapshot state, List<NodeVolume> copies) {
+    return copies.stream()
+        .filter(copy -> state.nodes().contains(copy.node()))
+        .flatMap(copy -> UnfinishedInstalls.obstacle(state, copy.name(), copy.node()).stream())
+        .findFirst();
   }
 
   /** A global service's volumes never move, but they belong together too. */

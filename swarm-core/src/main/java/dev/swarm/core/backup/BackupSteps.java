@@ -338,7 +338,8 @@ public record BackupSteps(String id, Phase phase) {
             plan.setCandidate(withoutSettings(plan.getCandidate()));
             yield "the backup settings are unchanged: " + why;
           }
-          case RESTORE_VOLUME, UNRECOGNIZED -> "the restore failed: " + why;
+          case RESTORE_VOLUME, UNRECOGNIZED ->
+              "the restore failed: " + why + VolumeRestores.remedy(draft, operation.getWork());
           case RESTORE_SWARM ->
               "the restore is unfinished, and orchestration is still paused: " + why;
         };
@@ -353,7 +354,7 @@ public record BackupSteps(String id, Phase phase) {
         .build();
   }
 
-  /** Ends an operation, and lets the tasks start that it has stopped. */
+  /** Ends an operation, and releases the tasks that no unfinished install holds. */
   static List<Change> end(
       Snapshot draft,
       BackupOperation.Builder operation,

@@ -14,6 +14,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
@@ -237,7 +238,11 @@ public final class SwarmRecovery {
                 restores.lastOf(copy).orElse(VolumeBackup.getDefaultInstance()),
                 Optional.of(copy))
             .build();
+    List<Change> changes =
+        new ArrayList<>(
+            VolumeRestores.succeed(draft, restore, Optional.of(copy), VolumeMarks.NONE));
     if (restore.hasBackup()) {
+      changes.add(UnfinishedInstalls.begin(name, next.id(), List.of()));
       operation
           .getWorkBuilder()
           .addRestores(restore.toBuilder().setSourceNodeId(next.id().value()));
@@ -245,7 +250,7 @@ public final class SwarmRecovery {
     if (restore.hasBackup() || Volumes.isMounted(draft, copy)) {
       BackupSteps.note(operation, restores.describe(restore, next));
     }
-    return VolumeRestores.succeed(draft, restore, Optional.of(copy), VolumeMarks.NONE);
+    return changes;
   }
 
   /** Whether the successor must keep the volume's name free for the copy that tasks use. */

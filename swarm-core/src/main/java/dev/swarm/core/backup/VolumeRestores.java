@@ -22,6 +22,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.VolumeProtocol;
@@ -47,6 +48,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -126,13 +128,17 @@ public final class VolumeRestores {
               .build());
     } else {
       restores.add(restore(name, node.id(), backup, source).build());
+      Map<String, NodeVolume> others = interrupted(name, node.id());
       for (NodeVolume other : BackupCoverage.withData(state)) {
         if (source.isPresent()
             && other.node().equals(home)
-            && !other.name().equals(name)
             && group.volumes().contains(other.name())) {
-          companion(other, backup, node, operation).ifPresent(restores::add);
+          others.put(other.name(), other);
         }
+      }
+      others.remove(name);
+      for (NodeVolume other : others.values()) {
+        companion(other, backup, node, operation).ifPresent(restores::add);
       }
       for (VolumeRestore restore : restores) {
         refuse(name, obstacle(restore, node, home));
@@ -238,12 +244,31 @@ public final class VolumeRestores {
                     .findFirst());
   }
 
+  /** Returns the group of an unfinished install, which may have split or removed their records. */
+  private Map<String, NodeVolume> interrupted(String name, NodeId node) {
+    Map<String, NodeVolume> copies = new TreeMap<>();
+    UnfinishedInstalls.find(state, name, node).stream()
+        .flatMap(install -> install.getGroupList().stream())
+        .forEach(
+            other ->
+                copies.put(
+                    other,
+                    Volumes.withData(state, other).stream()
+                        .filter(copy -> copy.node().equals(node) || Volumes.isSingle(state, other))
+                        .min(Comparator.comparing(copy -> !copy.node().equals(node)))
+                        .orElse(NodeVolume.of(other, node))));
+    return copies;
+  }
+
   /** Decides about another volume of the group, which needs its data from the same instant. */
   private Optional<VolumeRestore> companion(
       NodeVolume other, VolumeBackup first, Node node, BackupOperation.Builder operation)
       throws RejectedException {
     boolean stays = other.node().equals(node.id());
-    if (stays && !other.isUnresolved() && other.state() != NodeVolume.State.MISSING) {
+    if (stays
+        && !other.isUnresolved()
+        && other.state() != NodeVolume.State.MISSING
+        && UnfinishedInstalls.find(state, other.name(), node.id()).isEmpty()) {
       BackupSteps.note(
           operation,
           "The same tasks use volume %s, which keeps its present data.".formatted(other.name()));
@@ -256,19 +281,11 @@ public final class VolumeRestores {
               "its tasks also use volume %s on node %s; restore it there, and then use 'swarm volume move'"
                   .formatted(other.name(), state.nodeName(other.node()))));
     }
+    // A later backup that failed repeats a snapshot, possibly beside others or for another node.
     Optional<VolumeBackup> saved =
-        BackupCatalog.backups(state).stream()
-            .filter(
-                backup ->
-                    backup.getVolumesList().stream()
-                        .anyMatch(
-                            one -> one.getSnapshot().getId().equals(first.getSnapshot().getId())))
-            .flatMap(backup -> backup.getVolumesList().stream())
-            .filter(
-                one ->
-                    one.hasSnapshot()
-                        && one.getName().equals(other.name())
-                        && one.getNodeId().equals(first.getNodeId()))
+        BackupCatalog.backups(state).reversed().stream()
+            .flatMap(backup -> savedWith(first, backup))
+            .filter(one -> one.hasSnapshot() && one.getName().equals(other.name()))
             .findFirst()
             .or(() -> lastOf(other));
     return stays && saved.isEmpty()
@@ -280,6 +297,13 @@ public final class VolumeRestores {
                     saved.orElse(VolumeBackup.getDefaultInstance()),
                     Optional.of(other))
                 .build());
+  }
+
+  private static Stream<VolumeBackup> savedWith(VolumeBackup first, StoredBackup backup) {
+    List<VolumeBackup> all = backup.getVolumesList();
+    return all.stream()
+        .filter(one -> one.getSnapshot().getId().equals(first.getSnapshot().getId()))
+        .flatMap(same -> all.stream().filter(one -> one.getNodeId().equals(same.getNodeId())));
   }
 
   Optional<VolumeBackup> lastOf(NodeVolume copy) {
@@ -326,6 +350,7 @@ public final class VolumeRestores {
       return Optional.of("volume %s is shared on node %s".formatted(name, node.name()));
     }
     if (!restore.getSourceNodeId().equals(node.id().value())
+        && UnfinishedInstalls.find(state, name, node.id()).isEmpty()
         && Volumes.find(state, name, node.id())
             .filter(copy -> copy.isLatest() && !copy.services().isEmpty())
             .isPresent()) {
@@ -428,19 +453,48 @@ public final class VolumeRestores {
             return BackupSteps.failure(draft, operation, obstacle.get(), context.now());
           }
           operation.setPhase(Phase.INSTALLING);
-          return Stream.of(nodes)
-              .<Change>map(
-                  node ->
-                      new Change.Put<>(
-                          StoredKinds.VOLUME_OPERATIONS,
-                          VolumeOperation.of(
-                              steps.id() + "/" + node.value(),
-                              names,
-                              node,
-                              NodeId.NONE,
-                              VolumeOperation.Phase.FROZEN)))
-              .toList();
+          List<Change> changes = new ArrayList<>(UnfinishedInstalls.forgetRemovedNodes(draft));
+          changes.addAll(beginInstall(draft, restores));
+          for (NodeId node : nodes) {
+            changes.add(
+                new Change.Put<>(
+                    StoredKinds.VOLUME_OPERATIONS,
+                    VolumeOperation.of(
+                        steps.id() + "/" + node.value(),
+                        names,
+                        node,
+                        NodeId.NONE,
+                        VolumeOperation.Phase.FROZEN)));
+          }
+          return changes;
         });
+  }
+
+  /** A volume without a group cannot disagree with another, so a failure releases its tasks. */
+  private static List<Change> beginInstall(Snapshot state, List<VolumeRestore> restores) {
+    VolumeRestore first = restores.getFirst();
+    if (restores.size() == 1
+        && recordedSource(state, first)
+            .filter(copy -> BackupCoverage.group(state, copy).volumes().size() > 1)
+            .isEmpty()) {
+      return List.of();
+    }
+    List<String> group =
+        restores.stream().filter(VolumeRestore::hasBackup).map(VolumeRestore::getName).toList();
+    return group.stream()
+        .map(name -> UnfinishedInstalls.begin(name, new NodeId(first.getNodeId()), group))
+        .toList();
+  }
+
+  /** Returns the end of a failed restore's message; empty if the restore holds no tasks. */
+  static String remedy(Snapshot state, BackupWork work) {
+    return BackupCoverage.unfinishedRestore(
+            state,
+            work.getRestoresList().stream()
+                .map(one -> NodeVolume.of(one.getName(), new NodeId(one.getNodeId())))
+                .toList())
+        .map(why -> "; tasks cannot use the volumes while " + why)
+        .orElse("");
   }
 
   /** A wait may have ended during the download, so that the tasks have started on a third node. */
@@ -495,6 +549,7 @@ public final class VolumeRestores {
                     ? recordedSource(draft, restore)
                     : source(draft, restore);
             changes.addAll(succeed(draft, restore, source, restore.getMark()));
+            changes.addAll(UnfinishedInstalls.end(draft, restore.getName(), node));
             if (kept.contains(restore.getName())) {
               BackupSteps.note(
                   operation,

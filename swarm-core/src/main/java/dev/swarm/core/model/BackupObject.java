@@ -2,7 +2,7 @@ package dev.swarm.core.model;
 
 import dev.swarm.v1.BackupData;
 
-/** The backup plan, one backup or one operation. The plan has credentials and keys. */
+/** The backup plan, or one backup, operation or install. The plan has credentials and keys. */
 public record BackupObject(Meta meta, BackupData data) {
   public static final String PLAN_ID = "plan";
 
@@ -10,12 +10,18 @@ public record BackupObject(Meta meta, BackupData data) {
     return switch (data.getKindCase()) {
       case BACKUP -> "backup/" + data.getBackup().getId();
       case OPERATION -> operationId(data.getOperation().getId());
+      case INSTALL ->
+          installId(data.getInstall().getName(), new NodeId(data.getInstall().getNodeId()));
       case PLAN, KIND_NOT_SET -> PLAN_ID;
     };
   }
 
   public static String operationId(String operation) {
     return "operation/" + operation;
+  }
+
+  public static String installId(String volume, NodeId node) {
+    return "install/" + NodeVolume.id(volume, node);
   }
 
   public BackupObject withMeta(Meta changed) {

@@ -15,6 +15,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
 import java.util.List;
@@ -210,15 +211,18 @@ public record VolumeControl(String name, NodeId node) {
 
   /** Records that the node has installed an imported archive. */
   public Decision<Snapshot> imported() {
-    return (draft, context) -> record(VolumeChanges.imported(draft, name, node));
+    return (draft, context) -> record(draft, VolumeChanges.imported(draft, name, node));
   }
 
   /** Records that the copy no longer exists. */
   public Decision<Snapshot> removed() {
-    return (draft, context) -> record(VolumeChanges.removed(draft, name, node));
+    return (draft, context) -> record(draft, VolumeChanges.removed(draft, name, node));
   }
 
-  private static Verdict<Snapshot> record(List<Change> changes) {
-    return Verdict.accept(changes, after -> after);
+  private Verdict<Snapshot> record(Snapshot draft, List<Change> changes) {
+    return Verdict.accept(
+        Stream.concat(changes.stream(), UnfinishedInstalls.end(draft, name, node).stream())
+            .toList(),
+        after -> after);
   }
 }

@@ -27,6 +27,7 @@ import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
 import java.time.Instant;
@@ -278,7 +279,8 @@ public final class VolumeGroup {
         .map(
             service ->
                 "volume %s belongs to global service %s, which has a copy on each node"
-                    .formatted(name, service.name()));
+                    .formatted(name, service.name()))
+        .or(() -> UnfinishedInstalls.obstacle(snapshot, name, source));
   }
 
   private Optional<String> destinationObstacle(NodeId destination) {

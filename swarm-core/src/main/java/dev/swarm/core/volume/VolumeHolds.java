@@ -33,6 +33,10 @@ final class VolumeHolds {
     if (Volumes.isFrozen(snapshot, name, node.id())) {
       return Optional.of("whose volume %s is being moved, exported or restored".formatted(name));
     }
+    Optional<String> unfinished = UnfinishedInstalls.obstacle(snapshot, name, node.id());
+    if (unfinished.isPresent()) {
+      return Optional.of("where " + unfinished.get());
+    }
     State state =
         Volumes.find(snapshot, name, node.id()).map(NodeVolume::state).orElse(State.CURRENT);
     if (state == State.INCOMPLETE) {

@@ -220,10 +220,12 @@ public final class VolumeRule {
     if (delta.objects().isEmpty()) {
       return List.of();
     }
-    return Stream.concat(
+    return Stream.of(
             delta.of(StoredKinds.VOLUME_OPERATIONS).stream()
                 .map(changed -> changed.latest().source()),
-            VolumeEvents.changedCopies(delta).map(NodeVolume::node))
+            VolumeEvents.changedCopies(delta).map(NodeVolume::node),
+            UnfinishedInstalls.changedNodes(delta))
+        .flatMap(nodes -> nodes)
         .distinct()
         .toList();
   }

@@ -11,7 +11,9 @@ import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.backup.BackupTargets;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
+import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -19,6 +21,7 @@ import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.v1.BackupOperation;
@@ -122,6 +125,127 @@ class RepositoryRestoreTest extends BackupScenario {
     assertWaits("db", "volume new is gone");
     accept(VolumeControl.resolve("new", b));
     assertRunOn(b, "db");
+  }
+
+  private void enableWithGroup() {
+    cluster.submit(writing(DB, "log"));
+    cluster.run();
+    report(a, "log", VolumeMark.newBuilder().setDataId(8).setGeneration(3).build());
+    enable();
+  }
+
+  /** Starts a restore, whose node then installs only the first volume. */
+  private void installHalf(NodeId node) {
+    accept(restore(node.value()));
+    accept(VolumeRestores.freeze(steps()));
+    report(node, "data", operation().getWork().getRestores(0).getMark());
+  }
+
+  /** Returns the node on which the tasks had started empty, and that has half of the backup. */
+  private NodeId installHalfAfterFailover() {
+    enableWithGroup();
+    lose(a);
+    pass(Duration.ofHours(1));
+    NodeId node = task("db").node();
+    installHalf(node);
+    return node;
+  }
+
+  private void assertRestoresGroupOn(NodeId node) {
+    accept(restore(node.value()));
+    assertEquals(
+        List.of("data", "log"),
+        operation().getWork().getRestoresList().stream()
+            .filter(VolumeRestore::hasBackup)
+            .map(VolumeRestore::getName)
+            .toList());
+    accept(VolumeRestores.freeze(steps()));
+    install();
+    assertRunOn(node, "db");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"error", "cancel", "down"})
+  void halfInstalledGroupHoldsItsTasksUntilTheRestoreIsRepeated(String fault) {
+    NodeId node = installHalfAfterFailover();
+    if (fault.equals("cancel")) {
+      accept(VolumeControl.cancel("data", node));
+    } else if (fault.equals("down")) {
+      lose(node);
+      cluster.state(node, Node.State.READY);
+    }
+    assertRunOn(NodeId.NONE, "db");
+    accept(steps().fail(fault));
+    accept(VolumeControl.resolve("log", NodeId.NONE));
+
+    String remedy = "swarm volume restore data --node " + cluster.node(node).name();
+    assertContains(remedy, operation().getMessage());
+    assertWaits("db", remedy);
+    assertContains(remedy, Diagnoses.of(cluster).problems().toString());
+    assertContains(remedy, refusal(BackupControl.disable()));
+    assertContains(remedy, refusal(new VolumeControl("data", node).move(node("d"))));
+    assertContains(remedy, backUp().getMessage());
+
+    assertRestoresGroupOn(node);
+    assertEquals(Phase.DONE, backUp().getPhase());
+  }
+
+  @Test
+  void halfInstalledGroupOfALostNodeCanBeRestoredElsewhere() {
+    lose(installHalfAfterFailover());
+    accept(steps().fail("the node is Down"));
+    assertRestoresGroupOn(node("d"));
+  }
+
+  @Test
+  void operatorCanAcceptEachVolumeOfAHalfInstalledGroup() {
+    NodeId node = installHalfAfterFailover();
+    accept(steps().fail("the disk is full"));
+    accept(VolumeControl.resolve("data", node));
+    assertWaits("db", "the restore of volume log is unfinished");
+    accept(VolumeControl.resolve("log", node));
+    assertRunOn(node, "db");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void halfInstalledGroupStaysHeldWhenItSucceedsARemovedNode(boolean repeats) {
+    enableWithGroup();
+    lose(a);
+    installHalf(b);
+    accept(steps().fail("the disk is full"));
+    accept(
+        (draft, context) ->
+            Verdict.accept(
+                NodeControl.removal(cluster.node(a), draft, context.now()), after -> after));
+    assertWaits("db", "is unfinished");
+    if (repeats) {
+      assertRestoresGroupOn(b);
+    } else {
+      accept(VolumeControl.resolve("data", b));
+      accept(VolumeControl.resolve("log", b));
+      assertRunOn(b, "db");
+    }
+  }
+
+  @Test
+  void otherDataOnANewNodeDoesNotCompleteAHalfInstalledGroup() throws RejectedException {
+    enableWithGroup();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    NodeId x = node("x");
+    replaceNodes();
+    accept(
+        VolumeRestores.installed(
+            steps(), List.of(operation().getWork().getRestores(1)), List.of()));
+    report(x, "data", VolumeMark.newBuilder().setDataId(7).setGeneration(1).build());
+    accept(steps().fail("the disk is full"));
+    accept(FINISH);
+    assertWaits("db", "swarm volume restore data --node x");
+
+    accept(restore("x"));
+    accept(VolumeRestores.freeze(steps()));
+    install();
+    assertRunOn(x, "db");
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,10 +79,13 @@ final class VolumeRestorer implements AutoCloseable {
 
   /** Returns the volumes whose earlier data is now in another volume. */
   List<String> install(List<VolumeRestore> restores) throws IOException {
-    for (VolumeRestore restore : staged.keySet()) {
-      volumes.requireUnused(restore.getName(), unused -> true);
-    }
+    List<Runnable> releases = new ArrayList<>();
     try {
+      // An install outlives its cancellation, and must not interleave with that of a later restore.
+      for (VolumeRestore restore : staged.keySet()) {
+        releases.add(volumes.lock(restore.getName()));
+        volumes.requireUnused(restore.getName(), unused -> true);
+      }
       swap();
     } catch (IOException | RuntimeException e) {
       List<String> kept = replaced(restores).map(VolumeRestore::getKeepAs).toList();
@@ -92,6 +96,8 @@ final class VolumeRestorer implements AutoCloseable {
           "%s; the restore is incomplete, so repeat it; replaced data is in %s"
               .formatted(Reason.of(e), String.join(", ", kept)),
           e);
+    } finally {
+      releases.forEach(Runnable::run);
     }
     return replaced(restores).map(VolumeRestore::getName).toList();
   }
@@ -104,17 +110,12 @@ final class VolumeRestorer implements AutoCloseable {
           Files.newInputStream(staging.scratch().resolve(VolumeSaver.PROPERTIES))) {
         properties = VolumeProperties.parseFrom(in.readNBytes(2 * VolumeProtocol.SYNC_BYTES_MAX));
       }
-      Runnable release = volumes.lock(entry.getKey().getName());
-      try {
-        staging.keepExisting(
-            entry.getKey().getKeepAs(), Map.of(VolumeBackupLabel.KEY, VolumeBackupLabel.OFF));
-        staging.install(
-            properties.getLabelsMap(),
-            Optional.of(entry.getKey().getMark()),
-            properties.getSentFiles());
-      } finally {
-        release.run();
-      }
+      staging.keepExisting(
+          entry.getKey().getKeepAs(), Map.of(VolumeBackupLabel.KEY, VolumeBackupLabel.OFF));
+      staging.install(
+          properties.getLabelsMap(),
+          Optional.of(entry.getKey().getMark()),
+          properties.getSentFiles());
     }
   }
 

@@ -38,6 +38,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a node's jobs on real files, with an engine and a restic that fail at a chosen step. */
 @Timeout(60)
@@ -232,6 +234,27 @@ class BackupJobsTest {
     assertTrue(message.contains("replaced data is in kept"), message);
     restart();
     assertRestores();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"create kept-log", "create log"})
+  void laterRestoreCompletesAHalfInstalledGroupAndAllReplacedDataIsKept(String step)
+      throws Exception {
+    Files.writeString(NodeVolumes.directory(engine.create("log", Map.of())).resolve("file"), "new");
+    BackupJob.Builder group = job(Kind.RESTORE_VOLUMES);
+    group.addRestores(group.getRestores(0).toBuilder().setName("log").setKeepAs("kept-log"));
+    failing = step;
+    assertEnds(State.FAILED, group);
+    assertEquals("old", content("data"));
+
+    failing = "";
+    for (VolumeRestore.Builder restore : group.getRestoresBuilderList()) {
+      restore.setKeepAs(restore.getKeepAs() + "-2").getMarkBuilder().setGeneration(10);
+    }
+    assertEnds(State.DONE, group.setOperationId("second"));
+    assertEquals(List.of("old", "old"), List.of(content("data"), content("log")));
+    assertEquals("new", content("kept"));
+    assertEquals("new", content(step.equals("create log") ? "kept-log" : "kept-log-2"));
   }
 
   @Test

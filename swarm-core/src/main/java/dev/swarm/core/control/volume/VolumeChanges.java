@@ -15,6 +15,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
@@ -46,7 +47,10 @@ public final class VolumeChanges {
   /** The data was copied: all writers follow it, and the source is left behind. */
   public static List<Change> moved(Snapshot snapshot, String name, NodeId from, NodeId to) {
     NodeVolume source = copy(snapshot, name, from);
-    return superseded(snapshot, source, successor(snapshot, source, copy(snapshot, name, to)));
+    List<Change> changes = new ArrayList<>(UnfinishedInstalls.end(snapshot, name, to));
+    changes.addAll(
+        superseded(snapshot, source, successor(snapshot, source, copy(snapshot, name, to))));
+    return changes;
   }
 
   /**
@@ -164,6 +168,15 @@ public final class VolumeChanges {
       return Verdict.reject(tooOld.get());
     }
     List<NodeVolume> copies = Volumes.named(snapshot, name);
+    // An install that has left no data has no recorded copy.
+    List<Change> abandoned =
+        keep.filter(node -> Volumes.find(snapshot, name, node.id()).isEmpty())
+            .map(node -> UnfinishedInstalls.end(snapshot, name, node.id()))
+            .orElse(List.of());
+    if (!abandoned.isEmpty()) {
+      return Verdict.accept(
+          abandoned, unused -> "volume " + name + " no longer waits for its restore");
+    }
     if (copies.isEmpty()) {
       return Verdict.reject(Refuse.notFound("volume", name));
     }
@@ -210,7 +223,7 @@ public final class VolumeChanges {
     if (unmet.isPresent()) {
       return refuse(name, node, "the node does not meet " + unmet.get() + "; update the service");
     }
-    List<Change> changes = new ArrayList<>();
+    List<Change> changes = new ArrayList<>(UnfinishedInstalls.end(snapshot, name, node.id()));
     returning.forEach(writer -> changes.add(redirect(writer, kept)));
     for (NodeVolume other : copies) {
       List<VolumeWriter> writers = Volumes.writers(snapshot, other);
