@@ -10,6 +10,8 @@ export interface Change {
   time: number;
   count: number;
   link: string;
+  /** The ID that stands in the text for a node which had not reported its name yet. */
+  unnamed?: string;
 }
 
 /** Alike changes within this time are one line. */
@@ -23,14 +25,15 @@ export function noteChange(changes: Change[], event: SwarmEvent): void {
   const key = `${said.link} ${said.text}`;
   const at = changes.findIndex((each) => each.key === key && time - each.time < TOGETHER_MS);
   const count = at < 0 ? 1 : changes.splice(at, 1)[0]!.count + 1;
-  changes.unshift({ key, time, count, ...said });
+  const unnamed = event.Type === "node" && !event.Actor.Attributes.name;
+  changes.unshift({ key, time, count, ...said, ...(unnamed && { unnamed: event.Actor.ID }) });
 }
 
 type Said = { text: string; tone: Tone; link: string };
 
 function tell(event: SwarmEvent): Said | undefined {
   const { ID: id, Attributes: at } = event.Actor;
-  const name = at.name ?? id;
+  const name = at.name || id;
   switch (event.Type) {
     case "node":
       return aboutNode(event.Action, name, `nodes/${id}`, at);
@@ -39,7 +42,7 @@ function tell(event: SwarmEvent): Said | undefined {
     case "task": {
       const link = `services/${at["service.id"]}`;
       const state = at["state.new"];
-      const service = at["service.name"] ?? "";
+      const service = at["service.name"] || (at["service.id"] ?? id);
       if (state === "failed") return { text: `${service}: a task failed`, tone: "bad", link };
       if (state === "rejected")
         return { text: `${service}: a task could not start`, tone: "bad", link };

@@ -3,7 +3,7 @@ import { stream } from "./api";
 import { Empty, Search } from "./parts";
 import { nodeName, swarm } from "./swarm";
 import type { Service } from "./types";
-import { clock, taskName } from "./words";
+import { clock, count, taskName } from "./words";
 
 const LINES_MAX = 5000;
 const TAIL = 500;
@@ -129,7 +129,8 @@ export function Logs({ service }: { service: Service }) {
             ))}
         </select>
         <span class="dim">
-          {shown.length === all.length ? all.length : `${shown.length} of ${all.length}`} lines
+          {shown.length < all.length && `${shown.length} of `}
+          {count(all.length, "line")}
         </span>
       </div>
       {ended && (

@@ -155,8 +155,8 @@ function described({ Actor: { Attributes: said } }: SwarmEvent): string {
 }
 
 /** Of a task without its id, which says nothing to people. */
-const nameOf = ({ Actor: { ID, Attributes } }: SwarmEvent): string =>
-  (Attributes.name ?? ID).replace(`.${ID}`, "");
+const nameOf = ({ Type, Actor: { ID, Attributes } }: SwarmEvent): string =>
+  (Attributes.name || (Type === "node" ? nodeName(ID) : ID)).replace(`.${ID}`, "");
 
 export function Events() {
   const { events } = useSwarm();

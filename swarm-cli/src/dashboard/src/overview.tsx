@@ -86,7 +86,7 @@ function Health() {
         note={
           spare < 0
             ? `no quorum: ${quorum} required`
-            : `leader: ${leader?.Description?.Hostname ?? "none"}, fault tolerance: ${spare || "none"}`
+            : `leader: ${leader ? nodeName(leader.ID) : "none"}, fault tolerance: ${spare || "none"}`
         }
       />
       <Figure
@@ -99,7 +99,7 @@ function Health() {
         name="Services"
         value={`${met}/${tallies.length}`}
         warn={met < tallies.length}
-        note={met < tallies.length ? `${tallies.length - met} missing tasks` : "no missing tasks"}
+        note={met < tallies.length ? `${count(tallies.length - met, "service")} with missing tasks` : "no missing tasks"}
       />
       <Figure
         name="Tasks running"
@@ -296,7 +296,9 @@ function Changes() {
             <li key={change.key + change.time}>
               <i class={`cell ${TONES[change.tone]}`} aria-hidden="true" />
               <div>
-                <Link to={change.link}>{change.text}</Link>
+                <Link to={change.link}>
+                  {change.unnamed ? change.text.split(change.unnamed).join(nodeName(change.unnamed)) : change.text}
+                </Link>
                 {change.count > 1 && <span class="dim"> × {change.count}</span>}
               </div>
               <time class="dim">{ago(change.time)}</time>

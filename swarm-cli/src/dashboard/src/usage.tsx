@@ -1,7 +1,7 @@
 import { get } from "./api";
 import { useFetched } from "./fetched";
 import { swarm } from "./swarm";
-import { bytes, cpus } from "./words";
+import { bytes, count, cpus } from "./words";
 
 interface Resources {
   NanoCPUs: number;
@@ -56,7 +56,7 @@ export function Used({ of, resource }: { of?: Sample | string; resource: keyof R
   const amount = of.Usage[resource];
   const partial = of.SampledTasks < of.Tasks;
   return (
-    <span class="used" title={`${of.SampledTasks} of ${of.Tasks} tasks sampled`}>
+    <span class="used" title={`${of.SampledTasks} of ${count(of.Tasks, "task")} sampled`}>
       {partial && "at least "}
       {resource === "NanoCPUs" ? `${(amount / 1e9).toFixed(2)} CPU` : bytes(amount)} used
     </span>
