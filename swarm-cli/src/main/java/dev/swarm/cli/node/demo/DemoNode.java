@@ -1,6 +1,7 @@
 package dev.swarm.cli.node.demo;
 
 import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -172,11 +173,12 @@ final class DemoNode {
   }
 
   /**
-   * Waits for the daemon to exit, kills it after 8 s, and kills any remaining tasks.
+   * Waits for the daemon to exit, kills it after 8 s, kills any remaining tasks, and deletes the
+   * sockets that a killed daemon leaves in {@code /run}.
    *
    * @return whether a daemon was ever started
    */
-  boolean awaitStop() throws DemoFailedException, InterruptedException {
+  boolean awaitStop() throws DemoFailedException, IOException, InterruptedException {
     Process process;
     synchronized (this) {
       process = daemon;
@@ -185,6 +187,10 @@ final class DemoNode {
       process.destroyForcibly().waitFor();
     }
     killTasks();
+    if (TaskApiSocketFile.isSupported()) {
+      // The paths depend only on the data directory, not on the engine's socket.
+      TaskApiSocketFile.of(data(), socket()).delete();
+    }
     return process != null;
   }
 }
