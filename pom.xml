@@ -55,7 +55,7 @@
     <!-- The profile "full" overrides these. -->
     <unit.timeout.seconds>1200</unit.timeout.seconds>
     <unit.full>false</unit.full>
-    <!-- Only NullAway runs, on the main source, except in the profile "release", which CI uses. -->
+    <!-- Error Prone's settings in the profile "checks". The profile "release" overrides these. -->
     <lint.checks>-XepDisableAllChecks</lint.checks>
     <lint.excluded>.*/(jmh_generated|src/test/java)/.*</lint.excluded>
     <test.fixed.order>alphabetical</test.fixed.order>
@@ -83,7 +83,6 @@
     <ratis.version>3.3.0</ratis.version>
     <jetty.version>12.1.16</jetty.version>
     <jackson.version>2.22.4</jackson.version>
-    <picocli.version>4.7.7</picocli.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <immutables.version>2.11.7</immutables.version>
     <docker-java.version>3.7.1</docker-java.version>
@@ -262,11 +261,6 @@
         <groupId>dnsjava</groupId>
         <artifactId>dnsjava</artifactId>
         <version>${dnsjava.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>info.picocli</groupId>
-        <artifactId>picocli</artifactId>
-        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>
@@ -675,7 +669,8 @@
 
   <profiles>
     <profile>
-      <!-- Error Prone, NullAway and javac's lint run in every build without -Dquick. -->
+      <!-- Every build without -Dquick runs javac's lint, and Error Prone with one check, NullAway, on the
+           main source. The profile "release" turns on Error Prone's other checks, and includes the tests. -->
       <id>checks</id>
       <activation>
         <property>
@@ -812,7 +807,8 @@
       </properties>
     </profile>
     <profile>
-      <!-- -Prelease: sources jars, and Javadoc jars of the types marked @PublicApi. CI builds them too. -->
+      <!-- -Prelease, and CI: sources jars, Javadoc jars of the types marked @PublicApi, and, without
+           -Dquick, all Error Prone checks. -->
       <id>release</id>
       <activation>
         <property>

@@ -37,7 +37,7 @@ final class Jars {
    */
   private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]+\\.(?:SF|RSA|DSA|EC)");
 
-  /** Upgrades class files older than Java 6, such as picocli's, which the AOT cache would skip. */
+  /** Upgrades class files older than Java 6, which the AOT cache would skip. */
   private static final ClassTransform MODERN =
       (builder, element) ->
           builder.with(

@@ -2,22 +2,21 @@ package dev.swarm.cli.release;
 
 import dev.swarm.cli.client.command.CommandSignatureLister;
 import dev.swarm.cli.config.DaemonOption;
-import dev.swarm.cli.node.command.DashboardCommand;
-import dev.swarm.cli.node.command.DemoCommand;
+import dev.swarm.cli.config.ServerCommand;
 import dev.swarm.cli.node.engineapi.http.Route;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.routes.RouteTable;
 import dev.swarm.cli.node.metrics.MetricSchemaLister;
+import dev.swarm.cli.terminal.Flag;
 import io.grpc.Context;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** The kinds of public interface that must stay backward compatible between releases. */
 enum PublicInterfaceKind {
@@ -47,15 +46,14 @@ enum PublicInterfaceKind {
 
   private static SortedSet<String> commands() {
     SortedSet<String> lines = CommandSignatureLister.current();
-    for (Object command : List.of(new DashboardCommand(), new DemoCommand())) {
-      var spec = new CommandLine(command).getCommandSpec();
-      for (OptionSpec option : spec.options()) {
-        for (String name : option.names()) {
-          lines.add(
-              spec.name().replace("swarm ", "")
-                  + " "
-                  + name
-                  + (option.arity().max() > 0 ? " VALUE" : ""));
+    for (ServerCommand command : List.of(ServerCommand.DASHBOARD, ServerCommand.DEMO)) {
+      List<Flag> flags = new ArrayList<>(command.flags());
+      flags.addAll(ServerCommand.STANDARD_FLAGS);
+      for (Flag flag : flags) {
+        String value = flag.kind() == Flag.Kind.SWITCH ? "" : " VALUE";
+        lines.add(command.path() + " " + flag.display() + value);
+        if (flag.letter() != '\0') {
+          lines.add(command.path() + " -" + flag.letter() + value);
         }
       }
     }

@@ -13,6 +13,7 @@ import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.terminal.HelpPageFormatter;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.core.template.TemplateError;
 import dev.swarm.core.text.Printable;
@@ -91,7 +92,7 @@ public final class CommandDispatcher {
 
   private int dispatch(List<String> words) {
     if (words.isEmpty() || (isHelp(words.getFirst()) && words.size() == 1)) {
-      clientEnvironment.out().print(HelpTextBuilder.program());
+      clientEnvironment.out().print(help().program());
       return 0;
     }
     if (isHelp(words.getFirst())) {
@@ -110,7 +111,7 @@ public final class CommandDispatcher {
     }
     boolean group = CommandCatalog.GROUPS.contains(first);
     if (group && (words.size() == 1 || isHelp(words.get(1)))) {
-      clientEnvironment.out().print(HelpTextBuilder.group(first));
+      clientEnvironment.out().print(help().group(first));
       return 0;
     }
     int length = CommandCatalog.length(words);
@@ -160,6 +161,11 @@ public final class CommandDispatcher {
     }
   }
 
+  private HelpTextBuilder help() {
+    return new HelpTextBuilder(
+        HelpPageFormatter.of(clientEnvironment.environment(), clientEnvironment.terminal()));
+  }
+
   private static boolean isHelp(String word) {
     return word.equals("--help") || word.equals("-h") || word.equals("help");
   }
@@ -169,7 +175,7 @@ public final class CommandDispatcher {
       CommandLineParser.ParsedArguments parsedArguments =
           CommandLineParser.parse(flags(command), command.flagsFirst(), words);
       if (parsedArguments.help()) {
-        clientEnvironment.out().print(HelpTextBuilder.command(command));
+        clientEnvironment.out().print(help().command(command));
         return 0;
       }
       if (!command.path().equals("service create") && parsedArguments.flags().has("host")) {

@@ -9,24 +9,33 @@ import java.util.List;
 
 /** Builds the help text for the client, its command groups and its commands. */
 final class HelpTextBuilder {
-  private HelpTextBuilder() {}
+  private final HelpPageFormatter formatter;
 
-  static String program() {
+  HelpTextBuilder(HelpPageFormatter formatter) {
+    this.formatter = formatter;
+  }
+
+  String program() {
     StringBuilder page = new StringBuilder("Usage:  swarm [OPTIONS] COMMAND\n\n");
-    page.append("A cluster orchestrator for containers and processes\n");
+    page.append(formatter.paragraph("A cluster orchestrator for containers and processes"));
     int width = CommandCatalog.topLevelWords().stream().mapToInt(String::length).max().orElse(0);
     for (CommandCatalog.HelpSection helpSection : CommandCatalog.HELP_SECTIONS) {
       page.append('\n').append(helpSection.title()).append(":\n");
-      HelpPageFormatter.columns(
+      formatter.columns(
           page,
           helpSection.words().stream()
               .map(word -> new String[] {word + " ".repeat(width - word.length()), summary(word)})
               .toList());
     }
     page.append("\nOptions:\n");
-    HelpPageFormatter.columns(page, options());
-    return page.append("\nRun 'swarm COMMAND --help' for more information on a command.\n")
-        .toString();
+    formatter.columns(page, options());
+    return page + footer("swarm");
+  }
+
+  private String footer(String prefix) {
+    return "\n"
+        + formatter.paragraph(
+            "Run '" + prefix + " COMMAND --help' for more information on a command.");
   }
 
   /** Returns the flags that come before the command, each with its help. */
@@ -49,26 +58,25 @@ final class HelpTextBuilder {
         : ServerCommandHelpCatalog.find(word).orElseGet(() -> CommandCatalog.get(word)).summary();
   }
 
-  static String group(String group) {
+  String group(String group) {
     StringBuilder page =
         new StringBuilder(
             "Usage:  swarm " + group + " COMMAND\n\n" + summary(group) + "\n\nCommands:\n");
     return below(page, group);
   }
 
-  private static String below(StringBuilder page, String path) {
+  private String below(StringBuilder page, String path) {
     List<String[]> rows = new ArrayList<>();
     for (String word : CommandCatalog.subcommands(path)) {
       rows.add(new String[] {word, CommandCatalog.get(path + " " + word).summary()});
     }
-    HelpPageFormatter.columns(page, rows);
-    return page.append(
-            "\nRun 'swarm " + path + " COMMAND --help' for more information on a command.\n")
-        .toString();
+    formatter.columns(page, rows);
+    return page + footer("swarm " + path);
   }
 
-  static String command(Command command) {
-    String page = HelpPageFormatter.of(command.usage(), command.summary(), command.flags());
+  String command(Command command) {
+    String page =
+        formatter.page(command.path(), command.usage(), command.summary(), command.flags());
     return CommandCatalog.subcommands(command.path()).isEmpty()
         ? page
         : below(new StringBuilder(page).append("\nCommands:\n"), command.path());

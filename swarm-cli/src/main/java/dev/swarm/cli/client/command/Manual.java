@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.config.Build;
 import dev.swarm.cli.config.DaemonOption;
+import dev.swarm.cli.terminal.CommandExamples;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,6 +83,7 @@ public final class Manual {
     if (command.path().equals("daemon")) {
       sources(page);
     }
+    CommandExamples.of(command.path()).ifPresent(line -> page.section("EXAMPLES").text(line));
     page.section("SEE ALSO").text("swarm(1)");
     return page.toString();
   }

@@ -7,6 +7,7 @@ import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.DaemonOption.CommandLineOnlyFlags;
 import dev.swarm.cli.config.DaemonOptionValue;
 import dev.swarm.cli.config.DaemonSettings;
+import dev.swarm.cli.config.ServerCommand;
 import dev.swarm.cli.node.daemon.ConfigReloader;
 import dev.swarm.cli.node.daemon.Daemon;
 import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
@@ -15,7 +16,7 @@ import dev.swarm.cli.node.log.ProgramLog;
 import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.options.DaemonOptionsParser;
 import dev.swarm.cli.terminal.ExitCode;
-import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.terminal.InvalidFlagException;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.worker.runtime.EnginePlugin;
@@ -26,9 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 
 /**
  * The {@code swarm daemon} command: reads the configuration and runs the daemon until it is
@@ -37,12 +35,6 @@ import picocli.CommandLine.ParseResult;
 public final class DaemonCommand {
   private static final Logger LOG = LoggerFactory.getLogger(DaemonCommand.class);
 
-  private final CommandSpec spec =
-      ServerCommandRunner.spec(
-          "swarm daemon",
-          "Run a node of a swarm: it serves clients on its socket and runs tasks.",
-          DaemonOption.flags(),
-          this::call);
   private final Map<String, String> environment;
   private final Optional<EnginePlugin> inheritedPlugin;
 
@@ -65,7 +57,7 @@ public final class DaemonCommand {
     Map<String, String> environment = ArgumentAndEnvDecoder.SELF.environment(System.getenv());
     var command =
         new DaemonCommand(environment, handedIn, NativeCryptoInstaller::installInBackground);
-    int code = ServerCommandRunner.run(command.spec, arguments);
+    int code = ServerCommandRunner.run(ServerCommand.DAEMON, arguments, command::call);
     if (code != 0) {
       handedIn.ifPresent(SystemdPluginSocketServer::serveAfterFailedStart);
     }
@@ -73,21 +65,17 @@ public final class DaemonCommand {
   }
 
   static int run(String[] arguments, Map<String, String> environment) {
-    return ServerCommandRunner.run(spec(environment), arguments);
+    var command = new DaemonCommand(environment, Optional.empty(), () -> {});
+    return ServerCommandRunner.run(ServerCommand.DAEMON, arguments, command::call);
   }
 
-  static CommandSpec spec(Map<String, String> environment) {
-    return new DaemonCommand(environment, Optional.empty(), () -> {}).spec;
-  }
-
-  private int call() throws Exception {
-    ParseResult line = spec.commandLine().getParseResult();
+  private int call(ServerArguments line) throws InterruptedException {
     DaemonConfigSources sources = sources(line);
     DaemonSettings daemonSettings;
     DaemonOptions options;
     try {
       daemonSettings = sources.read();
-      if (isOn(line, CommandLineOnlyFlags.SHOW)) {
+      if (line.isOn(CommandLineOnlyFlags.SHOW.name())) {
         System.out.print(daemonSettings.toYaml());
         return 0;
       }
@@ -97,7 +85,7 @@ public final class DaemonCommand {
       return ExitCode.FLAGS;
     }
     DaemonSettings.misspelt(environment.keySet()).forEach(DaemonCommand::printMessage);
-    if (isOn(line, CommandLineOnlyFlags.CHECK)) {
+    if (line.isOn(CommandLineOnlyFlags.CHECK.name())) {
       warnOfTlsFiles(options);
       System.out.println("The configuration is valid.");
       return 0;
@@ -137,45 +125,36 @@ public final class DaemonCommand {
    * Validates the settings. A bad flag causes a usage error; other errors name the setting's
    * origin.
    */
-  private DaemonOptions options(DaemonSettings daemonSettings) throws ConfigError {
+  private static DaemonOptions options(DaemonSettings daemonSettings) throws ConfigError {
     try {
       return DaemonOptionsParser.read(daemonSettings);
     } catch (IllegalArgumentException e) {
       String sentence = String.valueOf(e.getMessage());
       String located = daemonSettings.withOrigin(sentence);
       if (located.equals(sentence)) {
-        throw new ParameterException(spec.commandLine(), sentence, e);
+        throw new InvalidFlagException(sentence);
       }
       throw new ConfigError(List.of(located));
     }
   }
 
-  private DaemonConfigSources sources(ParseResult line) {
+  private DaemonConfigSources sources(ServerArguments line) {
     Map<DaemonOption, DaemonOptionValue> flags = new EnumMap<>(DaemonOption.class);
     for (DaemonOption option : DaemonOption.values()) {
-      if (line.hasMatchedOption(option.flag().display())) {
+      if (line.value(option.key()).isPresent()) {
         flags.put(
             option, new DaemonOptionValue(values(line, option), DaemonOptionValue.COMMAND_LINE));
       }
     }
-    String file = line.matchedOptionValue(CommandLineOnlyFlags.CONFIG_FILE.display(), "");
+    String file = line.value(CommandLineOnlyFlags.CONFIG_FILE.name()).orElse("");
     return DaemonConfigSources.of(file, environment, flags);
   }
 
-  private static List<String> values(ParseResult line, DaemonOption option) {
-    String name = option.flag().display();
+  private static List<String> values(ServerArguments line, DaemonOption option) {
     if (option.isSwitch()) {
-      return line.matchedOptionValue(name, false) ? List.of("true") : List.of();
+      return line.isOn(option.key()) ? List.of("true") : List.of();
     }
-    List<String> values =
-        option.isList()
-            ? line.matchedOptionValue(name, List.<String>of())
-            : List.of(line.matchedOptionValue(name, ""));
-    return values.stream().filter(value -> !value.isEmpty()).toList();
-  }
-
-  private static boolean isOn(ParseResult line, Flag flag) {
-    return line.matchedOptionValue(flag.display(), false);
+    return line.values(option.key()).stream().filter(value -> !value.isEmpty()).toList();
   }
 
   static void printMessage(String what) {

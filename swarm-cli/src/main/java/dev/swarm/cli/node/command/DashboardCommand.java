@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.command;
 
+import dev.swarm.cli.config.ServerCommand;
 import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
@@ -7,6 +8,7 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.dashboard.OneTimeLinkAuth;
 import dev.swarm.cli.node.log.JavaLoggingBridge;
+import dev.swarm.cli.terminal.InvalidFlagException;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.SystemClock;
@@ -21,59 +23,25 @@ import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /**
  * The {@code swarm dashboard} command: serves the dashboard on loopback and prints a sign-in link.
  */
-@Command(
-    name = "swarm dashboard",
-    description = {
-      "Serve the web dashboard and print a single-use sign-in link.",
-      "Listens on 127.0.0.1 until Ctrl-C. Press Enter for a new link."
-    },
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
-public final class DashboardCommand implements Callable<Integer> {
-  private static final int PORT_MAX = 65_535;
-
-  @CommandLine.Spec
-  private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-  @Option(
-      names = {"-H", "--host"},
-      paramLabel = "URL",
-      description =
-          "Manager daemon to connect to (default: SWARM_HOST, or " + Endpoint.DEFAULT + ")")
-  private Optional<String> host = Optional.empty();
-
-  @Option(
-      names = {"-c", "--context"},
-      paramLabel = "NAME",
-      description = "Stored context to use")
-  private Optional<String> context = Optional.empty();
-
-  @Option(
-      names = "--port",
-      paramLabel = "PORT",
-      description = "Port to listen on at 127.0.0.1 (default: a free port)")
-  private Optional<Integer> port = Optional.empty();
+public final class DashboardCommand {
+  private DashboardCommand() {}
 
   /** Runs {@code swarm dashboard} and returns the exit code. Called by reflection. */
   public static int run(String[] arguments) {
-    return ServerCommandRunner.run(new DashboardCommand(), arguments);
+    return ServerCommandRunner.run(ServerCommand.DASHBOARD, arguments, DashboardCommand::call);
   }
 
-  @Override
-  public Integer call() throws InterruptedException {
+  private static int call(ServerArguments arguments) throws InterruptedException {
+    Optional<Integer> port = arguments.port();
     JavaLoggingBridge.bridge();
     Endpoint daemon;
     try {
-      daemon = daemon();
+      daemon = daemon(arguments);
     } catch (IOException e) {
       System.err.println("swarm: " + Reason.of(e));
       return 1;
@@ -98,15 +66,11 @@ public final class DashboardCommand implements Callable<Integer> {
     }
   }
 
-  private Endpoint daemon() throws IOException {
-    if (port.isPresent() && (port.get() < 1 || port.get() > PORT_MAX)) {
-      throw new CommandLine.ParameterException(
-          spec.commandLine(), "--port must be a number from 1 to 65535, not " + port.get());
-    }
+  private static Endpoint daemon(ServerArguments arguments) throws IOException {
     try {
       Map<String, String> flags = new HashMap<>();
-      host.ifPresent(value -> flags.put("host", value));
-      context.ifPresent(value -> flags.put("context", value));
+      arguments.value("host").ifPresent(value -> flags.put("host", value));
+      arguments.value("context").ifPresent(value -> flags.put("context", value));
       Endpoint daemon = new EndpointSelector(flags, System.getenv()).select(Endpoint.DEFAULT);
       if (daemon.usesSsh()) {
         throw new IOException(
@@ -115,8 +79,7 @@ public final class DashboardCommand implements Callable<Integer> {
       }
       return daemon;
     } catch (IllegalArgumentException e) {
-      throw new CommandLine.ParameterException(
-          spec.commandLine(), String.valueOf(e.getMessage()), e);
+      throw new InvalidFlagException(String.valueOf(e.getMessage()));
     }
   }
 

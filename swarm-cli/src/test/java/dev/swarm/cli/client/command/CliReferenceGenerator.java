@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command;
 
 import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.terminal.CommandExamples;
 import dev.swarm.cli.terminal.Flag;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +40,8 @@ final class CliReferenceGenerator {
     page.append(
         "\n### swarm %s\n%s.\n\n    %s\n"
             .formatted(command.path(), escape(command.summary()), command.usage()));
+    CommandExamples.of(command.path())
+        .ifPresent(line -> page.append("\nExample: `" + line + "`\n"));
     List<Flag> flags = command.flags().stream().sorted(Comparator.comparing(Flag::name)).toList();
     if (!flags.isEmpty()) {
       page.append("\n| Option | Description |\n|---|---|\n");

@@ -21,6 +21,12 @@ class ManPagesTest {
   }
 
   @Test
+  void manPageShowsTheExample() {
+    String page = pages.getOrDefault("swarm-service-scale.1", "");
+    assertTrue(page.contains(".SH \"EXAMPLES\"\nswarm service scale web=5\n"), page);
+  }
+
+  @Test
   void manPagesListFlagsAndEnvironmentVariables() {
     String page = pages.getOrDefault("swarm-node-update.1", "");
     assertTrue(page.contains("\\fB\\-\\-availability"), page);

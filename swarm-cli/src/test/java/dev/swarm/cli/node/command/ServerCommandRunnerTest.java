@@ -5,35 +5,31 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.client.command.ServerCommandHelpCatalog;
-import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.config.ServerCommand;
+import dev.swarm.cli.terminal.HelpPageFormatter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.OptionSpec;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerCommandRunnerTest {
   @Test
   void daemonHelpUsesTheClientHelpFormat() {
-    String page = ServerCommandRunner.helpPage(DaemonCommand.spec(Map.of()));
+    String page = ServerCommandRunner.helpPage(ServerCommand.DAEMON, new HelpPageFormatter(80));
     assertTrue(page.startsWith("Usage:  swarm daemon [OPTIONS]\n\nRun a node of a swarm"), page);
     assertTrue(
         page.contains("      --data-dir DIR  ") && page.contains("(default /var/lib/swarm)"), page);
     assertTrue(page.contains("  -H, --host URL  "), page);
     assertTrue(page.contains("      --tlsverify  "), page);
     assertFalse(page.contains("${"), page);
-    // Lines are not wrapped; that is left to the terminal.
-    page.lines().skip(6).forEach(line -> assertTrue(line.isEmpty() || line.matches(" +-.*"), line));
+    page.lines().forEach(line -> assertTrue(line.length() <= 80, line));
   }
 
   @ParameterizedTest
@@ -62,42 +58,36 @@ class ServerCommandRunnerTest {
 
   @Test
   void cliClientKnowsEveryFlagOfDaemonDashboardAndDemo() {
-    assertEquals(flags(DaemonCommand.spec(Map.of())), known("daemon"));
-    assertEquals(flags(new DashboardCommand()), known("dashboard"));
-    assertEquals(flags(new DemoCommand()), known("demo"));
+    for (ServerCommand command : ServerCommand.values()) {
+      assertEquals(
+          command.flags(), ServerCommandHelpCatalog.find(command.path()).orElseThrow().flags());
+    }
   }
 
-  private static Set<String> flags(Object command) {
-    Set<String> flags = new TreeSet<>();
-    for (OptionSpec option : new CommandLine(command).getCommandSpec().options()) {
-      if (!option.usageHelp() && !option.versionHelp()) {
-        flags.add(
-            String.join(" ", new TreeSet<>(List.of(option.names())))
-                + (option.arity().max() == 0 ? "" : " " + option.paramLabel())
-                + " "
-                + String.join(" ", option.description()).replace("(default: ", "(default "));
-      }
-    }
-    return flags;
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"-V", "--version", "--version word", "-hV", "--bogus -h", "--port --help"})
+  void helpAndVersionDoNotRunTheCommand(String line) {
+    assertEquals(0, ServerCommandRunner.run(ServerCommand.DEMO, line.split(" "), _ -> 7));
   }
 
-  private static Set<String> known(String command) {
-    Set<String> flags = new TreeSet<>();
-    for (Flag flag : ServerCommandHelpCatalog.find(command).orElseThrow().flags()) {
-      String letter = flag.letter() == '\0' ? "" : " -" + flag.letter();
-      Set<String> names = new TreeSet<>(List.of(("--" + flag.name() + letter).split(" ")));
-      flags.add(
-          String.join(" ", names)
-              + (flag.label().isEmpty() ? "" : " " + flag.label())
-              + " "
-              + flag.help());
-    }
-    return flags;
+  @Test
+  void unexpectedExceptionIsPrintedAndExitsWith1() {
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    ServerCommandRunner.Action broken =
+        _ -> {
+          throw new IllegalStateException("a bug");
+        };
+    assertEquals(
+        1,
+        StandardError.capture(
+            err, () -> ServerCommandRunner.run(ServerCommand.DEMO, new String[0], broken)));
+    assertTrue(err.toString(StandardCharsets.UTF_8).contains("a bug"));
   }
 
   @Test
   void demoHelpShowsUsageAndFlags() {
-    String page = ServerCommandRunner.helpPage(new CommandLine(new DemoCommand()).getCommandSpec());
+    String page = ServerCommandRunner.helpPage(ServerCommand.DEMO, new HelpPageFormatter(80));
     assertTrue(page.startsWith("Usage:  swarm demo [OPTIONS]\n\nStart a swarm"), page);
     assertTrue(page.contains("      --keep "), page);
   }

@@ -172,8 +172,10 @@ public final class SwarmUpdateCommand {
       throws IOException {
     if (!parsedFlags.names().iterator().hasNext()) {
       Command command = command();
+      CommandContext.ClientEnvironment client = commandContext.clientEnvironment();
       commandContext.print(
-          HelpPageFormatter.of(command.usage(), command.summary(), command.flags()));
+          HelpPageFormatter.of(client.environment(), client.terminal())
+              .page(command.path(), command.usage(), command.summary(), command.flags()));
       return 0;
     }
     if (parsedFlags.hasAny("advertise-addr", "listen-addr")) {

@@ -12,6 +12,7 @@ import dev.swarm.cli.http.UpgradedConnection;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.terminal.Stty;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -85,7 +86,7 @@ public final class ExecCommand {
             : Optional.empty();
     Optional<List<Long>> console = Optional.empty();
     if (flags.on("tty")) {
-      LocalTerminal.Size size = LocalTerminal.size();
+      Stty.Size size = Stty.size();
       console = Optional.of(List.of((long) size.rows(), (long) size.columns()));
     }
     return RecordJson.write(

@@ -1,9 +1,9 @@
 package dev.swarm.cli.client.command.exec;
 
-import dev.swarm.cli.client.command.framework.LocalTerminal;
 import dev.swarm.cli.http.ExecFrame;
 import dev.swarm.cli.http.UpgradedConnection;
 import dev.swarm.cli.terminal.Signals;
+import dev.swarm.cli.terminal.Stty;
 import dev.swarm.core.port.Reason;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -66,7 +66,7 @@ final class ExecStreams {
 
   /** Synchronized, so that the last size that is sent is also the latest. */
   private synchronized void sendSize() {
-    LocalTerminal.Size size = LocalTerminal.size();
+    Stty.Size size = Stty.size();
     send(ExecFrame.ofIntegers(ExecFrame.Type.RESIZE, size.rows(), size.columns()));
   }
 
