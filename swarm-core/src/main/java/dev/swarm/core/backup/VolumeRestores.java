@@ -470,12 +470,18 @@ public final class VolumeRestores {
         });
   }
 
-  /** A volume without a group cannot disagree with another, so a failure releases its tasks. */
+  /**
+   * A failure releases the tasks of a single volume without a group: it cannot disagree with
+   * another, and its tasks wait if it is missing. A per-node volume's tasks would start empty.
+   */
   private static List<Change> beginInstall(Snapshot state, List<VolumeRestore> restores) {
     VolumeRestore first = restores.getFirst();
     if (restores.size() == 1
         && recordedSource(state, first)
-            .filter(copy -> BackupCoverage.group(state, copy).volumes().size() > 1)
+            .filter(
+                copy ->
+                    BackupCoverage.group(state, copy).volumes().size() > 1
+                        || !Volumes.isSingle(state, copy.name()))
             .isEmpty()) {
       return List.of();
     }

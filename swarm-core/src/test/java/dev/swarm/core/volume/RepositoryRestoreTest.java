@@ -191,6 +191,22 @@ class RepositoryRestoreTest extends BackupScenario {
   }
 
   @Test
+  void failedInstallOfAPerNodeVolumeHoldsItsTasks() {
+    cluster.submit(ofKind(DB, "per-node"));
+    cluster.run();
+    enable();
+    accept(restore(a.value()));
+    accept(VolumeRestores.freeze(steps()));
+    accept(steps().fail("the disk is full"));
+    assertWaits("db", "the restore of volume data is unfinished");
+
+    accept(restore(a.value()));
+    accept(VolumeRestores.freeze(steps()));
+    install();
+    assertRunOn(a, "db");
+  }
+
+  @Test
   void halfInstalledGroupOfALostNodeCanBeRestoredElsewhere() {
     lose(installHalfAfterFailover());
     accept(steps().fail("the node is Down"));
