@@ -5,6 +5,8 @@ import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
+import java.nio.channels.CancelledKeyException;
+import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.GatheringByteChannel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.SelectableChannel;
@@ -64,15 +66,20 @@ final class Link implements ByteChannel {
    * @return whether reading is possible
    */
   boolean await(int operations, Duration timeout) throws IOException {
-    SelectionKey reading = source.register(selector, operations & source.validOps());
-    sink.register(selector, operations & sink.validOps());
-    if (selector.select(timeout.toMillis()) == 0) {
-      throw new SocketTimeoutException(
-          "the daemon did not answer within " + timeout.toSeconds() + " seconds");
+    try {
+      SelectionKey reading = source.register(selector, operations & source.validOps());
+      sink.register(selector, operations & sink.validOps());
+      if (selector.select(timeout.toMillis()) == 0) {
+        throw new SocketTimeoutException(
+            "the daemon did not answer within " + timeout.toSeconds() + " seconds");
+      }
+      boolean readable = selector.selectedKeys().contains(reading) && reading.isReadable();
+      selector.selectedKeys().clear();
+      return readable;
+    } catch (ClosedSelectorException | CancelledKeyException e) {
+      // Another thread ends a stream by closing it.
+      throw new IOException("the connection to the daemon was closed", e);
     }
-    boolean readable = selector.selectedKeys().contains(reading) && reading.isReadable();
-    selector.selectedKeys().clear();
-    return readable;
   }
 
   /** Makes reads and writes block. {@link #await} must not be called again. */
