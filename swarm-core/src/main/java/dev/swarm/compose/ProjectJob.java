@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
 public final class ProjectJob {
   private static final int NAME_LENGTH_MAX = 63;
 
-  /** Before Engine 23, the local log driver drops the line break after a line of over 16 KiB. */
   private static final Pattern OLD_ENGINE = Pattern.compile("(1\\d?|20)\\..*");
 
   private ProjectJob() {}
@@ -61,17 +60,16 @@ public final class ProjectJob {
   public static void keepWholeOutput(TaskSpec.Builder job, List<EngineDescription> engines) {
     List<EngineDescription> logging =
         engines.stream().filter(engine -> !logDrivers(engine).isEmpty()).toList();
-    String driver =
-        logging.stream()
-                .map(EngineDescription::getEngineVersion)
-                .anyMatch(OLD_ENGINE.asMatchPredicate())
-            ? "json-file"
-            : "local";
     if (Set.of("", "json-file", "local", "none").contains(job.getLogDriver().getName())
         && !logging.isEmpty()
-        && logging.stream().allMatch(engine -> logDrivers(engine).contains(driver))) {
-      job.setLogDriver(Driver.newBuilder().setName(driver).putOptions("max-size", "1t"));
+        && logging.stream().allMatch(engine -> logDrivers(engine).contains("local"))) {
+      job.setLogDriver(Driver.newBuilder().setName("local").putOptions("max-size", "1t"));
     }
+  }
+
+  /** Before Engine 23, the local log driver drops the line break after a line of 16 KiB or more. */
+  public static boolean dropsLineBreaks(EngineDescription engine) {
+    return OLD_ENGINE.matcher(engine.getEngineVersion()).matches();
   }
 
   private static List<String> logDrivers(EngineDescription engine) {

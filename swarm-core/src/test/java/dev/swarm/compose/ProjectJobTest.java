@@ -22,7 +22,7 @@ class ProjectJobTest {
   @CsvSource({
     "'', 23.0.0, json-file local, local, 1t",
     "none, 28.5.1, json-file local, local, 1t",
-    "local, 20.10.24+dfsg1, json-file local, json-file, 1t",
+    "local, 20.10.24+dfsg1, json-file local, local, 1t",
     "syslog, 28.5.1, json-file local, syslog, 1m",
     "'', 4.3.1, k8s-file journald, '', 1m"
   })
@@ -38,5 +38,11 @@ class ProjectJobTest {
             engine(version, drivers)));
     assertEquals(expected, job.getLogDriver().getName());
     assertEquals(Map.of("max-size", size), job.getLogDriver().getOptionsMap());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20.10.24+dfsg1, true", "23.0.0, false"})
+  void onlyOldEnginesDropLineBreaks(String version, boolean drops) {
+    assertEquals(drops, ProjectJob.dropsLineBreaks(engine(version, "local")));
   }
 }

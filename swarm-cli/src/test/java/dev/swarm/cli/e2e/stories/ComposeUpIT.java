@@ -251,6 +251,26 @@ final class ComposeUpIT {
     assertEquals("first local task", inWeb("cat /cache/a /app.db"));
   }
 
+  @Test
+  @FullSuiteOnly
+  void runKeepsBinaryOutputWithLongLinesOnAnOldEngine() throws IOException {
+    manager.engine().of(EngineKind.STOCK);
+    start(List.of());
+    ComposeFixture.write(project, "== compose.yaml\nservices: {web: {image: busybox}}");
+    String dump =
+        "for n in 16383 16384 16385 32768 50000; do busybox head -c $n /dev/zero; echo; done"
+            + " >/dump; busybox head -c 2000000 /dev/urandom >>/dump; cat /dump; busybox md5sum"
+            + " </dump >&2";
+    CommandResult sums =
+        inProject(
+            laptop,
+            List.of("sh", "-c", "$0 --credential=$1 compose run --rm web sh -ec \"$2\" | md5sum"),
+            DaemonProcess.program().toString(),
+            credential("deployer").toString(),
+            dump);
+    assertTrue(sums.err().contains(sums.line()), sums::toString);
+  }
+
   private SwarmDriver start(List<Host> workers) {
     Stream.concat(Stream.of(manager), workers.stream())
         .forEach(node -> node.daemon().with(DockerEngine.PREFER_OFFLINE_IMAGE, "1"));

@@ -11,14 +11,17 @@ import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.core.docker.LogFrame;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.Printable;
+import dev.swarm.core.wire.LogCursor;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import docker.swarmkit.v1.TaskStatus;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Prints the output of a job's only task, and returns its exit code. */
 public final class JobFollower {
@@ -28,12 +31,19 @@ public final class JobFollower {
   private final CommandContext context;
   private final String service;
   private final DaemonPoller poller;
+  private final List<String> oldNodes;
+  private final JobOutput out; // guarded by this
+  private final JobOutput err; // guarded by this
   private long printed; // guarded by this
   private String lastReason = "";
 
-  public JobFollower(CommandContext context, String service) {
+  /** {@code oldNodes} are the IDs of the nodes whose engines drop a long line's line break. */
+  public JobFollower(CommandContext context, String service, List<String> oldNodes) {
+    this.oldNodes = oldNodes;
     this.context = context;
     this.service = service;
+    out = new JobOutput(context.out());
+    err = new JobOutput(context.err());
     poller = new DaemonPoller(context, "the job");
   }
 
@@ -59,10 +69,26 @@ public final class JobFollower {
         int code = exitCode(task.getStatus());
         return code == 0 ? NOT_RUN : code;
       }
+      warnIfAltered(task);
       if (remove) {
         context.api().delete(RequestTarget.of("services", service));
       }
       return exitCode(task.getStatus());
+    }
+  }
+
+  private synchronized void warnIfAltered(Task task) {
+    if (out.endsInLongLine() && oldNodes.contains(task.getNodeId())) {
+      context.warn(
+          "the job's output may lack a final line break: its last line exceeds 16 KiB, and the"
+              + " node's engine does not report how such a line ends; upgrade to Docker Engine 23"
+              + " or later");
+    }
+    if (out.hasReplacementCharacter()
+        && Set.of("", "json-file").contains(task.getSpec().getLogDriver().getName())) {
+      context.warn(
+          "the job's output may be corrupt: it contains U+FFFD, which the log driver json-file"
+              + " writes in place of binary data; give the service the log driver local");
     }
   }
 
@@ -130,6 +156,13 @@ public final class JobFollower {
     for (Optional<LogFrame> frame = LogFrame.read(log, LogFrame.BYTES_MAX);
         frame.isPresent();
         frame = LogFrame.read(log, LogFrame.BYTES_MAX)) {
+      if (frame.get().stream() == LogFrame.Stream.ERR) {
+        // Only this response has the agent's notice, so counting it would skip a frame of the next.
+        String line = new String(frame.get().bytes(), StandardCharsets.UTF_8);
+        if (line.startsWith(LogCursor.GAP_PREFIX)) {
+          throw new IOException("the node could not read the log " + line.strip());
+        }
+      }
       print(frame.get(), ++number);
     }
   }
@@ -137,9 +170,7 @@ public final class JobFollower {
   private synchronized void print(LogFrame frame, long number) {
     if (number > printed) {
       printed = number;
-      PrintStream out = frame.stream() == LogFrame.Stream.ERR ? context.err() : context.out();
-      out.writeBytes(frame.bytes());
-      out.flush();
+      (frame.stream() == LogFrame.Stream.ERR ? err : out).write(frame.bytes());
     }
   }
 }

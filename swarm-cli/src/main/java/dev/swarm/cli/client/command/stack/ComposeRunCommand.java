@@ -18,6 +18,7 @@ import dev.swarm.compose.ProjectJob;
 import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.template.Template;
 import dev.swarm.core.text.Printable;
@@ -91,10 +92,11 @@ public final class ComposeRunCommand {
         new RemoteProjectCluster(
             context, StackLabel.of(service.get().getAnnotations()), flags, false);
     ServiceSpec.Builder job = ProjectJob.of(service.get(), cluster.services());
+    List<Node> nodes = cluster.nodes();
     if (!flags.on("detach")) {
       ProjectJob.keepWholeOutput(
           job.getTaskBuilder(),
-          cluster.nodes().stream().map(node -> node.description().getEngine()).toList());
+          nodes.stream().map(node -> node.description().getEngine()).toList());
     }
     ContainerSpec.Builder container = job.getTaskBuilder().getContainerBuilder();
     Map<String, String> auth =
@@ -113,7 +115,13 @@ public final class ComposeRunCommand {
       context.line(job.getAnnotations().getName());
       return 0;
     }
-    return new JobFollower(context, ApiViews.Named.of(created).id()).follow(flags.on("rm"));
+    List<String> oldNodes =
+        nodes.stream()
+            .filter(node -> ProjectJob.dropsLineBreaks(node.description().getEngine()))
+            .map(node -> node.id().value())
+            .toList();
+    return new JobFollower(context, ApiViews.Named.of(created).id(), oldNodes)
+        .follow(flags.on("rm"));
   }
 
   /** Deploys what the service needs, and returns the spec that the service itself would get. */

@@ -1,30 +1,71 @@
 package dev.swarm.cli.client.command.service;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.FakeSleeper;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
+import dev.swarm.core.docker.LogFrame;
+import dev.swarm.core.wire.LogCursor;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class JobFollowerTest {
+  private final ByteArrayOutputStream warnings = new ByteArrayOutputStream();
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void jobSucceedsAndIsRemovedOnlyIfItsOutputWasRead(boolean readable, @TempDir Path folder)
       throws IOException {
     String log = readable ? FakeDaemon.reply("200 OK", "") : FakeDaemon.error(500, "node is down");
-    String tasks = FakeDaemon.ok("[{'ID':'t','Status':{'State':'complete'}}]");
+    follow(folder, log, "new", readable);
+  }
+
+  @Test
+  void gapInTheLogFailsTheCommand(@TempDir Path folder) throws IOException {
+    follow(folder, log(LogFrame.Stream.ERR, LogCursor.GAP_PREFIX + "why)\n"), "new", false);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"old", "new"})
+  void longLastLineIsReportedOnlyOnAnOldEngine(String node, @TempDir Path folder)
+      throws IOException {
+    follow(folder, log(LogFrame.Stream.OUT, "x".repeat(16 << 10), "x"), node, true);
+    assertEquals(node.equals("old"), warnings.toString(UTF_8).contains("final line break"));
+  }
+
+  @Test
+  void replacedBytesAreReported(@TempDir Path folder) throws IOException {
+    follow(folder, log(LogFrame.Stream.OUT, Character.toString(0xFFFD)), "new", true);
+    assertTrue(warnings.toString(UTF_8).contains("may be corrupt"));
+  }
+
+  private static String log(LogFrame.Stream stream, String... messages) {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    for (String message : messages) {
+      body.writeBytes(new LogFrame(stream, message.getBytes(UTF_8)).encoded());
+    }
+    return FakeDaemon.reply("200 OK", body.toString(UTF_8));
+  }
+
+  private void follow(Path folder, String log, String node, boolean readable) throws IOException {
+    String tasks =
+        FakeDaemon.ok("[{'ID':'t','NodeID':'" + node + "','Status':{'State':'complete'}}]");
     PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
     try (FakeDaemon daemon =
             new FakeDaemon(folder, request -> request.path().contains("/logs") ? log : tasks);
@@ -34,13 +75,14 @@ final class JobFollowerTest {
               api,
               new CommandContext.ClientEnvironment(
                   nowhere,
-                  nowhere,
+                  new PrintStream(warnings),
                   InputStream.nullInputStream(),
                   Map.of(),
                   InstantSource.system(),
                   new FakeSleeper(),
                   false));
-      assertEquals(readable ? 0 : 125, new JobFollower(context, "job").follow(true));
+      assertEquals(
+          readable ? 0 : 125, new JobFollower(context, "job", List.of("old")).follow(true));
       assertEquals(readable, daemon.requests().getLast().method().equals("DELETE"));
     }
   }
