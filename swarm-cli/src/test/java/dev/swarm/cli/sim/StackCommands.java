@@ -5,6 +5,7 @@ import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.core.deploy.DeployControl;
+import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -133,14 +134,21 @@ record StackCommands(SimClient client) {
           .getServicesBuilderList()
           .forEach(service -> service.getSpecBuilder().getTaskBuilder().clearNetworks());
     }
-    return DeployRequest.newBuilder()
-        .setStack(line.target())
-        .setId(client.simulation().ids().next())
-        .setSpec(spec)
-        .setPrune(line.has("prune"))
-        .setRollbackOnFailure(line.has("rollback-on-failure"))
-        .setTimeout(client.duration("timeout"))
-        .build();
+    DeployRequest request =
+        DeployRequest.newBuilder()
+            .setStack(line.target())
+            .setId(client.simulation().ids().next())
+            .setSpec(spec)
+            .setPrune(line.has("prune"))
+            .setRollbackOnFailure(line.has("rollback-on-failure"))
+            .setTimeout(client.duration("timeout"))
+            .build();
+    // The variable stands for 'compose up --wait', which 'stack deploy' has no flag for.
+    return line.variables().containsKey("UNTIL_HEALTHY")
+            && !request.getRollbackOnFailure()
+            && client.state().featureLevel() >= FeatureLevel.HEALTHY_GOAL
+        ? DeployRequests.untilHealthy(request)
+        : request;
   }
 
   private static ComposeFile read(ScriptLine line) {

@@ -107,6 +107,7 @@ final class StackGenerator {
         + builds
         + " TAG="
         + tag
+        + (builds % 3 == 2 ? " UNTIL_HEALTHY=1" : "")
         + (web.isEmpty() ? choose.maybe(Feature.SLOW_STARTS, 20, "WEB=start-slowly") : web)
         + choose.maybe(Feature.BAD_VERSIONS, 15, choose.of("API=crash", "MIGRATE=crash"))
         + choose.maybe(Feature.CANARIES, 70, "CANARIES=1")

@@ -7,6 +7,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.Annotations;
@@ -95,5 +96,18 @@ public final class DeployRequests {
     if (!condition) {
       throw new RejectedException(Refuse.invalid(message));
     }
+  }
+
+  /**
+   * Returns the request of a client that waits only until the services are healthy. Neither the
+   * timeout nor a dependent service waits for a monitor period. Requires feature level 9.
+   */
+  public static DeployRequest untilHealthy(DeployRequest request) {
+    DeployRequest.Builder result = request.toBuilder().setTimeoutUntilHealthy(true);
+    result.getSpecBuilder().getServicesBuilderList().stream()
+        .flatMap(service -> service.getAfterBuilderList().stream())
+        .filter(after -> after.getGoal() == Goal.CONVERGED)
+        .forEach(after -> after.setGoal(Goal.HEALTHY));
+    return result.build();
   }
 }

@@ -12,6 +12,7 @@ import dev.swarm.v1.Deployment.State;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.ServiceProgress;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.TaskState;
 import java.time.Duration;
@@ -189,7 +190,8 @@ public final class DeployRun {
     decided |= timed.isEmpty();
     if (!decided
         && !timeout.isZero()
-        && hasCome(Durations.toJava(deploy.getTimedFrom()).plus(timeout))) {
+        && hasCome(Durations.toJava(deploy.getTimedFrom()).plus(timeout))
+        && !isHealthyInTime()) {
       timed.forEach(service -> failed.add(timedOut(service, timeout)));
     } else if (!decided) {
       waiting.stream()
@@ -205,6 +207,12 @@ public final class DeployRun {
       deploy.addDone(deploy.getPending(0)).removePending(0);
     }
     return true;
+  }
+
+  /** A client that waits only for health reports success by the same rule. */
+  private boolean isHealthyInTime() {
+    return deploy.getPending(0).getGoal() == Goal.HEALTHY
+        && DeployReport.onlyMonitors(DeployReport.of(deploy.build(), awaited));
   }
 
   /** A project's service has time to crash while its database starts, but not for ever. */

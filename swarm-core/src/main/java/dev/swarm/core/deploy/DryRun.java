@@ -116,7 +116,11 @@ public final class DryRun {
     }
     run(Kind.RECORD, request.getStack());
     if (last.isEmpty()) {
-      run(Kind.CONVERGE, request.getStack());
+      DeployStep converge = DeploySteps.of(Kind.CONVERGE, request.getStack());
+      run(
+          request.getTimeoutUntilHealthy() && trial.featureLevel() >= FeatureLevel.HEALTHY_GOAL
+              ? converge.toBuilder().setGoal(Goal.HEALTHY).build()
+              : converge);
     }
   }
 

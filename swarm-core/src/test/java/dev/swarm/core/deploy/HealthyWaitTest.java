@@ -10,6 +10,7 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.Deployment.State;
@@ -95,6 +96,28 @@ class HealthyWaitTest {
     stack.start(stack.guarded(checked(WEB)));
     report(TaskState.RUNNING);
     assertFalse(onlyMonitors());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, one, SUCCEEDED", "true, stuck, FAILED", "false, one, FAILED"})
+  void timeoutSparesTheMonitorPeriodOnlyOfAWaitForHealth(
+      boolean untilHealthy, String image, State expected) {
+    stack.start(timed(checked(WEB), spec("db", image)).setTimeoutUntilHealthy(untilHealthy));
+    stack.finish(expected);
+  }
+
+  @Test
+  void taskThatFailsAfterTheTimeoutStillFailsTheDeploy() {
+    stack.start(DeployRequests.untilHealthy(timed(checked(WEB)).build()).toBuilder());
+    report(TaskState.RUNNING);
+    stack.run(Duration.ofSeconds(4));
+    assertTrue(onlyMonitors());
+    report(TaskState.FAILED);
+    stack.finish(State.FAILED);
+  }
+
+  private DeployRequest.Builder timed(ServiceSpec... services) {
+    return stack.request(services).setTimeout(Durations.toWire(Duration.ofSeconds(3)));
   }
 
   private DeployRequest.Builder webAfterDb(Goal goal) {

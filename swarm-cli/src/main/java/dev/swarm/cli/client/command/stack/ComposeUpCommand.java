@@ -10,14 +10,15 @@ import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectOptions;
 import dev.swarm.compose.ProjectReader;
+import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.TextSplitter;
 import dev.swarm.v1.DeployRequest;
-import dev.swarm.v1.ServiceProgressRequest.Goal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -163,25 +164,15 @@ public final class ComposeUpCommand {
     DeployWatcher watcher =
         new DeployWatcher(context, flags.on("quiet"), flags.on("detach"), !flags.on("verbose"));
     if (flags.on("wait") && !request.getRollbackOnFailure()) {
-      watcher.stopWhenHealthy();
-      request = withHealthyDependencies(context, request);
+      if (context.featureLevel() >= FeatureLevel.HEALTHY_GOAL) {
+        request = DeployRequests.untilHealthy(request);
+      }
+      // Otherwise the timeout could fail the deploy after this command has reported success.
+      if (request.getTimeoutUntilHealthy() || Durations.toJava(request.getTimeout()).isZero()) {
+        watcher.stopWhenHealthy();
+      }
     }
     return StackDeployCommand.deploy(context, request, prompt, watcher, warnings::add);
-  }
-
-  /** Otherwise each level of {@code depends_on} would add a monitor period. */
-  private static DeployRequest withHealthyDependencies(
-      CommandContext context, DeployRequest request) throws IOException {
-    DeployRequest.Builder result = request.toBuilder();
-    var monitored =
-        result.getSpecBuilder().getServicesBuilderList().stream()
-            .flatMap(service -> service.getAfterBuilderList().stream())
-            .filter(after -> after.getGoal() == Goal.CONVERGED)
-            .toList();
-    if (!monitored.isEmpty() && context.featureLevel() >= FeatureLevel.HEALTHY_GOAL) {
-      monitored.forEach(after -> after.setGoal(Goal.HEALTHY));
-    }
-    return result.build();
   }
 
   /** Asks about a loss of data before anything is pushed or sent. A plan warns of every loss. */
