@@ -37,6 +37,11 @@ public final class NodeThreads {
     factory("swarm-background").newThread(work).start();
   }
 
+  /** Runs {@code work} on a new platform thread, which may enter a namespace. */
+  public static void startPlatform(Runnable work) {
+    Thread.ofPlatform().daemon().name("swarm-background").start(work);
+  }
+
   /** Returns an executor that never queues work, and has no threads while it is idle. */
   public static ExecutorService executor(String name) {
     return virtual

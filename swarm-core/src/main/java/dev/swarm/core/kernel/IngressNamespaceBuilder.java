@@ -316,6 +316,6 @@ final class IngressNamespaceBuilder {
   }
 
   private static List<String> backends(PublishedPort port, List<String> targets) {
-    return NftTableBuilder.balance("meta l4proto " + port.transport().word() + " ", targets);
+    return BalancingRule.chain(port.transport().word(), targets);
   }
 }

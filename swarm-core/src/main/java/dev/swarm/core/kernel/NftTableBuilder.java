@@ -48,31 +48,4 @@ final class NftTableBuilder {
   static String key(PublishedPort port) {
     return port.transport().word() + " . " + port.published();
   }
-
-  /**
-   * Returns the rules that send a new connection to a random target. The last rule needs no map:
-   * when a chain is replaced, a packet that is already in the old chain finds its map empty, and
-   * would be refused.
-   *
-   * @param match the start of each rule
-   * @param targets addresses, or pairs of the form {@code address . port}
-   */
-  static List<String> balance(String match, List<String> targets) {
-    if (targets.isEmpty()) {
-      return List.of();
-    }
-    String first = targets.get(0);
-    String toFirst = match + "dnat to " + first.replace(" . ", ":");
-    String dnat = first.contains(" . ") ? "dnat ip addr . port to " : "dnat to ";
-    return targets.size() == 1 ? List.of(toFirst) : List.of(match + dnat + oneOf(targets), toFirst);
-  }
-
-  private static String oneOf(List<String> targets) {
-    StringBuilder text = new StringBuilder("numgen random mod ").append(targets.size());
-    text.append(" map { ");
-    for (int i = 0; i < targets.size(); i++) {
-      text.append(i == 0 ? "" : ", ").append(i).append(" : ").append(targets.get(i));
-    }
-    return text.append(" }").toString();
-  }
 }

@@ -63,7 +63,7 @@ final class VipLoadBalancingRules {
         targets.add(endpoint.address().toString());
       }
     }
-    return NftTableBuilder.balance("", targets);
+    return BalancingRule.chain("", targets);
   }
 
   /**

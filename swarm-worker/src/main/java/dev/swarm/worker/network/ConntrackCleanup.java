@@ -1,6 +1,7 @@
 package dev.swarm.worker.network;
 
 import dev.swarm.core.kernel.Batch;
+import dev.swarm.host.NodeThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,12 +53,18 @@ final class ConntrackCleanup {
       }
       draining = true;
     }
-    CompletableFuture<Boolean> drained = programs.runAsync(this::drain);
+    CompletableFuture<Boolean> drained =
+        programs.runsLocally()
+            ? CompletableFuture.supplyAsync(this::drain, NodeThreads::startPlatform)
+            : programs.runAsync(this::drain);
     drained.completeOnTimeout(false, waitMax.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
   private boolean drain() {
     for (Batch batch = next(); batch != null; batch = next()) {
+      if (programs.runsLocally() && ConntrackTable.delete(batch)) {
+        continue;
+      }
       try {
         Batch needed = withoutUnmatched(batch);
         if (!needed.lines().isEmpty()) {

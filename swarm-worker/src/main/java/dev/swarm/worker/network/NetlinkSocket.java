@@ -21,14 +21,18 @@ final class NetlinkSocket implements AutoCloseable {
   private static final short NLM_F_REQUEST = 1;
   private static final short NFTA_GEN_ID = 1;
   private static final short NLMSG_ERROR = 2;
+  private static final short NLMSG_DONE = 3;
+  private static final int NLA_TYPE_MASK = 0x3fff;
+  private static final int ATTRIBUTE_HEADER_BYTES = 4;
   private static final int ERROR_OFFSET = 16;
   private static final int NFTABLES_GROUP = 1 << 6;
 
   /** The size of struct nlmsghdr and struct nfgenmsg. */
-  static final int HEADER_BYTES = 20;
+  private static final int HEADER_BYTES = 20;
 
   static final int MESSAGE_BYTES_MAX = 256;
   private static final int DATAGRAM_BYTES_MAX = 8 << 10;
+  private static final int EIO = 5;
   private static final int EAGAIN = 11;
 
   private final CLibrary libc = CLibrary.require("open a netlink socket");
@@ -45,22 +49,84 @@ final class NetlinkSocket implements AutoCloseable {
     return new NetlinkSocket(NETLINK_ROUTE);
   }
 
+  static NetlinkSocket netfilter() throws IOException {
+    return new NetlinkSocket(NETLINK_NETFILTER);
+  }
+
   /** Returns the index of a device in this thread's network namespace, or 0. */
   static int deviceIndex(String name) throws IOException {
     return CLibrary.require("find a network device").call("if_nametoindex", name);
   }
 
-  /** Sends a request that asks for an acknowledgement, and returns whether it succeeded. */
-  boolean change(ByteBuffer request) {
+  /** Sends a request that asks for an acknowledgement, and returns 0 or the first errno. */
+  int change(byte[] request) {
     ByteBuffer reply = allocate(MESSAGE_BYTES_MAX);
-    return write(allocate(request.remaining()).put(request).array())
-        && read(reply) >= HEADER_BYTES
-        && reply.getShort(Integer.BYTES) == NLMSG_ERROR
-        && reply.getInt(ERROR_OFFSET) == 0;
+    boolean answered =
+        write(request)
+            && read(reply) >= HEADER_BYTES
+            && reply.getShort(Integer.BYTES) == NLMSG_ERROR;
+    return answered ? -reply.getInt(ERROR_OFFSET) : EIO;
+  }
+
+  /**
+   * Sends a dump request, and passes each message of the reply to {@code visitor} until that
+   * returns false. Returns whether the dump was complete.
+   */
+  boolean dump(byte[] request, Predicate<ByteBuffer> visitor) {
+    if (!write(request)) {
+      return false;
+    }
+    ByteBuffer reply = allocate(DATAGRAM_BYTES_MAX);
+    // Each read makes the kernel queue the next datagram.
+    for (int length = read(reply); length > 0; length = read(reply)) {
+      for (int at = 0; at < length; at += aligned(reply.getInt(at))) {
+        if (reply.getInt(at) > length - at) {
+          return false;
+        }
+        ByteBuffer message = reply.slice(at, reply.getInt(at)).order(reply.order());
+        short type = message.getShort(Integer.BYTES);
+        if (type == NLMSG_DONE) {
+          return message.getInt(ERROR_OFFSET) == 0;
+        }
+        if (type == NLMSG_ERROR || !visitor.test(message)) {
+          return false;
+        }
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns an attribute of a netfilter message as a big-endian buffer, which is empty if the
+   * attribute is absent.
+   *
+   * @param path the types of the enclosing attributes, then the attribute's own type
+   */
+  static ByteBuffer attribute(ByteBuffer message, int... path) {
+    int at = HEADER_BYTES;
+    int end = message.limit();
+    for (int depth = 0; depth < path.length; ) {
+      int length = end - at < ATTRIBUTE_HEADER_BYTES ? 0 : message.getShort(at);
+      if (length < ATTRIBUTE_HEADER_BYTES || length > end - at) {
+        return message.slice(0, 0);
+      }
+      if ((message.getShort(at + Short.BYTES) & NLA_TYPE_MASK) == path[depth]) {
+        end = at + length;
+        at += ATTRIBUTE_HEADER_BYTES;
+        depth++;
+      } else {
+        at += aligned(length);
+      }
+    }
+    return message.slice(at, end - at);
+  }
+
+  static int aligned(int length) {
+    return (length + 3) & ~3;
   }
 
   static NetlinkSocket subscribeToNftables() throws IOException {
-    return new NetlinkSocket(NETLINK_NETFILTER).bind(NFTABLES_GROUP);
+    return netfilter().bind(NFTABLES_GROUP);
   }
 
   /** Subscribes to changes of links, addresses and the like, by a mask of {@code RTMGRP_} bits. */
@@ -122,7 +188,7 @@ final class NetlinkSocket implements AutoCloseable {
    * committed change increments; empty if the kernel rejects the request.
    */
   static OptionalLong nftGeneration() {
-    try (NetlinkSocket socket = new NetlinkSocket(NETLINK_NETFILTER)) {
+    try (NetlinkSocket socket = netfilter()) {
       ByteBuffer reply = allocate(MESSAGE_BYTES_MAX);
       // The kernel queues its reply before write returns.
       boolean answered =

@@ -1,5 +1,8 @@
 package dev.swarm.worker.network;
 
+import static dev.swarm.worker.network.NetlinkRequest.NLA_F_NESTED;
+import static dev.swarm.worker.network.NetlinkRequest.NLM_F_CREATE;
+
 import dev.swarm.core.kernel.KernelCommand;
 import dev.swarm.core.kernel.KernelState;
 import dev.swarm.core.kernel.Link;
@@ -7,8 +10,6 @@ import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.MacAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies the changes that each container causes in an overlay's namespace, without starting a
- * process: veth pairs, bridge ports, neighbours and forwarding entries. See rtnetlink(7).
+ * process: veth pairs, bridge ports, neighbours and forwarding entries (see rtnetlink(7)), and
+ * {@linkplain NftTransaction load balancing}.
  */
 final class NetlinkWriter {
   private static final Logger LOG = LoggerFactory.getLogger(NetlinkWriter.class);
@@ -31,11 +33,8 @@ final class NetlinkWriter {
   private static final int RTM_SETLINK = 19;
   private static final int RTM_NEWNEIGH = 28;
   private static final int RTM_DELNEIGH = 29;
-  private static final int NLM_F_REQUEST_ACK = 0x1 | 0x4;
   private static final int NLM_F_REPLACE = 0x100;
   private static final int NLM_F_EXCL = 0x200;
-  private static final int NLM_F_CREATE = 0x400;
-  private static final int NLA_F_NESTED = 0x8000;
   private static final int IFF_UP = 1;
   private static final int IFLA_ADDRESS = 1;
   private static final int IFLA_IFNAME = 3;
@@ -57,8 +56,7 @@ final class NetlinkWriter {
   private static final int NUD_NOARP_REACHABLE = 0x40 | 0x2;
   private static final int NUD_PERMANENT = 0x80;
 
-  private final ByteBuffer message =
-      ByteBuffer.allocate(NetlinkSocket.MESSAGE_BYTES_MAX).order(ByteOrder.nativeOrder());
+  private final NetlinkRequest request = new NetlinkRequest(NetlinkSocket.MESSAGE_BYTES_MAX);
   private final Map<String, Integer> indexes = new HashMap<>();
   private int applied;
 
@@ -66,7 +64,8 @@ final class NetlinkWriter {
 
   /**
    * Applies commands until one is of another kind or fails, and returns their number. The caller
-   * gives the others to {@code ip} or {@code bridge}, which explain a failure.
+   * gives the others to {@code ip}, {@code bridge} or {@code nft}, which explain a failure. Of
+   * nftables commands, it applies all or none.
    */
   static int apply(List<KernelCommand> commands) {
     NetlinkWriter writer = new NetlinkWriter();
@@ -85,11 +84,16 @@ final class NetlinkWriter {
   }
 
   private int write(String namespace, List<KernelCommand> commands) throws IOException {
+    if (commands.getFirst() instanceof KernelCommand.Nft) {
+      return NftTransaction.commit(commands) ? commands.size() : 0;
+    }
     try (NetlinkSocket socket = NetlinkSocket.route()) {
       for (KernelCommand command : commands) {
-        if (!command.namespace().equals(namespace)
-            || !encode(command)
-            || !socket.change(message.putInt(0, message.position()).flip())) {
+        if (!command.namespace().equals(namespace) || !encode(command)) {
+          break;
+        }
+        request.acknowledge();
+        if (socket.change(request.take()) != 0) {
           break;
         }
         applied++;
@@ -105,13 +109,13 @@ final class NetlinkWriter {
       case KernelCommand.SetLink set -> setLink(set.name(), set.before(), set.link());
       case KernelCommand.SetPort set -> setPort(set.name(), set.port());
       case KernelCommand.DeleteLink delete -> {
-        header(RTM_DELLINK, 0);
+        request.message(RTM_DELLINK, 0);
         link(0, index(delete.name()), 0, 0);
       }
       case KernelCommand.PutNeighbour put -> {
         neighbour(RTM_NEWNEIGH, put.neighbour().link(), 0);
         destination(put.neighbour().address());
-        attribute(NDA_LLADDR, bytes(put.mac()));
+        request.attribute(NDA_LLADDR, bytes(put.mac()));
       }
       case KernelCommand.DeleteNeighbour delete -> {
         neighbour(RTM_DELNEIGH, delete.neighbour().link(), 0);
@@ -131,82 +135,83 @@ final class NetlinkWriter {
   }
 
   private void addVeth(String name, int mtu, Link.Veth veth) {
-    header(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
+    request.message(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
     newLink(name, mtu);
-    int info = begin(IFLA_LINKINFO);
-    text(IFLA_INFO_KIND, "veth");
-    int data = begin(IFLA_INFO_DATA);
-    int peer = begin(VETH_INFO_PEER);
+    int info = request.begin(IFLA_LINKINFO);
+    request.text(IFLA_INFO_KIND, "veth");
+    int data = request.begin(IFLA_INFO_DATA);
+    int peer = request.begin(VETH_INFO_PEER);
     newLink(veth.peer(), veth.peerMtu().orElse(mtu));
-    number(IFLA_NET_NS_PID, (int) ProcessHandle.current().pid()); // the host's namespace
-    List.of(peer, data, info).forEach(this::end);
+    request.number(IFLA_NET_NS_PID, (int) ProcessHandle.current().pid()); // the host's namespace
+    List.of(peer, data, info).forEach(request::end);
   }
 
   private void newLink(String name, int mtu) {
     link(0, 0, 0, 0);
-    text(IFLA_IFNAME, name);
-    number(IFLA_MTU, mtu);
+    request.text(IFLA_IFNAME, name);
+    request.number(IFLA_MTU, mtu);
   }
 
   private void setLink(String name, Link before, Link after) throws IOException {
-    header(RTM_NEWLINK, 0);
+    request.message(RTM_NEWLINK, 0);
     link(0, index(name), after.up() ? IFF_UP : 0, IFF_UP);
     if (before.mtu() != after.mtu()) {
-      number(IFLA_MTU, after.mtu());
+      request.number(IFLA_MTU, after.mtu());
     }
     if (!after.mac().equals(before.mac())) {
-      after.mac().ifPresent(mac -> attribute(IFLA_ADDRESS, bytes(mac)));
+      after.mac().ifPresent(mac -> request.attribute(IFLA_ADDRESS, bytes(mac)));
     }
     if (!before.master().equals(after.master())) {
-      number(IFLA_MASTER, after.master().isEmpty() ? 0 : index(after.master()));
+      request.number(IFLA_MASTER, after.master().isEmpty() ? 0 : index(after.master()));
     }
   }
 
   private void setPort(String name, Link.Port port) throws IOException {
-    header(RTM_SETLINK, 0);
+    request.message(RTM_SETLINK, 0);
     link(AF_BRIDGE, index(name), 0, 0);
-    int flags = begin(IFLA_PROTINFO | NLA_F_NESTED);
-    attribute(IFLA_BRPORT_LEARNING, (byte) (port.learning() ? 1 : 0));
-    attribute(IFLA_BRPORT_UNICAST_FLOOD, (byte) (port.flood() ? 1 : 0));
-    attribute(IFLA_BRPORT_MODE, (byte) (port.hairpin() ? 1 : 0));
-    end(flags);
+    int flags = request.begin(IFLA_PROTINFO | NLA_F_NESTED);
+    request.attribute(IFLA_BRPORT_LEARNING, (byte) (port.learning() ? 1 : 0));
+    request.attribute(IFLA_BRPORT_UNICAST_FLOOD, (byte) (port.flood() ? 1 : 0));
+    request.attribute(IFLA_BRPORT_MODE, (byte) (port.hairpin() ? 1 : 0));
+    request.end(flags);
   }
 
   private void bridgeEntry(int type, MacAddress mac, String port) throws IOException {
     neighbour(type, port, NTF_MASTER);
-    attribute(NDA_LLADDR, bytes(mac));
+    request.attribute(NDA_LLADDR, bytes(mac));
   }
 
   private void tunnelEntry(int type, MacAddress mac, IpAddress node) throws IOException {
     neighbour(type, "vxlan0", NTF_SELF);
-    attribute(NDA_LLADDR, bytes(mac));
+    request.attribute(NDA_LLADDR, bytes(mac));
     destination(node);
   }
 
   private void destination(IpAddress address) {
-    attribute(NDA_DST, address.toInetAddress().getAddress());
-  }
-
-  /** Writes struct nlmsghdr, without its length. */
-  private void header(int type, int flags) {
-    message
-        .clear()
-        .putInt(0)
-        .putShort((short) type)
-        .putShort((short) (flags | NLM_F_REQUEST_ACK))
-        .putLong(0);
+    request.attribute(NDA_DST, address.toInetAddress().getAddress());
   }
 
   /** Writes struct ifinfomsg. */
   private void link(int family, int index, int flags, int changedFlags) {
-    message.put((byte) family).put(new byte[3]).putInt(index).putInt(flags).putInt(changedFlags);
+    request
+        .struct()
+        .put((byte) family)
+        .put(new byte[3])
+        .putInt(index)
+        .putInt(flags)
+        .putInt(changedFlags);
   }
 
   /** Begins a message with struct ndmsg: for ARP, or for the forwarding table that a flag names. */
   private void neighbour(int type, String device, int table) throws IOException {
-    header(type, type == RTM_NEWNEIGH ? NLM_F_CREATE | NLM_F_REPLACE : 0);
-    message.put((byte) (table == 0 ? AF_INET : AF_BRIDGE)).put(new byte[3]).putInt(index(device));
-    message
+    request.message(type, type == RTM_NEWNEIGH ? NLM_F_CREATE | NLM_F_REPLACE : 0);
+    request
+        .struct()
+        .put((byte) (table == 0 ? AF_INET : AF_BRIDGE))
+        .put(new byte[3])
+        .putInt(index(device));
+    request
+        .struct()
         .putShort((short) (table == 0 ? NUD_PERMANENT : NUD_NOARP_REACHABLE))
         .put((byte) table)
         .put((byte) 0);
@@ -225,32 +230,5 @@ final class NetlinkWriter {
   private static byte[] bytes(MacAddress mac) {
     return Arrays.copyOfRange(
         ByteBuffer.allocate(Long.BYTES).putLong(mac.bits()).array(), 2, Long.BYTES);
-  }
-
-  private void text(int type, String value) {
-    attribute(type, (value + '\0').getBytes(StandardCharsets.US_ASCII));
-  }
-
-  private void number(int type, int value) {
-    int start = begin(type);
-    message.putInt(value);
-    end(start);
-  }
-
-  private void attribute(int type, byte... value) {
-    int start = begin(type);
-    message.put(value);
-    end(start);
-  }
-
-  private int begin(int type) {
-    return message.putShort((short) 0).putShort((short) type).position() - Integer.BYTES;
-  }
-
-  /** Sets an attribute's length, and pads it to four bytes. */
-  private void end(int start) {
-    message
-        .putShort(start, (short) (message.position() - start))
-        .put(new byte[-message.position() & 3]);
   }
 }

@@ -15,8 +15,6 @@ final class NftEvents implements AutoCloseable {
   private static final Pattern ENGINE_RULES =
       Pattern.compile("(raw|nat|docker-bridges)/.*|filter/DOCKER");
 
-  private static final int ATTRIBUTE_HEADER_BYTES = 4;
-
   private final AtomicLong count = new AtomicLong();
   private final NetlinkSocket socket;
   private boolean closed;
@@ -46,7 +44,7 @@ final class NftEvents implements AutoCloseable {
 
   /** Returns whether a datagram reports a change outside the engine's own rules. */
   static boolean matter(ByteBuffer events) {
-    for (int at = 0; at < events.limit(); at += aligned(events.getInt(at))) {
+    for (int at = 0; at < events.limit(); at += NetlinkSocket.aligned(events.getInt(at))) {
       ByteBuffer event = events.slice(at, events.getInt(at)).order(events.order());
       // An object's first attribute is its table, and a rule's second is its chain.
       if (event.getShort(Integer.BYTES) != NetlinkSocket.NFT_MSG_NEWGEN
@@ -58,24 +56,10 @@ final class NftEvents implements AutoCloseable {
   }
 
   private static String text(ByteBuffer event, int type) {
-    for (int at = NetlinkSocket.HEADER_BYTES; at + ATTRIBUTE_HEADER_BYTES <= event.limit(); ) {
-      int length = event.getShort(at);
-      if (length < ATTRIBUTE_HEADER_BYTES || length > event.limit() - at) {
-        break;
-      }
-      if (event.getShort(at + Short.BYTES) == type) {
-        return StandardCharsets.ISO_8859_1
-            .decode(event.slice(at + ATTRIBUTE_HEADER_BYTES, length - ATTRIBUTE_HEADER_BYTES))
-            .toString()
-            .trim();
-      }
-      at += aligned(length);
-    }
-    return "";
-  }
-
-  private static int aligned(int length) {
-    return (length + 3) & ~3;
+    return StandardCharsets.ISO_8859_1
+        .decode(NetlinkSocket.attribute(event, type))
+        .toString()
+        .trim();
   }
 
   private synchronized boolean isOpen() {
