@@ -103,11 +103,9 @@ public final class InitCommand {
       return commandContext.post(RequestTarget.of("swarm", "init"), request).asText();
     } catch (DaemonErrorException e) {
       AdoptionHint.print(commandContext);
-      String message = String.valueOf(e.getMessage());
-      if (message.contains("could not choose an IP address to advertise")
-          || message.contains("could not find the system's IP address")) {
+      if (e.needsAdvertiseAddressHint()) {
         throw new DaemonErrorException(
-            e.status(), message + " - specify one with --advertise-addr");
+            e.status(), e.getMessage() + " - specify one with --advertise-addr");
       }
       throw PendingJoinErrorRewriter.explained(commandContext, e);
     }

@@ -9,6 +9,7 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.core.docker.LogFrame;
+import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.LogCursor;
@@ -104,7 +105,7 @@ public final class JobFollower {
   private int exitCode(TaskStatus status) {
     int code = status.getContainer().getExitCode();
     if (status.getState() == TaskState.COMPLETE
-        || (code != 0 && status.getErr().contains("non-zero exit"))) {
+        || (code != 0 && WireMarker.NON_ZERO_EXIT.isIn(status.getErr()))) {
       return code;
     }
     context.warn(

@@ -98,7 +98,7 @@ final class RemoteProjectCluster implements ProjectCluster {
                   RequestBody.chunked("application/octet-stream", data));
       return ByteString.copyFrom(Base64.getDecoder().decode(reply.path("Result").asText()));
     } catch (DaemonErrorException e) {
-      throw e.isUnsupported() && !String.valueOf(e.getMessage()).contains("volume")
+      throw (e.notFound() ? e.isUnknownRoute() : e.isUnsupported())
           ? new IOException("the managers run an older version; upgrade them", e)
           : e;
     }
