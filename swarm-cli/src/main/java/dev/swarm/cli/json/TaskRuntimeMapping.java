@@ -64,9 +64,12 @@ public final class TaskRuntimeMapping implements ProtobufJsonMapping.FieldRule {
         // A response keeps the runtime's name, so that an edit does not turn the task into a
         // container.
         task.getGenericBuilder().setKind(runtime);
-        throw in.bad(
-            "Runtime",
-            "unsupported runtime \"" + runtime + "\", must be \"container\" or \"process\"");
+        // The name alone stands for a stored payload, which JSON cannot represent.
+        if (container.isPresent() || process.isPresent() || in.get("PluginSpec").isPresent()) {
+          throw in.bad(
+              "Runtime",
+              "unsupported runtime \"" + runtime + "\", must be \"container\" or \"process\"");
+        }
       }
     }
   }

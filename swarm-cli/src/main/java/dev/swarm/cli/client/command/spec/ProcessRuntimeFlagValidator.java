@@ -78,7 +78,30 @@ final class ProcessRuntimeFlagValidator {
           "user",
           "with-registry-auth");
 
+  private static final List<String> PAYLOAD =
+      List.of(
+          "args",
+          "env-add",
+          "env-rm",
+          "image",
+          "secret-add",
+          "secret-rm",
+          "stop-grace-period",
+          "stop-signal",
+          "workdir");
+
   private ProcessRuntimeFlagValidator() {}
+
+  /** Throws {@link UsageError} for a flag that would edit a payload which the API does not show. */
+  static void checkCustom(ParsedFlags parsedFlags, String runtime) {
+    for (String name : PAYLOAD) {
+      if (parsedFlags.has(name)) {
+        throw UsageError.conflict(
+            "--%s cannot be used with the runtime %s: update the service from Java"
+                .formatted(name, runtime));
+      }
+    }
+  }
 
   /** Throws {@link UsageError} if a container-only flag was given. */
   static void check(ParsedFlags parsedFlags) {

@@ -103,6 +103,9 @@ public final class ServiceSpecUpdater {
 
   private void process(TaskSpec.Builder task) throws IOException {
     ProcessRuntimeFlagValidator.check(flags);
+    if (!task.getGeneric().hasPayload()) {
+      ProcessRuntimeFlagValidator.checkCustom(flags, task.getGeneric().getKind());
+    }
     ProcessSpec old =
         TaskRuntimeMapping.process(task.build()).orElse(ProcessSpec.getDefaultInstance());
     ProcessSpec.Builder process = old.toBuilder().clearEnv().addAllEnv(variables(old.getEnvList()));

@@ -615,6 +615,14 @@ class ServiceFlagsTest {
   }
 
   @Test
+  void updateOfACustomRuntimeScalesButDoesNotEditThePayload() throws IOException {
+    String spec = "{'TaskTemplate':{'Runtime':'mailer'},'Mode':{'Replicated':{'Replicas':1}}}";
+    assertEquals(
+        spec.replace('1', '2').replace('\'', '"'), Json.text(update(spec, "--replicas", "2")));
+    assertThrows(UsageError.class, () -> update(spec, "--secret-rm", "a"));
+  }
+
+  @Test
   void updateOfAProcessServiceEditsItsProcessSpec() throws IOException {
     String spec =
         "{'TaskTemplate':{'Runtime':'process','ProcessSpec':{'Command':['/bin/a','-x'],'Env':['A=1'],'Unknown':7}},"

@@ -154,6 +154,7 @@ public final class ServiceRoutes {
         .header(REGISTRY_AUTH)
         .ifPresentOrElse(
             auth -> authenticate(spec, auth), () -> keepAuth(spec, current, authFromPrevious));
+    keepPayload(spec, current);
     resolveNetworks(spec);
     var request =
         UpdateServiceRequest.newBuilder()
@@ -256,6 +257,15 @@ public final class ServiceRoutes {
         (fromPrevious ? current.getPreviousSpec() : current.getSpec()).getTask().getContainer();
     if (source.hasPullOptions()) {
       authenticate(spec, source.getPullOptions().getRegistryAuth());
+    }
+  }
+
+  /** The API never returns a custom runtime's payload, secrets and configs either. */
+  private static void keepPayload(ServiceSpec.Builder spec, Service current) {
+    var sent = spec.getTask().getGeneric();
+    var stored = current.getSpec().getTask().getGeneric();
+    if (stored.hasPayload() && !sent.hasPayload() && sent.getKind().equals(stored.getKind())) {
+      spec.getTaskBuilder().setGeneric(stored);
     }
   }
 
