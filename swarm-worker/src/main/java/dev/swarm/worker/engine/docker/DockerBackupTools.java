@@ -54,15 +54,16 @@ public final class DockerBackupTools implements BackupTools {
 
   /**
    * Resumes the containers after a limit, and first shows that it can reach the engine. The engine
-   * has no timed pause, and the daemon may be killed. The official image has only Alpine's nc.
+   * has no timed pause, and the daemon may be killed. The official image has only Alpine's nc. That
+   * half-closes the connection, which cancels neither the engine's ping nor its unpause.
    */
-  private static final String WATCHDOG =
+  static final String WATCHDOG =
       """
       call() {
         if command -v curl >/dev/null; then
           curl -si -X "$1" --unix-socket /engine.sock "http://engine$2"
         else
-          { printf '%s %s HTTP/1.0\\r\\nContent-Length: 0\\r\\n\\r\\n' "$1" "$2"; sleep 1; } | nc local:/engine.sock
+          printf '%s %s HTTP/1.0\\r\\nContent-Length: 0\\r\\n\\r\\n' "$1" "$2" | nc local:/engine.sock
         fi
       }
       call GET /_ping || exit

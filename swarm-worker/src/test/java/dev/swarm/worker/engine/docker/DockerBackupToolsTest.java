@@ -87,6 +87,24 @@ class DockerBackupToolsTest {
   }
 
   @Test
+  void watchdogWithoutCurlWaitsForTheLimitAndNoLonger() throws Exception {
+    String programs =
+        """
+        PATH=/nonexistent
+        nc() { echo "nc $*"; /bin/cat; }
+        sleep() { echo "sleep $*"; }
+        """;
+    Process shell =
+        new ProcessBuilder("sh", "-c", programs + DockerBackupTools.WATCHDOG, "sh", "30", "db")
+            .start();
+    String call = "nc local:/engine.sock\n%s HTTP/1.0\r\nContent-Length: 0\r\n\r\n";
+    assertEquals(
+        call.formatted("GET /_ping") + "sleep 30\n" + call.formatted("POST /containers/db/unpause"),
+        new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+    assertEquals(0, shell.waitFor());
+  }
+
+  @Test
   void secretsReachTheScriptButNotTheContainersConfiguration() throws Exception {
     String secret = "hidden 'a' \"b\"\n$HOME \\ é }";
     Script script =
