@@ -1,5 +1,6 @@
 package dev.swarm.manager;
 
+import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.control.node.ForceNewCluster;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Decision;
@@ -148,7 +149,7 @@ final class LeadershipHandler implements CommitListener {
     }
     Optional<ClusterBootstrap> founding = options.founding();
     if (forceNewClusterPending) {
-      submit(ForceNewCluster.alone(self()));
+      submit(BackupControl.forking(ForceNewCluster.alone(self())));
     } else if (requests.snapshot().cluster().isPresent() || founding.isEmpty()) {
       startServing();
     } else {

@@ -17,6 +17,7 @@ record BackupGenerator(Choices choose) {
     if (!BackupCatalog.plan(state).getEnabled() || BackupCatalog.isReadOnly(state)) {
       return "swarm backup enable s3:https://store/bucket-"
           + Generations.of(state)
+          + BackupCatalog.plan(state).getForkId()
           + choose.maybe(30, "--schedule='*/2 * * * *'")
           + "\n";
     }

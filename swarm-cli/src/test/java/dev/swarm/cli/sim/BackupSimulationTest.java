@@ -100,6 +100,20 @@ class BackupSimulationTest {
         });
   }
 
+  @Test
+  void forcedClusterCancelsItsBackupAndContinuesInANewRepository() {
+    simulation.simulate(
+        () -> {
+          enable();
+          simulation.start("swarm backup run");
+          await(Phase.SAVING_STATE);
+          run("swarm init --force-new-cluster " + simulation.raft().leaderId() + "\nidle");
+          await(Phase.FAILED);
+          simulation.start("swarm backup enable s3:https://store/second");
+          await(Phase.DONE);
+        });
+  }
+
   private void enable(String... flags) {
     simulation.repository().fails = _ -> false;
     run(

@@ -19,6 +19,7 @@ import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeRestore;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -84,14 +85,15 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
     };
   }
 
-  /** Simulated managers have no engine of their own. */
+  /** Simulated managers have no engine of their own. Just after an election, no worker is Ready. */
   @Override
   public NodeId self() {
     return control.snapshot().nodes().stream()
-        .filter(Node::isReady)
+        .filter(
+            node ->
+                node.status().state() != Node.State.DOWN && simulation.host(node.id()).isPresent())
+        .min(Comparator.comparing((Node node) -> !node.isReady()).thenComparing(Node::id))
         .map(Node::id)
-        .sorted()
-        .findFirst()
         .orElse(NodeId.NONE);
   }
 

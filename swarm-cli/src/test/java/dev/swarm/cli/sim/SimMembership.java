@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.allocator.NetworkPlan;
+import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.control.node.NodeAdmission;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.model.Cluster;
@@ -13,6 +14,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.NetworkSpec;
@@ -182,7 +184,18 @@ final class SimMembership {
       simulation.history().forgotChanges(command);
       simulation.hosts().forEach(host -> host.dataPlane().allowRewindTo(own.index()));
     }
-    continueFrom(own);
+    continueFrom(own.table(StoredKinds.BACKUPS).isEmpty() ? own : forked(own));
+  }
+
+  private Snapshot forked(Snapshot own) {
+    var context =
+        new Decision.Context(
+            own.at(), own.index() + 1, () -> "fork" + simulation.elapsed().toNanos());
+    var accepted =
+        (Verdict.Accepted<?>)
+            BackupControl.forking((_, _) -> Verdict.accept(List.of(), after -> after))
+                .decide(own, context);
+    return own.apply(context.index(), context.now(), accepted.changes()).snapshot();
   }
 
   void backUp() {

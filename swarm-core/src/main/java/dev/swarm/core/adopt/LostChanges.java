@@ -216,7 +216,7 @@ public final class LostChanges {
     if (!current.table(StoredKinds.ALERT_RECEIVERS).isEmpty()) {
       add(Kind.CLUSTER, "alert receivers", "will be deleted");
     }
-    if (!current.table(StoredKinds.BACKUPS).isEmpty()) {
+    if (current.table(StoredKinds.BACKUPS).stream().anyMatch(one -> one.data().hasOperation())) {
       add(Kind.CLUSTER, "backup settings", "will be deleted, so that no more backups are taken");
     }
     if (!current.table(StoredKinds.PROXY).isEmpty()) {

@@ -10,6 +10,7 @@ import dev.swarm.v1.BackupData;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupTarget;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
 import java.util.Comparator;
@@ -25,7 +26,8 @@ import java.util.stream.Stream;
 /** Looks up and stores the backup plan, the backups and the operations. */
 public final class BackupCatalog {
   public static final String READ_ONLY =
-      "a restored swarm takes no backups in the original swarm's repository";
+      "after a restore or a forced new cluster, the swarm takes no backups in the original swarm's"
+          + " repository";
   public static final String READ_ONLY_REMEDY =
       "run 'swarm backup enable' with a new repository path and a new recovery file";
 
@@ -105,10 +107,17 @@ public final class BackupCatalog {
             : one.getNodeId().equals(other.getNodeId()));
   }
 
-  /** Whether the repository is that of the swarm before a restore, which may still run. */
+  /**
+   * Whether the repository is that of the swarm before a restore or a fork, which may still run.
+   */
   public static boolean isReadOnly(Snapshot state) {
     BackupPlan plan = plan(state);
-    return plan.getEnabled() && plan.getTarget().getGeneration() != Generations.of(state);
+    return plan.getEnabled() && !owns(state, plan.getTarget());
+  }
+
+  static boolean owns(Snapshot state, BackupTarget target) {
+    return target.getGeneration() == Generations.of(state)
+        && target.getForkId().equals(plan(state).getForkId());
   }
 
   static Change put(BackupPlan.Builder plan) {

@@ -144,6 +144,38 @@ public record BackupControl(String requestId) {
             : Verdict.reject(Rejection.stale());
   }
 
+  /**
+   * Makes the decision that forces a new cluster also give up writing to all existing repositories.
+   * The manager may be a clone, or on one side of a partition, so the original swarm may still run.
+   */
+  public static <R> Decision<R> forking(Decision<R> force) {
+    return (draft, context) -> {
+      Verdict<R> verdict = force.decide(draft, context);
+      if (!(verdict instanceof Verdict.Accepted<R> accepted)
+          || draft.featureLevel() < FeatureLevel.BACKUPS) {
+        return verdict;
+      }
+      List<Change> changes = new ArrayList<>(accepted.changes());
+      BackupCatalog.running(draft)
+          .filter(one -> one.getKind() == Kind.BACKUP || one.getKind() == Kind.ENABLE)
+          .ifPresent(
+              one ->
+                  changes.addAll(
+                      BackupSteps.end(
+                          draft,
+                          one.toBuilder(),
+                          Phase.FAILED,
+                          "the backup was cancelled, because a new cluster was forced",
+                          context.now())));
+      changes.add(
+          BackupCatalog.put(
+              BackupCatalog.plan(draft).toBuilder()
+                  .clearCandidate()
+                  .setForkId(context.ids().next())));
+      return Verdict.accept(changes, accepted.reply());
+    };
+  }
+
   public static Decision<BackupStatus> disable() {
     return (draft, context) -> {
       Optional<BackupOperation> running = BackupCatalog.running(draft);

@@ -2,6 +2,7 @@ package dev.swarm.core.backup;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
@@ -41,6 +42,11 @@ public record BackupSteps(String id, Phase phase) {
   private static final long VERIFIED_BYTES = 1L << 30;
 
   private static final int PARTS_MAX = 30;
+
+  /** A new repository replaces the catalog, so the restores must come first. */
+  private static final String LOST_NODE_REMEDY =
+      "; if a node is lost, first restore its volumes with 'swarm volume restore', and remove it"
+          + " with 'swarm node rm'";
 
   /** Returns a step's other changes. It may change the operation, which is stored afterwards. */
   interface Step {
@@ -117,7 +123,12 @@ public record BackupSteps(String id, Phase phase) {
                   .toList();
           String gaps = summary(failures);
           if (operation.getKind() == Kind.ENABLE && !failures.isEmpty()) {
-            return failure(draft, operation, gaps, context.now());
+            boolean down =
+                results.stream()
+                    .flatMap(volume -> draft.nodes().find(new NodeId(volume.getNodeId())).stream())
+                    .anyMatch(node -> !node.isReady());
+            String remedy = down && BackupCatalog.plan(draft).getEnabled() ? LOST_NODE_REMEDY : "";
+            return failure(draft, operation, gaps + remedy, context.now());
           }
           Map<String, List<VolumeBackup>> older = BackupCatalog.snapshots(draft);
           BackupWork.Builder work =

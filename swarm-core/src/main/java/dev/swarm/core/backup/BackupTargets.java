@@ -73,10 +73,9 @@ public final class BackupTargets {
     BackupSettings given = request.getSettings();
     BackupTarget.Builder target = fresh.toBuilder().setSettings(DEFAULTS);
     BackupPlan plan = BackupCatalog.plan(state);
-    int generation = Generations.of(state);
     boolean inherited = false;
     // A failed attempt leaves only its keys.
-    if (isFor(plan.getCandidate(), given) && plan.getCandidate().getGeneration() == generation) {
+    if (isFor(plan.getCandidate(), given) && BackupCatalog.owns(state, plan.getCandidate())) {
       target.mergeFrom(plan.getCandidate().toBuilder().clearSettings().build());
     }
     if (!request.getRecoveryFile().isEmpty()) {
@@ -89,11 +88,11 @@ public final class BackupTargets {
                     + " file"));
       }
       target.mergeFrom(of(keys));
-      inherited = keys.getGeneration() != generation;
+      inherited = !BackupCatalog.owns(state, of(keys));
     }
     if (isFor(plan.getTarget(), given)) {
       target.mergeFrom(plan.getTarget());
-      inherited |= plan.getTarget().getGeneration() != generation;
+      inherited |= !BackupCatalog.owns(state, plan.getTarget());
     }
     target.getSettingsBuilder().mergeFrom(given);
     if (given.hasPauseLimit()) {
@@ -101,7 +100,7 @@ public final class BackupTargets {
     }
     Refuse.ifPresent(check(target.getSettings()));
     refuseIfInherited(inherited);
-    return target.setGeneration(generation).build();
+    return target.setGeneration(Generations.of(state)).setForkId(plan.getForkId()).build();
   }
 
   static void refuseIfInherited(boolean inherited) throws RejectedException {
@@ -126,6 +125,8 @@ public final class BackupTargets {
                 .setImage(repository.getImage()))
         .setPassword(repository.getPassword())
         .setStateKey(keys.getStateKey())
+        .setGeneration(keys.getGeneration())
+        .setForkId(keys.getForkId())
         .build();
   }
 
@@ -213,7 +214,8 @@ public final class BackupTargets {
                 RecoveryKeys.newBuilder()
                     .setRepository(repository(state, target))
                     .setStateKey(target.getStateKey())
-                    .setGeneration(target.getGeneration()));
+                    .setGeneration(target.getGeneration())
+                    .setForkId(target.getForkId()));
   }
 
   /** Reads a recovery file. No error quotes the file. */

@@ -181,7 +181,9 @@ final class PhaseRun {
   private CompletionStage<?> saveState() {
     Instant at = clock.now();
     return (isFirst() ? tryVolumes() : CompletableFuture.completedStage(at))
-        .thenCompose(done -> host.write(steps.stateToSave(requests.snapshot(), at), stateKey()))
+        // Waits for a new leader's first decision, which ends the backup in a forced new cluster.
+        .thenCompose(done -> record(steps.advance(Phase.SAVING_STATE)))
+        .thenCompose(state -> host.write(steps.stateToSave(state, at), stateKey()))
         .thenCompose(
             files ->
                 here(job(Kind.SAVE_DIRECTORY)

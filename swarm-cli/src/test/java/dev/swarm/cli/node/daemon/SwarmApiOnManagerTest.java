@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
+import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.NodeRole;
@@ -128,6 +129,8 @@ class SwarmApiOnManagerTest {
       try (NodeApiFixture node = new NodeApiFixture(testNode)) {
         forcedWithEverything(node, testNode.address());
         assertEquals(id, testNode.id());
+        var state = testNode.node().manager().orElseThrow().requests().snapshot();
+        assertNotEquals("", BackupCatalog.plan(state).getForkId());
         InProcessNodes.await("its worker finds back", () -> isReady(testNode, other));
       }
     }

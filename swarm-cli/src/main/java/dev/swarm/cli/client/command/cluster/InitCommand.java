@@ -20,7 +20,8 @@ public final class InitCommand {
   private static final String OTHER_MANAGERS =
       """
       The lost managers are now workers of this swarm. If one comes back, run 'swarm leave --force' on it
-      and join it again. Otherwise, a majority of them could keep running the old swarm alongside this one.\
+      and join it again. Otherwise, a majority of them could keep running the old swarm alongside this one.
+      If backups were enabled, they have stopped: run 'swarm health' for the remedy.\
       """;
 
   private InitCommand() {}
