@@ -479,7 +479,7 @@ final class Assemble {
 
   private static Path socket(Process daemon, Path folder, String name) throws InterruptedException {
     Path socket = folder.resolve(name + ".sock");
-    for (int look = 0; look < 600 && daemon.isAlive() && !Files.exists(socket); look++) {
+    for (int poll = 0; poll < 600 && daemon.isAlive() && !Files.exists(socket); poll++) {
       Thread.sleep(100);
     }
     return socket;
@@ -553,14 +553,14 @@ final class Assemble {
     while (server.isOpen()) {
       try {
         SocketChannel channel = server.accept();
-        Thread.ofVirtual().start(() -> converse(channel));
+        Thread.ofVirtual().start(() -> serveConnection(channel));
       } catch (IOException e) {
         return;
       }
     }
   }
 
-  private static void converse(SocketChannel channel) {
+  private static void serveConnection(SocketChannel channel) {
     try (channel) {
       for (String request = head(channel); !request.isEmpty(); request = head(channel)) {
         String path = request.split(" ", 3)[1].replaceAll("^/v1\\.\\d+|\\?.*", "");

@@ -72,7 +72,7 @@ public final class FakeDaemon implements AutoCloseable {
     try {
       while (true) {
         SocketChannel channel = server.accept();
-        Thread.ofVirtual().start(() -> converse(channel));
+        Thread.ofVirtual().start(() -> serveConnection(channel));
       }
     } catch (IOException e) {
       // The server was closed at the end of the test.
@@ -80,7 +80,7 @@ public final class FakeDaemon implements AutoCloseable {
     }
   }
 
-  private void converse(SocketChannel channel) {
+  private void serveConnection(SocketChannel channel) {
     try (channel) {
       String head = head(channel);
       while (!head.isEmpty()) {

@@ -94,7 +94,7 @@ final class ComposeContainerOptionConverter {
       } catch (ComposeError e) {
         warnings.warn("Ignoring " + e.getMessage());
       } catch (IllegalArgumentException e) {
-        warnings.warn("Ignoring " + item.place().describe(String.valueOf(e.getMessage())));
+        warnings.warn("Ignoring " + item.position().describe(String.valueOf(e.getMessage())));
       }
     }
   }
@@ -120,7 +120,7 @@ final class ComposeContainerOptionConverter {
       return text(TEXT, value);
     }
     Mapping device = DEVICE.read(value, warnings);
-    return device.text("source").orElseThrow(() -> value.place().error("\"source:\" is missing"))
+    return device.text("source").orElseThrow(() -> value.position().error("\"source:\" is missing"))
         + device.text("target").map(target -> ":" + target).orElse("")
         + device.text("permissions").map(permissions -> ":" + permissions).orElse("");
   }
@@ -133,12 +133,12 @@ final class ComposeContainerOptionConverter {
     List<String> capabilities = request.texts("capabilities");
     if (!capabilities.isEmpty() && capabilities.stream().noneMatch(GPU_CAPABILITIES::contains)) {
       throw value
-          .place()
+          .position()
           .error("only GPUs can be reserved, not " + String.join(", ", capabilities));
     }
     List<String> ids = request.texts("device_ids");
     if (!ids.isEmpty() && request.get("count").isPresent()) {
-      throw value.place().error("\"count:\" and \"device_ids:\" exclude each other");
+      throw value.position().error("\"count:\" and \"device_ids:\" exclude each other");
     }
     List<String> fields = new ArrayList<>();
     field(fields, "driver", request.text("driver").stream().toList());

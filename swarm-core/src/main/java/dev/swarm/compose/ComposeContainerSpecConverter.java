@@ -91,7 +91,7 @@ final class ComposeContainerSpecConverter {
   private static HealthConfig.Builder health(Mapping check) {
     if (check.on("disable")) {
       if (!check.items("test").isEmpty()) {
-        throw check.place().error("test and disable can't be set at the same time");
+        throw check.position().error("test and disable can't be set at the same time");
       }
       return HealthConfig.newBuilder().addTest("NONE");
     }

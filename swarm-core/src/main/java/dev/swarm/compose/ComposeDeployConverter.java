@@ -55,7 +55,7 @@ final class ComposeDeployConverter {
     if (replicas.isPresent() && (spec.hasGlobal() || spec.hasGlobalJob())) {
       throw replicas
           .get()
-          .place()
+          .position()
           .error("replicas can only be used with replicated or replicated-job mode");
     }
   }
@@ -123,7 +123,7 @@ final class ComposeDeployConverter {
     boolean counts = name.equals("on-failure") && attempts.matches("\\d{1,9}");
     if (colon >= 0 && !counts) {
       throw restart
-          .place()
+          .position()
           .error("\"" + text + "\" must be a restart policy name or on-failure:ATTEMPTS");
     }
     RestartPolicy.Builder policy =
@@ -134,7 +134,7 @@ final class ComposeDeployConverter {
       case "on-failure" -> Optional.of(policy.setCondition(RestartCondition.ON_FAILURE));
       default ->
           throw restart
-              .place()
+              .position()
               .error(
                   "unknown policy '%s' (must be one of 'no', 'always', 'on-failure', or 'unless-stopped')"
                       .formatted(name));

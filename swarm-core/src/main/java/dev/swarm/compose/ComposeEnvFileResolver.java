@@ -35,12 +35,12 @@ final class ComposeEnvFileResolver {
 
   private static YamlValue entry(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     if (yamlValue instanceof Scalar) {
-      return Mapping.empty(yamlValue.place())
+      return Mapping.empty(yamlValue.position())
           .with("path", ComposeValueSchemas.TEXT.read(yamlValue, composeWarnings));
     }
     Mapping file = LONG.read(yamlValue, composeWarnings);
     if (file.get("path").isEmpty()) {
-      throw file.place().error("\"path:\" is missing");
+      throw file.position().error("\"path:\" is missing");
     }
     return file;
   }
@@ -61,10 +61,10 @@ final class ComposeEnvFileResolver {
       all.put(entry.getKey(), own(entry.getKey(), (Scalar) entry.getValue()));
     }
     Map<String, SourcePosition> keys = new LinkedHashMap<>();
-    all.forEach((name, value) -> keys.put(name, value.place()));
+    all.forEach((name, value) -> keys.put(name, value.position()));
     return service
         .without("env_file")
-        .with("environment", new Mapping(service.place().member("environment"), all, keys));
+        .with("environment", new Mapping(service.position().member("environment"), all, keys));
   }
 
   /**
@@ -97,12 +97,12 @@ final class ComposeEnvFileResolver {
           DotEnvReader.read(path, outer, read, warnings);
         }
       } catch (IOException e) {
-        throw file.place().error(Reason.of(e));
+        throw file.position().error(Reason.of(e));
       }
     }
     read.forEach((name, value) -> all.put(name, Scalar.text(service.at(key), value)));
     all.putAll(own.entries());
-    return service.without(key).with(target, new Mapping(own.place(), all, own.keys()));
+    return service.without(key).with(target, new Mapping(own.position(), all, own.keys()));
   }
 
   private static boolean isAbsent(Mapping file, Path path) {
@@ -118,11 +118,11 @@ final class ComposeEnvFileResolver {
     try {
       for (String line : new EnvVariableReader(variables).read(path)) {
         TextSplitter.Pair pair = TextSplitter.pair(line);
-        Scalar value = Scalar.text(name.place(), pair.value());
+        Scalar value = Scalar.text(name.position(), pair.value());
         all.put(pair.key(), own(pair.key(), value));
       }
     } catch (IOException e) {
-      throw name.place().error(Reason.of(e));
+      throw name.position().error(Reason.of(e));
     }
   }
 
@@ -133,7 +133,7 @@ final class ComposeEnvFileResolver {
   private Scalar own(String name, Scalar value) {
     String own = variables.get(name);
     return value.text().isEmpty() && own != null
-        ? new Scalar(value.place(), ScalarType.TEXT, own, true)
+        ? new Scalar(value.position(), ScalarType.TEXT, own, true)
         : value;
   }
 }

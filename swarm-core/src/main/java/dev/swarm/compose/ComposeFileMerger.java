@@ -50,7 +50,7 @@ record ComposeFileMerger(ComposeDialect dialect) {
               entries.put(key, old == null ? yamlValue : merge(key, old, yamlValue));
             });
     keys.putAll(over.keys());
-    return new Mapping(base.place(), entries, keys);
+    return new Mapping(base.position(), entries, keys);
   }
 
   private YamlValue merge(String key, YamlValue base, YamlValue over) {
@@ -64,7 +64,7 @@ record ComposeFileMerger(ComposeDialect dialect) {
       if (WHOLE.contains(key)) {
         return next.items().isEmpty() ? old : next;
       }
-      return new Sequence(next.place(), items(KEYED.getOrDefault(key, ""), old, next));
+      return new Sequence(next.position(), items(KEYED.getOrDefault(key, ""), old, next));
     }
     return YamlValue.isNull(over) && !YamlValue.isNull(base) && !(base instanceof Scalar)
         ? base
@@ -86,7 +86,7 @@ record ComposeFileMerger(ComposeDialect dialect) {
     Map<Object, YamlValue> items = new LinkedHashMap<>();
     Stream.concat(base.items().stream(), over.items().stream())
         .forEach(item -> items.put(identity(list, item), item));
-    return new Sequence(over.place(), List.copyOf(items.values()));
+    return new Sequence(over.position(), List.copyOf(items.values()));
   }
 
   private static Object identity(String list, YamlValue item) {
@@ -95,7 +95,8 @@ record ComposeFileMerger(ComposeDialect dialect) {
           ? scalar.text().replaceFirst("^[^:]*:([^:]*).*", "$1")
           : scalar.text();
     }
-    if (!(item instanceof Mapping entry) || item.place().path().matches("x-.*|\\w+\\..+\\.x-.*")) {
+    if (!(item instanceof Mapping entry)
+        || item.position().path().matches("x-.*|\\w+\\..+\\.x-.*")) {
       return item;
     }
     return switch (list) {

@@ -92,7 +92,7 @@ final class ComposeFileSchema {
         (each, warnings) -> {
           Mapping service = schema.read(each, warnings);
           ComposePortSchema.checkCount(
-              ports.addAndGet(service.items("ports").size()), service.place());
+              ports.addAndGet(service.items("ports").size()), service.position());
           return service;
         };
     return named(counted).read(all, composeWarnings);
@@ -120,14 +120,14 @@ final class ComposeFileSchema {
       if (!(mapping.entries().get("external") instanceof Mapping outside)) {
         return mapping;
       }
-      boolean there = outside.on("external");
-      if (!there) {
+      boolean isExternal = outside.on("external");
+      if (!isExternal) {
         return mapping.without("external");
       }
       for (String other : others) {
         if (mapping.get(other).isPresent()) {
           throw mapping
-              .place()
+              .position()
               .error(
                   "conflicting parameters \"external\" and \""
                       + other
@@ -141,11 +141,11 @@ final class ComposeFileSchema {
   }
 
   private static Mapping named(Mapping mapping, Mapping outside) {
-    Scalar yes = new Scalar(outside.place(), ScalarType.BOOLEAN, "true", false);
+    Scalar yes = new Scalar(outside.position(), ScalarType.BOOLEAN, "true", false);
     Mapping result = mapping.with("external", yes);
     Optional<Scalar> name = outside.scalar("name");
     if (name.isPresent() && mapping.get("name").isPresent()) {
-      throw outside.place().error("\"external.name\" and \"name\" conflict; only use \"name\"");
+      throw outside.position().error("\"external.name\" and \"name\" conflict; only use \"name\"");
     }
     return name.map(given -> result.with("name", given)).orElse(result);
   }
@@ -155,13 +155,13 @@ final class ComposeFileSchema {
    * mapping.
    */
   private static YamlValue isExternal(YamlValue yamlValue, ComposeWarnings composeWarnings) {
-    Scalar yes = new Scalar(yamlValue.place(), ScalarType.BOOLEAN, "true", false);
+    Scalar yes = new Scalar(yamlValue.position(), ScalarType.BOOLEAN, "true", false);
     return yamlValue instanceof Mapping
         ? new YamlMappingSchema()
             .field("name", TEXT)
             .read(yamlValue, composeWarnings)
             .with("external", yes)
-        : Mapping.empty(yamlValue.place())
+        : Mapping.empty(yamlValue.position())
             .with("external", BOOLEAN.read(yamlValue, composeWarnings));
   }
 

@@ -210,7 +210,7 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
   }
 
   private Mapping expand(Document document, int depth) {
-    Mapping included = Mapping.empty(document.tree().place());
+    Mapping included = Mapping.empty(document.tree().position());
     for (Mapping entry : document.tree().mappings("include")) {
       included =
           new ComposeFileMerger(shared.dialect)
@@ -231,7 +231,7 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     checkDepth(entry, depth);
     List<String> files = entry.items("path").stream().map(each -> path(each).toString()).toList();
     if (files.isEmpty()) {
-      throw entry.place().error("\"path:\" is missing: name the file to include");
+      throw entry.position().error("\"path:\" is missing: name the file to include");
     }
     if (files.stream().anyMatch(shared.loading::contains)
         || shared.bytesLoaded > LOADED_BYTES_MAX) {
@@ -248,7 +248,7 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
               shared, base, DotEnvReader.environment(envFiles, base, variables, shared.warnings))
           .load(files, depth + 1);
     } catch (IOException e) {
-      throw entry.place().error(Reason.of(e));
+      throw entry.position().error(Reason.of(e));
     }
   }
 
@@ -273,10 +273,10 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     String base = reference.text("service").orElse("");
     if (!source.tree().child("services").has(base)) {
       throw reference
-          .place()
+          .position()
           .error(
               "%s has no service \"%s\"; name one of its services in \"service:\""
-                  .formatted(source.tree().place().file(), base));
+                  .formatted(source.tree().position().file(), base));
     }
     Mapping merged =
         merge(
@@ -288,7 +288,7 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     if (shared.bytesLoaded > LOADED_BYTES_MAX) {
       throw tooOften(reference);
     }
-    return new Mapping(service.place(), merged.entries(), merged.keys());
+    return new Mapping(service.position(), merged.entries(), merged.keys());
   }
 
   /** Estimates a value's size as text. */
@@ -310,7 +310,7 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
 
   private static ComposeError tooOften(Mapping reference) {
     return reference
-        .place()
+        .position()
         .error(
             "\"include\" or \"extends\" forms a cycle, or is used too often; remove this"
                 + " reference");
@@ -319,7 +319,7 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
   private Path path(YamlValue value) {
     if (((Scalar) value).text().matches("(\\w+://|git@).*")) {
       throw value
-          .place()
+          .position()
           .error("remote files are not supported; download the file, and give its path");
     }
     return ComposePathResolver.resolve(folder, (Scalar) value).normalize();

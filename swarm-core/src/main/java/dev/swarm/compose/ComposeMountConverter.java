@@ -23,7 +23,7 @@ record ComposeMountConverter(ComposeProject project, StackNamespace stack) {
     for (String other : OPTIONS) {
       boolean fits = other.equals(type) || (type.equals("npipe") && other.equals("bind"));
       if (!fits && volume.get(other).isPresent()) {
-        throw volume.place().error(other + " options are incompatible with type " + type);
+        throw volume.position().error(other + " options are incompatible with type " + type);
       }
     }
     Mount.Builder mount =
@@ -49,7 +49,7 @@ record ComposeMountConverter(ComposeProject project, StackNamespace stack) {
     Mapping all = project.tree().child("volumes");
     if (!all.entries().containsKey(name)) {
       throw volume
-          .place()
+          .position()
           .error("undefined volume \"" + name + "\"; declare it under \"volumes:\"");
     }
     return all.child(name);
@@ -79,7 +79,7 @@ record ComposeMountConverter(ComposeProject project, StackNamespace stack) {
 
   private static void requireSource(Mapping volume, Mount.Builder mount, String type) {
     if (mount.getSource().isEmpty()) {
-      throw volume.place().error("invalid " + type + " source, source cannot be empty");
+      throw volume.position().error("invalid " + type + " source, source cannot be empty");
     }
   }
 
@@ -96,7 +96,7 @@ record ComposeMountConverter(ComposeProject project, StackNamespace stack) {
 
   private static void temporary(Mapping volume, Mount.Builder mount) {
     if (!mount.getSource().isEmpty()) {
-      throw volume.place().error("invalid tmpfs source, source must be empty");
+      throw volume.position().error("invalid tmpfs source, source must be empty");
     }
     if (volume.get("tmpfs").isPresent()) {
       Mapping tmpfs = volume.child("tmpfs");
@@ -133,7 +133,7 @@ record ComposeMountConverter(ComposeProject project, StackNamespace stack) {
       try {
         tmpfs(option, mount);
       } catch (IllegalArgumentException e) {
-        throw scalar.place().error("\"" + option + "\": " + e.getMessage());
+        throw scalar.position().error("\"" + option + "\": " + e.getMessage());
       }
     }
     return mount;

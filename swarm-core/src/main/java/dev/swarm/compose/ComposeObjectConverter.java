@@ -48,7 +48,7 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
       } else if (object.get("file").isEmpty()) {
         secret.setDriver(ComposeValues.driver(object, "driver_opts", ""));
       } else {
-        throw object.place().error("\"driver\" and \"file\" conflict; only use \"driver\"");
+        throw object.position().error("\"driver\" and \"file\" conflict; only use \"driver\"");
       }
     }
     for (String name : own("configs", project.tree().child("configs").entries().keySet())) {
@@ -118,7 +118,7 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
             .count()
         != 1) {
       throw object
-          .place()
+          .position()
           .error(
               "needs exactly one of \"file:\", \"environment:\", \"content:\" and \"external:"
                   + " true\"");
@@ -132,15 +132,15 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
                     .text("content")
                     .orElseGet(() -> variable(object.scalar("environment").orElseThrow())));
     if (data.size() >= kibibytes << 10) {
-      throw object.place().error("a %s must be smaller than %d KiB".formatted(noun, kibibytes));
+      throw object.position().error("a %s must be smaller than %d KiB".formatted(noun, kibibytes));
     }
     return data;
   }
 
   private String variable(Scalar name) {
-    String value = project.loader().variablesAt(name.place()).get(name.text());
+    String value = project.loader().variablesAt(name.position()).get(name.text());
     if (value == null) {
-      throw name.place().error("the environment has no variable " + name.text());
+      throw name.position().error("the environment has no variable " + name.text());
     }
     return value;
   }
@@ -149,11 +149,11 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
     try (InputStream in = Files.newInputStream(Path.of(name.text()))) {
       return ByteString.copyFrom(in.readNBytes(bytesMax));
     } catch (NoSuchFileException e) {
-      throw name.place().error("open " + e.getFile() + ": no such file or directory");
+      throw name.position().error("open " + e.getFile() + ": no such file or directory");
     } catch (AccessDeniedException e) {
-      throw name.place().error("open " + e.getFile() + ": permission denied");
+      throw name.position().error("open " + e.getFile() + ": permission denied");
     } catch (IOException e) {
-      throw name.place().error("cannot read " + name.text() + ": " + Reason.of(e));
+      throw name.position().error("cannot read " + name.text() + ": " + Reason.of(e));
     }
   }
 }

@@ -26,7 +26,7 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
       return service;
     }
     var items = volumes.items().stream().<YamlValue>map(item -> bind((Mapping) item)).toList();
-    return service.with("volumes", new Sequence(volumes.place(), items));
+    return service.with("volumes", new Sequence(volumes.position(), items));
   }
 
   private static boolean isAbsolute(String path) {
@@ -88,7 +88,7 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
     return isBind
         ? volume
             .scalar("source")
-            .map(source -> volume.with("source", Scalar.text(source.place(), path(source))))
+            .map(source -> volume.with("source", Scalar.text(source.position(), path(source))))
             .orElse(volume)
         : volume;
   }
@@ -101,7 +101,7 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
     if (source.startsWith("~")) {
       String home = variables.get("HOME");
       if (home == null) {
-        throw scalar.place().error("cannot expand '~', because the environment lacks HOME");
+        throw scalar.position().error("cannot expand '~', because the environment lacks HOME");
       }
       return home + source.substring(1);
     }
@@ -119,7 +119,7 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
             file ->
                 object.with(
                     "file",
-                    Scalar.text(file.place(), resolve(folder, file).normalize().toString())))
+                    Scalar.text(file.position(), resolve(folder, file).normalize().toString())))
         .orElse(object);
   }
 
@@ -128,7 +128,7 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
     try {
       return folder.resolve(path.text());
     } catch (InvalidPathException e) {
-      throw path.place().error(TextFileReader.explain(e));
+      throw path.position().error(TextFileReader.explain(e));
     }
   }
 
@@ -143,6 +143,6 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
   static Mapping named(Mapping all, BiFunction<String, Mapping, Mapping> change) {
     Map<String, YamlValue> changed = new LinkedHashMap<>();
     all.entries().forEach((name, value) -> changed.put(name, change.apply(name, (Mapping) value)));
-    return new Mapping(all.place(), changed, all.keys());
+    return new Mapping(all.position(), changed, all.keys());
   }
 }

@@ -31,7 +31,7 @@ final class ComposePortSchema {
 
   private static YamlValue read(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     if (!(yamlValue instanceof Sequence list)) {
-      throw yamlValue.place().error("must be a list, not " + yamlValue.typeName());
+      throw yamlValue.position().error("must be a list, not " + yamlValue.typeName());
     }
     List<YamlValue> ports = new ArrayList<>();
     for (YamlValue item : list.items()) {
@@ -40,9 +40,9 @@ final class ComposePortSchema {
       } else {
         ports.addAll(shortSyntax((Scalar) ComposeValueSchemas.TEXT.read(item, composeWarnings)));
       }
-      checkCount(ports.size(), item.place());
+      checkCount(ports.size(), item.position());
     }
-    return new Sequence(list.place(), ports);
+    return new Sequence(list.position(), ports);
   }
 
   /** As in the short syntax, a range publishes all its ports. An empty value publishes any. */
@@ -53,7 +53,7 @@ final class ComposePortSchema {
     }
     return published.text().isEmpty()
         ? List.of(port.without("published"))
-        : shortSyntax(Scalar.text(published.place(), published.text() + ":1")).stream()
+        : shortSyntax(Scalar.text(published.position(), published.text() + ":1")).stream()
             .map(each -> port.with("published", each.get("published").orElseThrow()))
             .toList();
   }
@@ -67,32 +67,32 @@ final class ComposePortSchema {
   private static Mapping longSyntax(YamlValue item, ComposeWarnings composeWarnings) {
     Mapping port = LONG.read(item, composeWarnings);
     if (port.get("target").isEmpty()) {
-      throw port.place().error("\"target:\" is missing: specify the container port");
+      throw port.position().error("\"target:\" is missing: specify the container port");
     }
     port.scalar("target").ifPresent(target -> range(target, 1));
     port.scalar("published").ifPresent(published -> range(published, 0));
     try {
       return on(port.without("host_ip"), PortSyntax.address(port.text("host_ip").orElse("")));
     } catch (IllegalArgumentException e) {
-      throw port.place().error("\"host_ip:\": " + e.getMessage());
+      throw port.position().error("\"host_ip:\": " + e.getMessage());
     }
   }
 
   private static Mapping on(Mapping port, String address) {
-    return address.isEmpty() ? port : port.with("host_ip", Scalar.text(port.place(), address));
+    return address.isEmpty() ? port : port.with("host_ip", Scalar.text(port.position(), address));
   }
 
   private static YamlValue number(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     boolean digits = yamlValue instanceof Scalar scalar && scalar.text().matches("\\d{1,5}");
     return digits
-        ? Scalar.integer(yamlValue.place(), Long.parseLong(((Scalar) yamlValue).text()))
+        ? Scalar.integer(yamlValue.position(), Long.parseLong(((Scalar) yamlValue).text()))
         : ComposeValueSchemas.INTEGER.read(yamlValue, composeWarnings);
   }
 
   private static void range(Scalar port, int least) {
     long number = Long.parseLong(port.text());
     if (number < least || number > PORT_MAX) {
-      throw port.place().error(number + " must be between " + least + " and " + PORT_MAX);
+      throw port.position().error(number + " must be between " + least + " and " + PORT_MAX);
     }
   }
 
@@ -101,7 +101,7 @@ final class ComposePortSchema {
     String text = scalar.text();
     List<Mapping> all = new ArrayList<>();
     try {
-      SourcePosition sourcePosition = scalar.place();
+      SourcePosition sourcePosition = scalar.position();
       for (PortConfig port : PortSyntax.parse(text)) {
         Mapping mapping =
             Mapping.empty(sourcePosition)
@@ -121,7 +121,7 @@ final class ComposePortSchema {
                 : mapping.with("published", Scalar.integer(sourcePosition, number)));
       }
     } catch (IllegalArgumentException e) {
-      throw scalar.place().error("\"" + text + "\": " + e.getMessage());
+      throw scalar.position().error("\"" + text + "\": " + e.getMessage());
     }
     return all;
   }

@@ -48,16 +48,16 @@ final class ComposeProcessSpecConverter {
       if (!KEYS.contains(key) && !key.startsWith("x-")) {
         throw service
             .keys()
-            .getOrDefault(key, service.place())
+            .getOrDefault(key, service.position())
             .error("\"" + key + "\" needs a container, and this service has \"runtime: process\"");
       }
     }
     Mapping limits = service.child("deploy").child("resources").child("limits");
     if (limits.number("pids").orElse(0L) != 0) {
-      throw limits.place().error("\"pids\" applies only to container tasks");
+      throw limits.position().error("\"pids\" applies only to container tasks");
     }
     if (command(service).isEmpty()) {
-      throw service.place().error("no command to run: specify one with \"command:\"");
+      throw service.position().error("no command to run: specify one with \"command:\"");
     }
   }
 

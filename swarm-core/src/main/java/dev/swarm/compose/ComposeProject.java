@@ -49,7 +49,7 @@ public final class ComposeProject {
       if (!keys.on("external") && keys.text("enable_ipv4").equals(Optional.of("false"))) {
         composeWarnings.warn(
             "Ignoring "
-                + keys.place().describe("enable_ipv4: a swarm-scoped network always has IPv4"));
+                + keys.position().describe("enable_ipv4: a swarm-scoped network always has IPv4"));
       }
     }
     this.warnings = composeWarnings.texts();

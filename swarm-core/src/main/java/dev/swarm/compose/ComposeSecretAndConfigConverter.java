@@ -45,12 +45,12 @@ record ComposeSecretAndConfigConverter(ComposeProject project, StackNamespace st
     Mapping credentials = service.child("credential_spec");
     if (credentials.entries().size() > 1) {
       throw credentials
-          .place()
+          .position()
           .error("invalid credential spec: only one of config, file and registry can be given");
     }
     for (YamlValue value : credentials.entries().values()) {
       if (value instanceof Scalar given && given.text().isEmpty()) {
-        throw given.place().error("cannot be empty");
+        throw given.position().error("cannot be empty");
       }
     }
     Privileges.Builder privileges = container.getPrivilegesBuilder();
@@ -89,7 +89,7 @@ record ComposeSecretAndConfigConverter(ComposeProject project, StackNamespace st
               .build();
       if (!targets.add(file.getName())) {
         throw given
-            .place()
+            .position()
             .error(
                 "two %ss have the same target file: %s needs another target".formatted(noun, name));
       }
@@ -102,7 +102,7 @@ record ComposeSecretAndConfigConverter(ComposeProject project, StackNamespace st
     Mapping all = project.tree().child(noun + "s");
     if (!all.entries().containsKey(source.text())) {
       throw source
-          .place()
+          .position()
           .error(
               "undefined %1$s \"%2$s\"; declare it under \"%1$ss:\""
                   .formatted(noun, source.text()));

@@ -45,7 +45,7 @@ record ComposeServiceConverter(ComposeProject project, StackNamespace stack) {
   private ContainerSpec.Builder container(Mapping service) {
     if (service.text("image").orElse("").isEmpty()) {
       throw service
-          .place()
+          .position()
           .error(
               "no image: a swarm does not build images, so specify one with \"image:\""
                   + (service.has("build") ? ", or use 'swarm compose up'" : ""));
@@ -60,7 +60,8 @@ record ComposeServiceConverter(ComposeProject project, StackNamespace stack) {
     Mapping wanted = service.child("networks");
     Mapping declared = project.tree().child("networks");
     if (wanted.entries().isEmpty()) {
-      wanted = wanted.with(ComposeObjectConverter.DEFAULT_NETWORK, Mapping.empty(wanted.place()));
+      wanted =
+          wanted.with(ComposeObjectConverter.DEFAULT_NETWORK, Mapping.empty(wanted.position()));
     }
     List<NetworkAttachmentConfig> networks = new ArrayList<>();
     for (String inner : wanted.entries().keySet()) {
@@ -68,7 +69,7 @@ record ComposeServiceConverter(ComposeProject project, StackNamespace stack) {
           && !declared.entries().containsKey(inner)) {
         throw wanted
             .keys()
-            .getOrDefault(inner, wanted.place())
+            .getOrDefault(inner, wanted.position())
             .error("undefined network \"" + inner + "\"; declare it under \"networks:\"");
       }
       String target = ComposeValues.name(stack, inner, declared.child(inner));

@@ -234,7 +234,7 @@ final class ComposeServiceSchema {
     return list(ComposeValueSchemas.checked(ContainerSyntax::ip))
         .read(
             new Sequence(
-                value.place(),
+                value.position(),
                 given.stream().filter(each -> !((Scalar) each).text().isEmpty()).toList()),
             warnings);
   }
@@ -243,7 +243,7 @@ final class ComposeServiceSchema {
     if (yamlValue instanceof Scalar) {
       YamlValue line = TEXT.read(yamlValue, composeWarnings);
       return new Sequence(
-          yamlValue.place(), List.of(Scalar.text(yamlValue.place(), "CMD-SHELL"), line));
+          yamlValue.position(), List.of(Scalar.text(yamlValue.position(), "CMD-SHELL"), line));
     }
     return TEXTS.read(yamlValue, composeWarnings);
   }
@@ -256,20 +256,21 @@ final class ComposeServiceSchema {
     Map<String, YamlValue> entries = new LinkedHashMap<>();
     Map<String, SourcePosition> keys = new LinkedHashMap<>();
     for (YamlValue name : ((Sequence) TEXTS.read(yamlValue, composeWarnings)).items()) {
-      entries.put(((Scalar) name).text(), Mapping.empty(name.place()));
-      keys.put(((Scalar) name).text(), name.place());
+      entries.put(((Scalar) name).text(), Mapping.empty(name.position()));
+      keys.put(((Scalar) name).text(), name.position());
     }
-    return new Mapping(yamlValue.place(), entries, keys);
+    return new Mapping(yamlValue.position(), entries, keys);
   }
 
   /** Reads a secret or config reference. A plain name is short for {@code source: name}. */
   static YamlValue file(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     if (yamlValue instanceof Scalar) {
-      return Mapping.empty(yamlValue.place()).with("source", TEXT.read(yamlValue, composeWarnings));
+      return Mapping.empty(yamlValue.position())
+          .with("source", TEXT.read(yamlValue, composeWarnings));
     }
     Mapping file = FILE.read(yamlValue, composeWarnings);
     if (file.get("source").isEmpty()) {
-      throw file.place().error("\"source:\" is missing: name the secret or config to mount");
+      throw file.position().error("\"source:\" is missing: name the secret or config to mount");
     }
     return file;
   }
@@ -284,19 +285,20 @@ final class ComposeServiceSchema {
         String text = ((Scalar) item).text();
         int split = text.indexOf('=') >= 0 ? text.indexOf('=') : text.indexOf(':');
         if (split <= 0) {
-          throw item.place().error("\"" + text + "\" must be a name and an address, name:address");
+          throw item.position()
+              .error("\"" + text + "\" must be a name and an address, name:address");
         }
-        lines.add(host(item.place(), text.substring(0, split), text.substring(split + 1)));
+        lines.add(host(item.position(), text.substring(0, split), text.substring(split + 1)));
       }
     }
-    return new Sequence(yamlValue.place(), lines);
+    return new Sequence(yamlValue.position(), lines);
   }
 
   private static void hosts(
       String name, YamlValue address, List<YamlValue> lines, ComposeWarnings composeWarnings) {
     YamlValue list = TEXT_OR_TEXTS.read(address, composeWarnings);
     for (YamlValue item : ((Sequence) list).items()) {
-      lines.add(host(item.place(), name, ((Scalar) item).text()));
+      lines.add(host(item.position(), name, ((Scalar) item).text()));
     }
   }
 
@@ -310,7 +312,7 @@ final class ComposeServiceSchema {
     }
     Mapping limit = ULIMIT.read(yamlValue, composeWarnings);
     if (limit.get("soft").isEmpty() || limit.get("hard").isEmpty()) {
-      throw limit.place().error("a ulimit needs both \"soft:\" and \"hard:\"");
+      throw limit.position().error("a ulimit needs both \"soft:\" and \"hard:\"");
     }
     return limit;
   }

@@ -56,22 +56,22 @@ final class ComposeValueSchemas {
     if (yamlValue instanceof Scalar scalar
         && scalar.kind() != ScalarType.BOOLEAN
         && scalar.kind() != ScalarType.NULL) {
-      return new Scalar(scalar.place(), ScalarType.TEXT, scalar.text(), scalar.substituted());
+      return new Scalar(scalar.position(), ScalarType.TEXT, scalar.text(), scalar.substituted());
     }
     boolean bool = yamlValue instanceof Scalar scalar && scalar.kind() == ScalarType.BOOLEAN;
     throw yamlValue
-        .place()
+        .position()
         .error(
             "must be a string, not " + yamlValue.typeName() + (bool ? "; put it in quotes" : ""));
   }
 
   private static YamlValue option(YamlValue yamlValue, ComposeWarnings composeWarnings) {
-    return YamlValue.isNull(yamlValue) ? Scalar.text(yamlValue.place(), "") : word(yamlValue);
+    return YamlValue.isNull(yamlValue) ? Scalar.text(yamlValue.position(), "") : word(yamlValue);
   }
 
   private static Scalar word(YamlValue yamlValue) {
     return yamlValue instanceof Scalar scalar && scalar.kind() == ScalarType.BOOLEAN
-        ? Scalar.text(scalar.place(), scalar.text())
+        ? Scalar.text(scalar.position(), scalar.text())
         : text(yamlValue);
   }
 
@@ -84,37 +84,38 @@ final class ComposeValueSchemas {
       if (scalar.kind() == ScalarType.TEXT) {
         return switch (word) {
           case "y", "yes", "true", "on" ->
-              new Scalar(scalar.place(), ScalarType.BOOLEAN, "true", false);
+              new Scalar(scalar.position(), ScalarType.BOOLEAN, "true", false);
           case "n", "no", "false", "off" ->
-              new Scalar(scalar.place(), ScalarType.BOOLEAN, "false", false);
-          default -> throw scalar.place().error("\"" + scalar.text() + "\" must be true or false");
+              new Scalar(scalar.position(), ScalarType.BOOLEAN, "false", false);
+          default ->
+              throw scalar.position().error("\"" + scalar.text() + "\" must be true or false");
         };
       }
     }
-    throw yamlValue.place().error("must be true or false, not " + yamlValue.typeName());
+    throw yamlValue.position().error("must be true or false, not " + yamlValue.typeName());
   }
 
   /** Reads an integer. Quoted digits are accepted, and are octal if they start with 0. */
   private static Scalar integer(YamlValue yamlValue) {
     if (yamlValue instanceof Scalar scalar) {
       if (scalar.kind() == ScalarType.INTEGER && scalar.text().matches("-?\\d{1,18}")) {
-        return new Scalar(scalar.place(), ScalarType.INTEGER, scalar.text(), false);
+        return new Scalar(scalar.position(), ScalarType.INTEGER, scalar.text(), false);
       }
       if (scalar.kind() == ScalarType.TEXT && scalar.text().matches("-?\\d{1,18}")) {
-        return Scalar.integer(scalar.place(), number(scalar));
+        return Scalar.integer(scalar.position(), number(scalar));
       }
       if (scalar.kind() == ScalarType.TEXT) {
-        throw scalar.place().error("\"" + scalar.text() + "\" must be a whole number");
+        throw scalar.position().error("\"" + scalar.text() + "\" must be a whole number");
       }
     }
-    throw yamlValue.place().error("must be a whole number, not " + yamlValue.typeName());
+    throw yamlValue.position().error("must be a whole number, not " + yamlValue.typeName());
   }
 
   private static long number(Scalar scalar) {
     try {
       return NumberParser.signed(scalar.text());
     } catch (IllegalArgumentException e) {
-      throw scalar.place().error("\"" + scalar.text() + "\" must be a whole number");
+      throw scalar.position().error("\"" + scalar.text() + "\" must be a whole number");
     }
   }
 
@@ -132,9 +133,9 @@ final class ComposeValueSchemas {
       try {
         reader.accept(scalar.text());
       } catch (InvalidValueException e) {
-        throw scalar.place().error("must be " + e.getMessage());
+        throw scalar.position().error("must be " + e.getMessage());
       } catch (IllegalArgumentException e) {
-        throw scalar.place().error(String.valueOf(e.getMessage()));
+        throw scalar.position().error(String.valueOf(e.getMessage()));
       }
       return scalar;
     };
@@ -146,7 +147,7 @@ final class ComposeValueSchemas {
       Scalar scalar = text(yamlValue);
       if (!all.contains(scalar.text())) {
         throw scalar
-            .place()
+            .position()
             .error("\"" + scalar.text() + "\" must be one of " + String.join(", ", all));
       }
       return scalar;
@@ -156,11 +157,11 @@ final class ComposeValueSchemas {
   static ComposeSchema list(ComposeSchema item) {
     return (yamlValue, composeWarnings) -> {
       if (!(yamlValue instanceof Sequence sequence)) {
-        throw yamlValue.place().error("must be a list, not " + yamlValue.typeName());
+        throw yamlValue.position().error("must be a list, not " + yamlValue.typeName());
       }
       List<YamlValue> items = new ArrayList<>();
       sequence.items().forEach(each -> items.add(item.read(each, composeWarnings)));
-      return new Sequence(sequence.place(), items);
+      return new Sequence(sequence.position(), items);
     };
   }
 
@@ -169,7 +170,7 @@ final class ComposeValueSchemas {
     return (yamlValue, composeWarnings) ->
         list.read(
             yamlValue instanceof Scalar
-                ? new Sequence(yamlValue.place(), List.of(yamlValue))
+                ? new Sequence(yamlValue.position(), List.of(yamlValue))
                 : yamlValue,
             composeWarnings);
   }
@@ -177,14 +178,14 @@ final class ComposeValueSchemas {
   static ComposeSchema map(ComposeSchema entry) {
     return (yamlValue, composeWarnings) -> {
       if (YamlValue.isNull(yamlValue)) {
-        return Mapping.empty(yamlValue.place());
+        return Mapping.empty(yamlValue.position());
       }
       if (!(yamlValue instanceof Mapping mapping)) {
-        throw yamlValue.place().error("must be a mapping, not " + yamlValue.typeName());
+        throw yamlValue.position().error("must be a mapping, not " + yamlValue.typeName());
       }
       Map<String, YamlValue> entries = new LinkedHashMap<>();
       mapping.entries().forEach((key, each) -> entries.put(key, entry.read(each, composeWarnings)));
-      return new Mapping(mapping.place(), entries, mapping.keys());
+      return new Mapping(mapping.position(), entries, mapping.keys());
     };
   }
 
@@ -195,10 +196,11 @@ final class ComposeValueSchemas {
     Scalar line = text(yamlValue);
     try {
       List<YamlValue> words = new ArrayList<>();
-      TextSplitter.shell(line.text()).forEach(word -> words.add(Scalar.text(line.place(), word)));
-      return new Sequence(line.place(), words);
+      TextSplitter.shell(line.text())
+          .forEach(word -> words.add(Scalar.text(line.position(), word)));
+      return new Sequence(line.position(), words);
     } catch (IllegalArgumentException e) {
-      throw line.place().error(String.valueOf(e.getMessage()));
+      throw line.position().error(String.valueOf(e.getMessage()));
     }
   }
 
@@ -207,7 +209,7 @@ final class ComposeValueSchemas {
         (yamlValue, composeWarnings) ->
             !YamlValue.isNull(yamlValue)
                 ? word(yamlValue)
-                : allowNone ? (Scalar) yamlValue : Scalar.text(yamlValue.place(), "");
+                : allowNone ? (Scalar) yamlValue : Scalar.text(yamlValue.position(), "");
     ComposeSchema mapping = map(entry);
     return (yamlValue, composeWarnings) ->
         mapping.read(
@@ -220,9 +222,9 @@ final class ComposeValueSchemas {
     for (YamlValue item : list.items()) {
       TextSplitter.Pair pair = TextSplitter.pair(text(item).text());
       ScalarType scalarType = pair.hasValue() ? ScalarType.TEXT : ScalarType.NULL;
-      entries.put(pair.key(), new Scalar(item.place(), scalarType, pair.value(), false));
-      keys.put(pair.key(), item.place());
+      entries.put(pair.key(), new Scalar(item.position(), scalarType, pair.value(), false));
+      keys.put(pair.key(), item.position());
     }
-    return new Mapping(list.place(), entries, keys);
+    return new Mapping(list.position(), entries, keys);
   }
 }

@@ -44,7 +44,9 @@ final class ComposeValues {
   private static long atMost(long max, Scalar scalar) {
     long number = Long.parseLong(scalar.text());
     if (number < 0 || number > max) {
-      throw scalar.place().error(number + (number < 0 ? " cannot be negative" : " is too large"));
+      throw scalar
+          .position()
+          .error(number + (number < 0 ? " cannot be negative" : " is too large"));
     }
     return number;
   }
@@ -65,7 +67,7 @@ final class ComposeValues {
                     .orElseThrow(
                         () ->
                             given
-                                .place()
+                                .position()
                                 .error(
                                     "\"%s\" must be one of %s"
                                         .formatted(
@@ -90,9 +92,9 @@ final class ComposeValues {
   }
 
   /** Reads {@code driver} and an object's driver options. */
-  static Driver.Builder driver(Mapping from, String optionsKey, String otherwise) {
+  static Driver.Builder driver(Mapping from, String optionsKey, String fallback) {
     return Driver.newBuilder()
-        .setName(from.text("driver").filter(name -> !name.isEmpty()).orElse(otherwise))
+        .setName(from.text("driver").filter(name -> !name.isEmpty()).orElse(fallback))
         .putAllOptions(from.map(optionsKey));
   }
 }

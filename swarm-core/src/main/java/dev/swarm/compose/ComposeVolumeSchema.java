@@ -63,7 +63,7 @@ final class ComposeVolumeSchema {
     Mapping volume = LONG.read(yamlValue, composeWarnings);
     for (String needed : List.of("type", "target")) {
       if (volume.get(needed).isEmpty()) {
-        throw volume.place().error("\"" + needed + ":\" is missing");
+        throw volume.position().error("\"" + needed + ":\" is missing");
       }
     }
     if (volume.text("source").orElse("").isEmpty()) {
@@ -90,7 +90,7 @@ final class ComposeVolumeSchema {
   private static Mapping shortSyntax(Scalar scalar, ComposeWarnings warnings) {
     List<String> parts = new ArrayList<>(Arrays.asList(scalar.text().split(":", -1)));
     joinDrives(parts);
-    SourcePosition sourcePosition = scalar.place();
+    SourcePosition sourcePosition = scalar.position();
     if (parts.size() > 3 || parts.contains("")) {
       throw sourcePosition.error(
           "invalid volume \""
@@ -136,7 +136,7 @@ final class ComposeVolumeSchema {
    */
   private static Mapping options(Mapping volume, List<String> options, ComposeWarnings warnings) {
     Mapping result = volume;
-    SourcePosition sourcePosition = volume.place();
+    SourcePosition sourcePosition = volume.position();
     Scalar yes = new Scalar(sourcePosition, ScalarType.BOOLEAN, "true", false);
     for (String option : options) {
       if (option.equals("ro")) {
@@ -191,6 +191,6 @@ final class ComposeVolumeSchema {
   }
 
   private static void ignore(YamlValue value, String reason, ComposeWarnings warnings) {
-    warnings.warn("Ignoring " + value.place().describe(reason));
+    warnings.warn("Ignoring " + value.position().describe(reason));
   }
 }

@@ -70,7 +70,7 @@ final class LocalBinds {
         } else if (Files.exists(path) && !Files.isDirectory(path)) {
           continue;
         }
-        volumes.putIfAbsent(path, mount.place());
+        volumes.putIfAbsent(path, mount.position());
         if (!mount.on("read_only")) {
           written.add(path);
         }

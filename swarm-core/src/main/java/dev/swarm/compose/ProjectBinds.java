@@ -49,7 +49,7 @@ final class ProjectBinds {
       try {
         new Bind(name, service, mount).translate();
       } catch (IOException | UncheckedIOException e) {
-        throw mount.place().error(LocalCommands.unreadable(e));
+        throw mount.position().error(LocalCommands.unreadable(e));
       }
     }
     return translated;
@@ -68,8 +68,8 @@ final class ProjectBinds {
     return notes;
   }
 
-  private static int unix(Path file, String attribute, int otherwise) throws IOException {
-    return LocalTree.isUnix(file) ? (int) Files.getAttribute(file, "unix:" + attribute) : otherwise;
+  private static int unix(Path file, String attribute, int fallback) throws IOException {
+    return LocalTree.isUnix(file) ? (int) Files.getAttribute(file, "unix:" + attribute) : fallback;
   }
 
   /** Windows has no mode that shows a file to be public. */
@@ -95,7 +95,7 @@ final class ProjectBinds {
       this.service = service;
       this.mount = mount;
       target = mount.text("target").orElseThrow();
-      empty = Mapping.empty(mount.place());
+      empty = Mapping.empty(mount.position());
     }
 
     void translate() throws IOException {
@@ -115,7 +115,7 @@ final class ProjectBinds {
         sendDirectory(source);
       } else {
         throw mount
-            .place()
+            .position()
             .error(
                 "a socket or device cannot be sent to the nodes; give its absolute path on the"
                     + " nodes");
@@ -142,7 +142,8 @@ final class ProjectBinds {
       add(
           "volumes",
           creates
-              ? mount.edit("bind", bind -> bind.with("create_host_path", Scalar.yes(mount.place())))
+              ? mount.edit(
+                  "bind", bind -> bind.with("create_host_path", Scalar.yes(mount.position())))
               : mount);
     }
 
@@ -206,12 +207,12 @@ final class ProjectBinds {
     private void embed(Path source) {
       if (targets().anyMatch(other -> target.startsWith(other + "/"))) {
         throw mount
-            .place()
+            .position()
             .error(
                 "the source does not fit in configs, and another mount would hide it in the image;"
                     + " mount it at another path");
       }
-      embedded.add(new Embedded(name, source, target, mount.place()));
+      embedded.add(new Embedded(name, source, target, mount.position()));
       note(source, "added to the image of " + name + ", because it does not fit in configs");
     }
 
@@ -236,7 +237,7 @@ final class ProjectBinds {
 
     private void addVolume(Path source, String at) {
       // Like a bind mount, the volume hides the image's files.
-      Mapping options = empty.with("nocopy", Scalar.yes(mount.place()));
+      Mapping options = empty.with("nocopy", Scalar.yes(mount.position()));
       String key =
           declare(
               "volumes",
@@ -266,7 +267,7 @@ final class ProjectBinds {
               .retain("read_only"::equals)
               .with("type", "tmpfs")
               .with("target", at)
-              .with("tmpfs", empty.with("mode", Scalar.integer(mount.place(), 0755))));
+              .with("tmpfs", empty.with("mode", Scalar.integer(mount.position(), 0755))));
     }
 
     private void addFile(Path file, String at) throws IOException {
@@ -280,7 +281,7 @@ final class ProjectBinds {
           empty
               .with("source", declare(section, local.fileName(file), data))
               .with("target", at)
-              .with("mode", Scalar.integer(mount.place(), unix(file, "mode", 0555) & 0555));
+              .with("mode", Scalar.integer(mount.position(), unix(file, "mode", 0555) & 0555));
       // For other files the owner does not matter, and would differ between checkouts.
       for (String owner : isPrivate(file) ? List.of("uid", "gid") : List.<String>of()) {
         reference = reference.with(owner, Integer.toString(unix(file, owner, 0)));

@@ -368,11 +368,11 @@ final class ProjectImages {
         variable,
         secret
             .scalar("environment")
-            .map(name -> project.loader().variablesAt(name.place()).get(name.text()))
+            .map(name -> project.loader().variablesAt(name.position()).get(name.text()))
             .orElseThrow(
                 () ->
                     reference
-                        .place()
+                        .position()
                         .error(
                             "the build secret has no value; declare it under \"secrets:\" with a"
                                 + " file, or a variable that is set")));

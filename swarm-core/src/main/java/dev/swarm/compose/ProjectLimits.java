@@ -98,7 +98,7 @@ final class ProjectLimits {
           && !service.has("build")
           && !ComposeProcessSpecConverter.isProcess(service)) {
         problems.add(
-            service.place().describe("the service has no image; add \"image:\" or \"build:\""));
+            service.position().describe("the service has no image; add \"image:\" or \"build:\""));
       }
     }
     for (Mapping network : tree.child("networks").children()) {

@@ -52,7 +52,7 @@ final class ProjectNormalizer {
       service =
           service.edit(
               "depends_on",
-              all -> all.has(name) ? all : all.with(name, ProjectSchema.started(link.place())));
+              all -> all.has(name) ? all : all.with(name, ProjectSchema.started(link.position())));
     }
     if (given.child("networks").names().isEmpty()
         && !given.has("network_mode")
@@ -60,7 +60,8 @@ final class ProjectNormalizer {
       service =
           service.edit(
               "networks",
-              all -> all.with(ComposeObjectConverter.DEFAULT_NETWORK, Mapping.empty(all.place())));
+              all ->
+                  all.with(ComposeObjectConverter.DEFAULT_NETWORK, Mapping.empty(all.position())));
     }
 
     return service;

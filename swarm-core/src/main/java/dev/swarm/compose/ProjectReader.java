@@ -159,7 +159,7 @@ public final class ProjectReader {
               "deploy",
               deploy ->
                   deploy.with(
-                      "replicas", YamlValue.Scalar.integer(service.place(), scale.getValue())));
+                      "replicas", YamlValue.Scalar.integer(service.position(), scale.getValue())));
       whole = whole.edit("services", each -> each.with(scale.getKey(), scaled));
     }
     Mapping tree = ProjectNormalizer.normalize(whole, new ComposeProfiles(active), loader);

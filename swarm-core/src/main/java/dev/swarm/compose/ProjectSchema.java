@@ -99,7 +99,7 @@ final class ProjectSchema {
   private static ComposeSchema shortFor(String key, YamlMappingSchema schema) {
     return (value, warnings) ->
         schema.read(
-            value instanceof Scalar ? Mapping.empty(value.place()).with(key, value) : value,
+            value instanceof Scalar ? Mapping.empty(value.position()).with(key, value) : value,
             warnings);
   }
 
@@ -107,9 +107,9 @@ final class ProjectSchema {
     if (!(value instanceof Sequence)) {
       return map(ServiceDependencies.LONG_SYNTAX).read(value, warnings);
     }
-    Mapping all = Mapping.empty(value.place());
+    Mapping all = Mapping.empty(value.position());
     for (YamlValue name : ((Sequence) TEXTS.read(value, warnings)).items()) {
-      all = all.with(((Scalar) name).text(), started(name.place()));
+      all = all.with(((Scalar) name).text(), started(name.position()));
     }
     return all;
   }

@@ -81,9 +81,9 @@ final class ProjectTranslator {
             .collect(Collectors.toSet());
     bound = bound.edit("secrets", all -> all.retain(mounted::contains));
     Mapping host =
-        Mapping.empty(bound.place())
+        Mapping.empty(bound.position())
             .with("name", "host")
-            .with("external", Scalar.yes(bound.place()));
+            .with("external", Scalar.yes(bound.position()));
     tree =
         ComposePathResolver.each(
                 bound.with("services", services), "networks", ProjectTranslator::overlay)
@@ -358,7 +358,7 @@ final class ProjectTranslator {
           ComposePathResolver.each(
               result,
               "networks",
-              network -> network.plus("aliases", Scalar.text(network.place(), alias)));
+              network -> network.plus("aliases", Scalar.text(network.position(), alias)));
     }
     return result;
   }

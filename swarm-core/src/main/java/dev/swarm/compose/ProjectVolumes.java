@@ -199,7 +199,7 @@ final class ProjectVolumes {
             && Path.of(old.getTarget()).equals(Path.of(mount.text("target").orElseThrow()))
             && local.source(mount).filter(this::getsNewVolume).isPresent()) {
           throw mount
-              .place()
+              .position()
               .error(
                   "service %s has its data in %s on its node; remove the service, and deploy once from that node to copy the data"
                       .formatted(name, old.getSource()));

@@ -65,20 +65,20 @@ public final class ServiceDependencies {
       var unused = DeployOrder.stages(stack, spec.getServicesList());
     } catch (DeployOrder.InvalidDependency e) {
       throw positions
-          .getOrDefault(List.of(e.service(), e.dependency()), services.place())
+          .getOrDefault(List.of(e.service(), e.dependency()), services.position())
           .error(String.valueOf(e.getMessage()));
     }
   }
 
   private void read(StackService.Builder into) {
     Mapping service = services.child(stack.descope(into.getSpec().getAnnotations().getName()));
-    switch (service.get("depends_on").orElse(Mapping.empty(service.place()))) {
+    switch (service.get("depends_on").orElse(Mapping.empty(service.position()))) {
       case Sequence names -> {
         for (YamlValue item : names.items()) {
           if (!(item instanceof Scalar name)) {
-            throw item.place().error("must be a service name, not " + item.typeName());
+            throw item.position().error("must be a service name, not " + item.typeName());
           }
-          add(into, name.text(), Goal.STARTED, name.place());
+          add(into, name.text(), Goal.STARTED, name.position());
         }
       }
       case Mapping entries ->
@@ -94,11 +94,11 @@ public final class ServiceDependencies {
                               .scalar("condition")
                               .map(ServiceDependencies::goal)
                               .orElse(Goal.STARTED);
-                      add(into, name, goal, entries.keys().getOrDefault(name, value.place()));
+                      add(into, name, goal, entries.keys().getOrDefault(name, value.position()));
                     }
                   });
       case Scalar other ->
-          throw other.place().error("must be a list or a mapping, not " + other.typeName());
+          throw other.position().error("must be a list or a mapping, not " + other.typeName());
     }
   }
 
@@ -109,7 +109,7 @@ public final class ServiceDependencies {
         .orElseThrow(
             () ->
                 given
-                    .place()
+                    .position()
                     .error(
                         "must be service_started, service_healthy or"
                             + " service_completed_successfully"));

@@ -66,7 +66,7 @@ final class StackDifferences implements VariableInterpolator.UnsetListener {
         .forEach(
             (name, value) -> {
               if (YamlValue.isNull(value) && !variables.containsKey(name)) {
-                unset(name, value.place(), true);
+                unset(name, value.position(), true);
               }
             });
     for (Mapping file : service.mappings("env_file")) {
@@ -78,9 +78,9 @@ final class StackDifferences implements VariableInterpolator.UnsetListener {
           .ifPresent(
               source ->
                   warnings.differs(
-                      source.place().toString(),
+                      source.position().toString(),
                       source
-                          .place()
+                          .position()
                           .describe(
                               "a stack does not send "
                                   + source.text()

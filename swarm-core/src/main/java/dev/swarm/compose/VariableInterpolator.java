@@ -78,7 +78,7 @@ final class VariableInterpolator {
 
   YamlValue apply(YamlValue yamlValue) {
     if (yamlValue instanceof Sequence sequence) {
-      return new Sequence(sequence.place(), sequence.items().stream().map(this::apply).toList());
+      return new Sequence(sequence.position(), sequence.items().stream().map(this::apply).toList());
     }
     return yamlValue instanceof Mapping mapping ? mapping(mapping) : scalar((Scalar) yamlValue);
   }
@@ -86,15 +86,15 @@ final class VariableInterpolator {
   Mapping mapping(Mapping mapping) {
     Map<String, YamlValue> entries = new LinkedHashMap<>();
     mapping.entries().forEach((key, yamlValue) -> entries.put(key, apply(yamlValue)));
-    return new Mapping(mapping.place(), entries, mapping.keys());
+    return new Mapping(mapping.position(), entries, mapping.keys());
   }
 
   Scalar scalar(Scalar scalar) {
     if (scalar.kind() != ScalarType.TEXT || scalar.text().indexOf('$') < 0) {
       return scalar;
     }
-    String text = substitute(scalar.text(), scalar.place(), 0);
-    return new Scalar(scalar.place(), ScalarType.TEXT, text, true);
+    String text = substitute(scalar.text(), scalar.position(), 0);
+    return new Scalar(scalar.position(), ScalarType.TEXT, text, true);
   }
 
   private String substitute(String text, SourcePosition sourcePosition, int depth) {
@@ -211,12 +211,12 @@ final class VariableInterpolator {
       String operator,
       Supplier<String> word,
       SourcePosition sourcePosition) {
-    boolean there = value != null && !(operator.startsWith(":") && value.isEmpty());
+    boolean isSet = value != null && !(operator.startsWith(":") && value.isEmpty());
     return switch (operator.charAt(operator.length() - 1)) {
-      case '-' -> there && value != null ? value : word.get();
-      case '+' -> there ? word.get() : "";
+      case '-' -> isSet && value != null ? value : word.get();
+      case '+' -> isSet ? word.get() : "";
       default -> {
-        if (!there || value == null) {
+        if (!isSet || value == null) {
           throw sourcePosition.error(
               "required variable "
                   + name

@@ -89,17 +89,17 @@ final class YamlMappingSchema implements ComposeSchema {
   @Override
   public Mapping read(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     if (YamlValue.isNull(yamlValue)) {
-      return Mapping.empty(yamlValue.place());
+      return Mapping.empty(yamlValue.position());
     }
     if (!(yamlValue instanceof Mapping mapping)) {
-      throw yamlValue.place().error("must be a mapping, not " + yamlValue.typeName());
+      throw yamlValue.position().error("must be a mapping, not " + yamlValue.typeName());
     }
     Map<String, YamlValue> out = new LinkedHashMap<>();
     mapping
         .entries()
         .forEach(
             (name, entry) -> {
-              SourcePosition key = mapping.keys().getOrDefault(name, entry.place());
+              SourcePosition key = mapping.keys().getOrDefault(name, entry.position());
               KeyHandler keyHandler = rules.get(name);
               if (keyHandler != null) {
                 keyHandler.apply(entry, key, out, composeWarnings);
@@ -109,7 +109,7 @@ final class YamlMappingSchema implements ComposeSchema {
                 throw key.error("unknown key \"" + name + "\"" + advice(name));
               }
             });
-    return new Mapping(mapping.place(), out, mapping.keys());
+    return new Mapping(mapping.position(), out, mapping.keys());
   }
 
   private String advice(String name) {

@@ -78,7 +78,7 @@ final class YamlReader {
     }
     YamlValue yamlValue = value(each.next(), "", 0);
     if (each.hasNext()) {
-      throw place(each.next(), "")
+      throw position(each.next(), "")
           .error(
               "a second document begins here; put each YAML document in its own file and pass each"
                   + " file with "
@@ -88,13 +88,13 @@ final class YamlReader {
       return mapping;
     }
     throw yamlValue
-        .place()
+        .position()
         .error(
             "top-level object must be a mapping with \"services:\", not " + yamlValue.typeName());
   }
 
   private YamlValue value(Node node, String path, int depth) {
-    SourcePosition sourcePosition = place(node, path);
+    SourcePosition sourcePosition = position(node, path);
     if (++values > VALUES_MAX || depth > YamlDocumentParser.DEPTH_MAX) {
       throw sourcePosition.error(
           "the Compose file has too many or too deeply nested values; check for a YAML"
@@ -129,7 +129,7 @@ final class YamlReader {
     List<Mapping> merged = new ArrayList<>();
     for (NodeTuple tuple : node.getValue()) {
       if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
-        throw place(tuple.getKeyNode(), sourcePosition.path())
+        throw position(tuple.getKeyNode(), sourcePosition.path())
             .error("a YAML mapping key must be a string");
       }
       // A null command restores the image's default.
@@ -147,16 +147,16 @@ final class YamlReader {
       }
       YamlValue yamlValue =
           value(tuple.getValueNode(), sourcePosition.member(key.getValue()).path(), depth + 1);
-      SourcePosition keyPlace = place(key, sourcePosition.member(key.getValue()).path());
+      SourcePosition keyPosition = position(key, sourcePosition.member(key.getValue()).path());
       if (key.isPlain() && key.getValue().equals(MERGE)) {
         merge(yamlValue, merged);
       } else if (entries.put(key.getValue(), yamlValue) != null) {
-        throw keyPlace.error(
+        throw keyPosition.error(
             "this key was already given on line "
-                + keys.getOrDefault(key.getValue(), keyPlace).line()
+                + keys.getOrDefault(key.getValue(), keyPosition).line()
                 + "; keep one of them");
       } else {
-        keys.put(key.getValue(), keyPlace);
+        keys.put(key.getValue(), keyPosition);
       }
     }
     for (Mapping other : merged) {
@@ -171,7 +171,7 @@ final class YamlReader {
       case Mapping mapping -> merged.add(mapping);
       case Sequence sequence -> sequence.items().forEach(item -> merge(item, merged));
       case Scalar scalar ->
-          throw scalar.place().error("\"<<\" takes a mapping, as in \"<<: *defaults\"");
+          throw scalar.position().error("\"<<\" takes a mapping, as in \"<<: *defaults\"");
     }
   }
 
@@ -237,11 +237,11 @@ final class YamlReader {
     }
   }
 
-  private SourcePosition place(Node node, String path) {
-    return place(file, node.getStartMark().orElse(null), path);
+  private SourcePosition position(Node node, String path) {
+    return position(file, node.getStartMark().orElse(null), path);
   }
 
-  private static SourcePosition place(String file, @Nullable Mark mark, String path) {
+  private static SourcePosition position(String file, @Nullable Mark mark, String path) {
     return mark == null
         ? new SourcePosition(file, 1, 1, path)
         : new SourcePosition(file, mark.getLine() + 1, mark.getColumn() + 1, path);

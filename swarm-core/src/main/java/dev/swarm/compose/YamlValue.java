@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** A YAML scalar, list or mapping in a Compose file, with its position. Immutable. */
 sealed interface YamlValue {
-  SourcePosition place();
+  SourcePosition position();
 
   String typeName();
 
@@ -34,7 +34,7 @@ sealed interface YamlValue {
    *
    * @param substituted whether the text came from variable interpolation, which yields a string
    */
-  record Scalar(SourcePosition place, ScalarType kind, String text, boolean substituted)
+  record Scalar(SourcePosition position, ScalarType kind, String text, boolean substituted)
       implements YamlValue {
     static Scalar text(SourcePosition sourcePosition, String text) {
       return new Scalar(sourcePosition, ScalarType.TEXT, text, false);
@@ -58,7 +58,7 @@ sealed interface YamlValue {
     }
   }
 
-  record Sequence(SourcePosition place, List<YamlValue> items) implements YamlValue {
+  record Sequence(SourcePosition position, List<YamlValue> items) implements YamlValue {
     @Override
     public String typeName() {
       return "a list";
@@ -71,7 +71,7 @@ sealed interface YamlValue {
    * @param keys the position of each key
    */
   record Mapping(
-      SourcePosition place, Map<String, YamlValue> entries, Map<String, SourcePosition> keys)
+      SourcePosition position, Map<String, YamlValue> entries, Map<String, SourcePosition> keys)
       implements YamlValue {
     static Mapping empty(SourcePosition sourcePosition) {
       return new Mapping(sourcePosition, Map.of(), Map.of());
@@ -83,7 +83,7 @@ sealed interface YamlValue {
 
     /** Returns the mapping at {@code key}, or an empty mapping if it is missing. */
     Mapping child(String key) {
-      return get(key).map(Mapping.class::cast).orElse(empty(place.member(key)));
+      return get(key).map(Mapping.class::cast).orElse(empty(position.member(key)));
     }
 
     /** Returns the list items at {@code key}, or an empty list if it is missing. */
@@ -120,10 +120,10 @@ sealed interface YamlValue {
 
     Mapping with(String key, YamlValue yamlValue) {
       Map<String, YamlValue> changed = new LinkedHashMap<>(entries);
-      Map<String, SourcePosition> places = new LinkedHashMap<>(keys);
+      Map<String, SourcePosition> positions = new LinkedHashMap<>(keys);
       changed.put(key, yamlValue);
-      places.putIfAbsent(key, yamlValue.place());
-      return new Mapping(place, changed, places);
+      positions.putIfAbsent(key, yamlValue.position());
+      return new Mapping(position, changed, positions);
     }
 
     Mapping with(String key, String text) {
@@ -147,7 +147,7 @@ sealed interface YamlValue {
     Mapping retain(Predicate<String> key) {
       Map<String, YamlValue> kept = new LinkedHashMap<>(entries);
       kept.keySet().removeIf(key.negate());
-      return new Mapping(place, kept, keys);
+      return new Mapping(position, kept, keys);
     }
 
     boolean has(String key) {
@@ -169,13 +169,13 @@ sealed interface YamlValue {
 
     /** Returns the position of a key, or of this mapping if the key is missing. */
     SourcePosition at(String key) {
-      return keys.getOrDefault(key, place);
+      return keys.getOrDefault(key, position);
     }
 
     Mapping without(String key) {
       Map<String, YamlValue> changed = new LinkedHashMap<>(entries);
       changed.remove(key);
-      return new Mapping(place, changed, keys);
+      return new Mapping(position, changed, keys);
     }
 
     @Override

@@ -16,17 +16,17 @@ import java.util.function.Consumer;
  */
 public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private final ScheduledThreadPoolExecutor executor;
-  private final Consumer<Throwable> faults;
+  private final Consumer<Throwable> errorHandler;
   private volatile boolean closed;
   private volatile Optional<Thread> thread = Optional.empty();
 
   /**
    * Creates a loop whose thread is called {@code name}.
    *
-   * @param faults receives each exception that a task throws, on the loop's thread
+   * @param errorHandler receives each exception that a task throws, on the loop's thread
    */
-  public ThreadEventLoop(String name, Consumer<Throwable> faults) {
-    this.faults = faults;
+  public ThreadEventLoop(String name, Consumer<Throwable> errorHandler) {
+    this.errorHandler = errorHandler;
     this.executor = new ScheduledThreadPoolExecutor(1, worker -> newThread(name, worker));
     executor.setRemoveOnCancelPolicy(true);
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -65,8 +65,8 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     }
     try {
       task.run();
-    } catch (RuntimeException | Error fault) {
-      faults.accept(fault);
+    } catch (RuntimeException | Error failure) {
+      errorHandler.accept(failure);
     }
   }
 

@@ -118,15 +118,16 @@ final class GrpcServers implements AutoCloseable {
   private void start(
       ServerBuilder<?> server, List<GrpcService> services, ManagerOptions options, LeaderGate gate)
       throws IOException {
-    ServerInterceptor program = NodeCaService.program();
+    ServerInterceptor managerCapability = NodeCaService.program();
     ServerInterceptor address = new CallerAddress(options.advertise().host());
     for (GrpcService service : services) {
       ServerInterceptor roles = new RoleInterceptor(service.users(), state, AuditLog.SHARED);
       // The last interceptor runs first.
       List<ServerInterceptor> interceptors =
           switch (service.routing()) {
-            case LEADER -> List.of(new RequestIds(), roles, calls, gate, program, address);
-            case ANY_MANAGER -> List.of(roles, calls, program, address);
+            case LEADER ->
+                List.of(new RequestIds(), roles, calls, gate, managerCapability, address);
+            case ANY_MANAGER -> List.of(roles, calls, managerCapability, address);
             case RAFT -> List.of(roles, calls);
           };
       server.addService(

@@ -36,7 +36,7 @@ final class LeadershipHandler implements CommitListener {
   private final LeaderChannel leader;
   private final LeaderGate gate;
   private final EventLoop events;
-  private final Consumer<Throwable> fault;
+  private final Consumer<Throwable> errorHandler;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
   /** Cleared once force-new-cluster is applied, so that managers added later are not demoted. */
@@ -52,8 +52,8 @@ final class LeadershipHandler implements CommitListener {
    * Creates a handler.
    *
    * @param events retries calls that wait for a leader
-   * @param fault receives an unexpected failure to commit a cluster's initialization or {@code
-   *     --force-new-cluster}
+   * @param errorHandler receives an unexpected failure to commit a cluster's initialization or
+   *     {@code --force-new-cluster}
    */
   LeadershipHandler(
       Requests requests,
@@ -63,7 +63,7 @@ final class LeadershipHandler implements CommitListener {
       LeaderChannel leader,
       LeaderGate gate,
       EventLoop events,
-      Consumer<Throwable> fault) {
+      Consumer<Throwable> errorHandler) {
     this.requests = requests;
     this.options = options;
     this.voters = voters;
@@ -71,7 +71,7 @@ final class LeadershipHandler implements CommitListener {
     this.leader = leader;
     this.gate = gate;
     this.events = events;
-    this.fault = fault;
+    this.errorHandler = errorHandler;
     forceNewClusterPending = options.forceNewCluster();
     health.setServing("Control", false);
   }
@@ -147,13 +147,13 @@ final class LeadershipHandler implements CommitListener {
         return;
       }
     }
-    Optional<ClusterBootstrap> founding = options.founding();
+    Optional<ClusterBootstrap> bootstrap = options.founding();
     if (forceNewClusterPending) {
       submit(BackupControl.forking(ForceNewCluster.alone(self())));
-    } else if (requests.snapshot().cluster().isPresent() || founding.isEmpty()) {
+    } else if (requests.snapshot().cluster().isPresent() || bootstrap.isEmpty()) {
       startServing();
     } else {
-      submit((draft, context) -> Verdict.accept(founding.get().changes(), snapshot -> snapshot));
+      submit((draft, context) -> Verdict.accept(bootstrap.get().changes(), snapshot -> snapshot));
     }
   }
 
@@ -169,7 +169,7 @@ final class LeadershipHandler implements CommitListener {
               if (failure == null) {
                 startServing();
               } else if (!closed && !(failure instanceof RejectedException)) {
-                fault.accept(failure);
+                errorHandler.accept(failure);
               }
             });
   }

@@ -420,16 +420,16 @@ public final class Manager implements AutoCloseable {
   public static Manager inMemory() {
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
-    ClusterBootstrap founding =
+    ClusterBootstrap bootstrap =
         ClusterBootstrap.create(
             ClusterBootstrap.defaultSpec(),
             NodeSpec.Availability.ACTIVE,
             new RandomIds(random),
             random,
             clock.now());
-    IdentityHolder identity = new IdentityHolder(founding.identity(), clock);
+    IdentityHolder identity = new IdentityHolder(bootstrap.identity(), clock);
     try {
-      return start(ManagerOptions.inMemory(identity, founding));
+      return start(ManagerOptions.inMemory(identity, bootstrap));
     } catch (IOException e) {
       throw new UncheckedIOException("unexpected I/O error in an in-memory manager", e);
     }
@@ -828,7 +828,7 @@ public final class Manager implements AutoCloseable {
   }
 
   /** Returns the number of unexpected exceptions that this manager has caught without stopping. */
-  long faults() {
+  long internalErrorCount() {
     return control.faults().total();
   }
 
@@ -849,21 +849,23 @@ public final class Manager implements AutoCloseable {
   }
 
   private ThreadEventLoop eventLoop(String name) {
-    return new ThreadEventLoop(name, fault -> contain(name, fault));
+    return new ThreadEventLoop(name, failure -> contain(name, failure));
   }
 
   /** Logs an exception from an event loop task, or stops the manager if it is fatal. */
-  private void contain(String loop, Throwable fault) {
-    if (Faults.endsTheManager(fault)) {
-      stopAfterFatalError(fault);
+  private void contain(String loop, Throwable failure) {
+    if (Faults.endsTheManager(failure)) {
+      stopAfterFatalError(failure);
     } else {
-      control.faults().contain("a callback on the event loop " + loop + " failed", fault);
+      control.faults().contain("a callback on the event loop " + loop + " failed", failure);
     }
   }
 
-  private void stopAfterFatalError(Throwable fault) {
+  private void stopAfterFatalError(Throwable failure) {
     Throwable cause =
-        fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
     if (cause instanceof EntryCodec.UnreadableEntryException || cause instanceof IOException) {
       LOG.error("this manager is stopping: {}", Reason.of(cause));
     } else {
@@ -871,10 +873,10 @@ public final class Manager implements AutoCloseable {
           "this manager is stopping: a committed Raft entry could not be applied, or the JVM"
               + " failed. Restart the daemon; if the manager stops at the same entry again, report"
               + " a bug",
-          fault);
+          failure);
     }
-    leadershipHandler.ready().completeExceptionally(fault);
-    ended.completeExceptionally(fault);
+    leadershipHandler.ready().completeExceptionally(failure);
+    ended.completeExceptionally(failure);
     NodeThreads.start(this::close);
   }
 

@@ -148,13 +148,13 @@ public record ManagerOptions(
    * the unlock key.
    *
    * @param opening the unlock key that decrypts the current files
-   * @param told re-encrypts the application's files when the unlock key changes
+   * @param newSealing re-encrypts the application's files when the unlock key changes
    */
-  public ManagerOptions withLock(Optional<? extends UnlockKey> opening, Sealing told) {
+  public ManagerOptions withLock(Optional<? extends UnlockKey> opening, Sealing newSealing) {
     return with(
         mutableOptions -> {
           mutableOptions.unlock = opening.map(UnlockKey.class::cast);
-          mutableOptions.sealing = told;
+          mutableOptions.sealing = newSealing;
         });
   }
 

@@ -47,10 +47,10 @@ final class StateConditionNotifier implements CommitListener {
     boolean holds;
     try {
       holds = waiter.condition.test(snapshot);
-    } catch (RuntimeException | Error fault) {
+    } catch (RuntimeException | Error failure) {
       // A bug in the caller's condition must not stop the committing thread.
       waiters.remove(waiter);
-      completeOnExecutor(() -> waiter.result.completeExceptionally(fault));
+      completeOnExecutor(() -> waiter.result.completeExceptionally(failure));
       return;
     }
     if (holds && waiters.remove(waiter)) {

@@ -30,9 +30,9 @@ final class WorkerPromoter {
         ControlGrpc.newBlockingStub(leader).withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS);
     try {
       List<Node> nodes = control.listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
-      long managers = nodes.stream().filter(WorkerPromoter::isToBeManager).count();
+      long managers = nodes.stream().filter(WorkerPromoter::hasDesiredManagerRole).count();
       for (Node node : nodes) {
-        if (node.getId().equals(nodeId) && !isToBeManager(node) && managers < most) {
+        if (node.getId().equals(nodeId) && !hasDesiredManagerRole(node) && managers < most) {
           var unused = control.updateNode(manager(node));
           LOG.info(
               "promoting node {} to manager at that node's request during swarm bootstrap", nodeId);
@@ -46,7 +46,7 @@ final class WorkerPromoter {
     }
   }
 
-  private static boolean isToBeManager(Node node) {
+  private static boolean hasDesiredManagerRole(Node node) {
     return node.getSpec().getDesiredRole() == NodeRole.MANAGER;
   }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ObservedEngine extends ForwardingEngine {
   /** The real time after which a call, a job or a thread counts as hanging. */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** The real time within which a service's task exits if it fails at its start. */
   private static final Duration EARLY_EXIT = Duration.ofMillis(20);
@@ -51,53 +51,52 @@ final class ObservedEngine extends ForwardingEngine {
 
   @Override
   public CompletionStage<EngineOffer> describe() {
-    return track("describe", PATIENCE, super.describe(), () -> {}); // a poll, so not activity
+    return track("describe", TIMEOUT, super.describe(), () -> {}); // a poll, so not activity
   }
 
   @Override
   public CompletionStage<List<String>> list() {
-    return track("list", PATIENCE, super.list());
+    return track("list", TIMEOUT, super.list());
   }
 
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
-    return track(
-        "prepare " + TaskContext.nameOf(task), PATIENCE, super.prepare(task, dependencies));
+    return track("prepare " + TaskContext.nameOf(task), TIMEOUT, super.prepare(task, dependencies));
   }
 
   @Override
   public CompletionStage<Unit> start(Task task) {
-    return track("start " + TaskContext.nameOf(task), PATIENCE, super.start(task));
+    return track("start " + TaskContext.nameOf(task), TIMEOUT, super.start(task));
   }
 
   @Override
   public CompletionStage<Exit> await(Task task) {
     return track(
-        AWAIT + task.getId(), task.hasJobIteration() ? PATIENCE : EARLY_EXIT, super.await(task));
+        AWAIT + task.getId(), task.hasJobIteration() ? TIMEOUT : EARLY_EXIT, super.await(task));
   }
 
   @Override
   public CompletionStage<Unit> stop(Task task) {
-    return track("stop " + TaskContext.nameOf(task), PATIENCE, super.stop(task));
+    return track("stop " + TaskContext.nameOf(task), TIMEOUT, super.stop(task));
   }
 
   @Override
   public CompletionStage<Void> remove(String taskId) {
-    return track("remove " + taskId, PATIENCE, super.remove(taskId));
+    return track("remove " + taskId, TIMEOUT, super.remove(taskId));
   }
 
-  private <T> CompletionStage<T> track(String call, Duration patience, CompletionStage<T> stage) {
-    return track(call, patience, stage, this::noteActivity);
+  private <T> CompletionStage<T> track(String call, Duration timeout, CompletionStage<T> stage) {
+    return track(call, timeout, stage, this::noteActivity);
   }
 
   private <T> CompletionStage<T> track(
-      String call, Duration patience, CompletionStage<T> stage, Runnable activity) {
+      String call, Duration timeout, CompletionStage<T> stage, Runnable activity) {
     @Nullable CompletionStage<T> given = stage;
     // The worker reports a null stage. The retry of a call that hangs is not awaited again.
     if (given == null || !unfinished.add(call)) {
       return stage;
     }
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     awaited.put(call, deadline);
     activity.run();
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -114,7 +113,7 @@ final class ObservedEngine extends ForwardingEngine {
 
   /** Makes the clock wait until the task threads block or end, since they may have been woken. */
   void noteActivity() {
-    awaited.put(THREADS, System.nanoTime() + PATIENCE.toNanos());
+    awaited.put(THREADS, System.nanoTime() + TIMEOUT.toNanos());
     time.noteActivity();
   }
 

@@ -80,7 +80,7 @@ public final class TestCluster implements AutoCloseable {
   private final TestNode managerNode;
   private final List<TestNode> workers = new CopyOnWriteArrayList<>();
   private final List<ReconcileLoop> reconcilers = new CopyOnWriteArrayList<>();
-  private final AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
+  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final Thread thread;
   private volatile boolean closed;
 
@@ -277,14 +277,14 @@ public final class TestCluster implements AutoCloseable {
     time.close();
     try {
       if (!thread.join(STUCK_AFTER)) {
-        fault.compareAndSet(null, stuck("its thread to end"));
+        failure.compareAndSet(null, stuck("its thread to end"));
         thread.interrupt();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    open.forEach(engine -> recordFault(engine::close));
-    Throwable first = fault.get();
+    open.forEach(engine -> recordFailure(engine::close));
+    Throwable first = failure.get();
     if (first != null) {
       throw new IllegalStateException("the test cluster had an error: " + first, first);
     }
@@ -293,18 +293,18 @@ public final class TestCluster implements AutoCloseable {
   private void runLoop() {
     try {
       for (Optional<Runnable> task = time.take(); task.isPresent(); task = time.take()) {
-        recordFault(task.get());
+        recordFailure(task.get());
       }
     } catch (InterruptedException e) {
       // Only close interrupts this thread.
     }
   }
 
-  private void recordFault(Runnable task) {
+  private void recordFailure(Runnable task) {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
-      fault.compareAndSet(null, e);
+      failure.compareAndSet(null, e);
     }
   }
 

@@ -32,9 +32,9 @@ class ClusterHealthReportTest {
                   && report.facts().managers().stream().allMatch(ManagerHealth::serves);
             });
       }
-      ManagerHealth.Answer said =
+      ManagerHealth.Answer answer =
           health(second).facts().managers().getFirst().answer().orElseThrow();
-      assertTrue(said.disk().freeBytes() > 0 && said.disk().logBytes() > 0, said.toString());
+      assertTrue(answer.disk().freeBytes() > 0 && answer.disk().logBytes() > 0, answer.toString());
 
       swarm.stop(third);
       LoopbackCluster.until(

@@ -276,7 +276,7 @@ final class FuzzedManagerFixture implements AutoCloseable {
   }
 
   long faults() {
-    return manager.faults();
+    return manager.internalErrorCount();
   }
 
   int tasks() {

@@ -351,7 +351,7 @@ class GrpcAuthorizationTest {
   @Test
   void eachCallerCanUseOnlyItsPermittedMethods() throws IOException {
     Map<String, Set<String>> expected = new TreeMap<>();
-    Map<String, Set<String>> letIn = new TreeMap<>();
+    Map<String, Set<String>> allowed = new TreeMap<>();
     for (Map.Entry<String, Caller> caller : callers.entrySet()) {
       Channel channel = caller.getValue().dial.to(leader);
       Set<String> open = new TreeSet<>(caller.getValue().open);
@@ -359,7 +359,7 @@ class GrpcAuthorizationTest {
         open.removeAll(FOR_THE_LOG); // the leader's state is current, so it knows all managers
       }
       expected.put(caller.getKey(), open);
-      letIn.put(
+      allowed.put(
           caller.getKey(),
           methods.stream()
               .filter(method -> isAuthorized(call(channel, method, HALF_A_MESSAGE)))
@@ -367,7 +367,7 @@ class GrpcAuthorizationTest {
               .collect(toCollection(TreeSet::new)));
       close(channel);
     }
-    assertEquals(expected, letIn);
+    assertEquals(expected, allowed);
   }
 
   /** Returns the channel on which the follower forwards the calls of a user. */
@@ -398,10 +398,10 @@ class GrpcAuthorizationTest {
             FOR_ADMINS),
         "declare a new method's role in ApiServices, and list it in this test");
     Channel toLeader = swarm.channel(follower.identity, leader);
-    Map<Role, Set<String>> letIn = new TreeMap<>();
+    Map<Role, Set<String>> allowed = new TreeMap<>();
     for (Role role : Role.values()) {
       Channel channel = forwarding(toLeader, role);
-      letIn.put(
+      allowed.put(
           role,
           methods.stream()
               .filter(method -> isAuthorized(call(channel, method, HALF_A_MESSAGE)))
@@ -409,9 +409,9 @@ class GrpcAuthorizationTest {
               .collect(toCollection(TreeSet::new)));
     }
     close(toLeader);
-    assertEquals(FOR_VIEWERS, letIn.get(Role.VIEWER));
-    assertEquals(all(FOR_VIEWERS, FOR_DEPLOYERS), letIn.get(Role.DEPLOYER));
-    assertEquals(all(FOR_VIEWERS, FOR_DEPLOYERS, FOR_ADMINS), letIn.get(Role.ADMIN));
+    assertEquals(FOR_VIEWERS, allowed.get(Role.VIEWER));
+    assertEquals(all(FOR_VIEWERS, FOR_DEPLOYERS), allowed.get(Role.DEPLOYER));
+    assertEquals(all(FOR_VIEWERS, FOR_DEPLOYERS, FOR_ADMINS), allowed.get(Role.ADMIN));
   }
 
   /** A follower forwards the call, and the leader authorizes the original caller. */

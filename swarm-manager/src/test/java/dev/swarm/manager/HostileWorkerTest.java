@@ -74,7 +74,7 @@ class HostileWorkerTest {
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final Context.CancellableContext streams = Context.current().withCancellation();
-  private final ClusterBootstrap founding =
+  private final ClusterBootstrap bootstrap =
       ClusterBootstrap.create(
           patientSpec(),
           NodeSpec.Availability.DRAIN,
@@ -93,12 +93,12 @@ class HostileWorkerTest {
     manager =
         Manager.start(
             new ManagerOptions(
-                new IdentityHolder(founding.identity(), new SystemClock()),
+                new IdentityHolder(bootstrap.identity(), new SystemClock()),
                 Optional.empty(),
                 Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
                 new HostPort("127.0.0.1", 2377),
                 List::of,
-                Optional.of(founding),
+                Optional.of(bootstrap),
                 Optional.empty(),
                 false,
                 false,
@@ -123,7 +123,7 @@ class HostileWorkerTest {
     String id =
         ca.issueNodeCertificate(
                 IssueNodeCertificateRequest.newBuilder()
-                    .setToken(founding.cluster().object().getRootCa().getJoinTokens().getWorker())
+                    .setToken(bootstrap.cluster().object().getRootCa().getJoinTokens().getWorker())
                     .setCsr(ByteString.copyFrom(CertificateRequest.create(keys, RANDOM).pem()))
                     .build())
             .getNodeId();
@@ -133,7 +133,7 @@ class HostileWorkerTest {
             .getCertificate()
             .toByteArray();
     RootCertificate root =
-        RootCertificate.parse(founding.cluster().object().getRootCa().getCaCert().toByteArray());
+        RootCertificate.parse(bootstrap.cluster().object().getRootCa().getCaCert().toByteArray());
     IdentityHolder identity =
         new IdentityHolder(NodeIdentity.of(root, chain, keys.getPrivate()), new SystemClock());
     ManagedChannel channel =
@@ -191,7 +191,7 @@ class HostileWorkerTest {
     request.getSpecBuilder().setData(ByteString.copyFromUtf8("d"));
     request.getSpecBuilder().getAnnotationsBuilder().setName("c" + names++);
     var unused = control.createConfig(request.build());
-    assertEquals(0, manager.faults());
+    assertEquals(0, manager.internalErrorCount());
   }
 
   private static UpdateTaskStatusRequest report(
@@ -262,10 +262,10 @@ class HostileWorkerTest {
               DispatcherGrpc.getUpdateTaskStatusMethod(),
               report(session, List.of(), status -> {})));
     }
-    var beat =
+    var heartbeat =
         DispatcherGrpc.newBlockingStub(other.channel)
             .heartbeat(HeartbeatRequest.newBuilder().setSessionId(theirs).build());
-    assertTrue(beat.hasPeriod(), "the other's session goes on");
+    assertTrue(heartbeat.hasPeriod(), "the other's session goes on");
   }
 
   @Test
@@ -277,8 +277,8 @@ class HostileWorkerTest {
                 .setNodeId(compromised.id.value())
                 .setForce(true)
                 .build());
-    Message beat = HeartbeatRequest.newBuilder().setSessionId(session).build();
-    assertFalse(call(DispatcherGrpc.getHeartbeatMethod(), beat) == Code.OK);
+    Message heartbeat = HeartbeatRequest.newBuilder().setSessionId(session).build();
+    assertFalse(call(DispatcherGrpc.getHeartbeatMethod(), heartbeat) == Code.OK);
     assertFalse(
         call(DispatcherGrpc.getSessionMethod(), SessionRequest.getDefaultInstance()) == Code.OK);
     assertFalse(
@@ -289,15 +289,15 @@ class HostileWorkerTest {
   @Test
   void abortedCallsAndExtraMessagesDoNotHarmTheManager() {
     String session = register(compromised);
-    Message beat = HeartbeatRequest.newBuilder().setSessionId(session).build();
+    Message heartbeat = HeartbeatRequest.newBuilder().setSessionId(session).build();
     for (MethodDescriptor<?, ?> method : RawGrpcClient.methods().toList()) {
       RawGrpcClient.startAndCancel(compromised.channel, method, List.of());
       RawGrpcClient.startAndCancel(
           compromised.channel, method, List.of(RawGrpcClient.prototype(method).toByteArray()));
     }
     assertManagerHealthy();
-    assertFalse(call(DispatcherGrpc.getHeartbeatMethod(), beat, beat) == Code.OK);
-    assertEquals(Code.OK, call(DispatcherGrpc.getHeartbeatMethod(), beat));
+    assertFalse(call(DispatcherGrpc.getHeartbeatMethod(), heartbeat, heartbeat) == Code.OK);
+    assertEquals(Code.OK, call(DispatcherGrpc.getHeartbeatMethod(), heartbeat));
   }
 
   @Test
@@ -314,8 +314,8 @@ class HostileWorkerTest {
       assertManagerHealthy();
       assertTrue(ends.stream().anyMatch(end -> !end.isDone()), "what one node may, it may");
     }
-    Message beat = HeartbeatRequest.newBuilder().setSessionId(session).build();
-    assertEquals(Code.OK, call(DispatcherGrpc.getHeartbeatMethod(), beat));
+    Message heartbeat = HeartbeatRequest.newBuilder().setSessionId(session).build();
+    assertEquals(Code.OK, call(DispatcherGrpc.getHeartbeatMethod(), heartbeat));
   }
 
   @Test

@@ -67,7 +67,7 @@ class LeadershipHandlerTest {
   private LeadershipHandler leading() {
     SecureRandom random = new SecureRandom();
     SystemClock clock = new SystemClock();
-    ClusterBootstrap founding =
+    ClusterBootstrap bootstrap =
         ClusterBootstrap.create(
             ClusterBootstrap.defaultSpec(),
             NodeSpec.Availability.ACTIVE,
@@ -75,7 +75,7 @@ class LeadershipHandlerTest {
             random,
             clock.now());
     ManagerOptions options =
-        ManagerOptions.inMemory(new IdentityHolder(founding.identity(), clock), founding);
+        ManagerOptions.inMemory(new IdentityHolder(bootstrap.identity(), clock), bootstrap);
     String self = options.identity().current().nodeId();
     ReplicatedLog log = new MemoryLog(new Peer(self, "localhost:2377"), Runnable::run);
     LeaderChannel leader =

@@ -54,7 +54,7 @@ import java.util.stream.Stream;
 
 /** Test cluster of real managers on loopback, with mutual TLS and Raft logs on disk. */
 final class LoopbackCluster implements AutoCloseable {
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final Path directory;
@@ -97,13 +97,13 @@ final class LoopbackCluster implements AutoCloseable {
   }
 
   static <T> T done(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    return stage.toCompletableFuture().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
   }
 
   /** Polls until {@code condition} is true, or fails after a minute. */
   static void until(BooleanSupplier condition) {
     Object monitor = new Object();
-    for (int tries = 0; tries < PATIENCE_SECONDS * 20; tries++) {
+    for (int tries = 0; tries < TIMEOUT_SECONDS * 20; tries++) {
       if (condition.getAsBoolean()) {
         return;
       }
@@ -129,15 +129,15 @@ final class LoopbackCluster implements AutoCloseable {
   }
 
   Machine bootstrap(String name) throws IOException {
-    ClusterBootstrap founding =
+    ClusterBootstrap bootstrap =
         ClusterBootstrap.create(
             ClusterBootstrap.defaultSpec(),
             NodeSpec.Availability.ACTIVE,
             new RandomIds(RANDOM),
             RANDOM,
             new SystemClock().now());
-    Machine machine = machine(name, founding.identity());
-    run(machine, options -> options.withFounding(founding));
+    Machine machine = machine(name, bootstrap.identity());
+    run(machine, options -> options.withFounding(bootstrap));
     return machine;
   }
 

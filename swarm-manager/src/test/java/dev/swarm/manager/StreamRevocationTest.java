@@ -89,10 +89,10 @@ class StreamRevocationTest {
     assertFalse(stream.ended.isDone(), () -> String.valueOf(stream.ended.getNow(Status.OK)));
   }
 
-  private static void assertEnded(String sentence, ObservedStream<?> stream) {
+  private static void assertEnded(String message, ObservedStream<?> stream) {
     Status end = LoopbackCluster.done(stream.ended);
     assertEquals(Status.Code.PERMISSION_DENIED, end.getCode(), String.valueOf(end));
-    assertEquals(sentence, end.getDescription());
+    assertEquals(message, end.getDescription());
   }
 
   @Test

@@ -120,7 +120,7 @@ public final class Worker implements AutoCloseable {
   private final Supplier<String> dataPathAddr;
   private final Supplier<List<NodeCondition>> conditions;
   private final String machine;
-  private final String program;
+  private final String softwareVersion;
   private final String bootId = BootId.read();
   private final Managers managers;
   private final TaskSet tasks;
@@ -147,10 +147,10 @@ public final class Worker implements AutoCloseable {
       ThreadEventLoop own =
           new ThreadEventLoop(
               "swarm-worker",
-              fault ->
+              failure ->
                   LOG.error(
                       "internal error in the worker, please report it; the worker continues to run",
-                      fault));
+                      failure));
       loop = own;
       endLoop = own::close;
     } else {
@@ -193,7 +193,7 @@ public final class Worker implements AutoCloseable {
     conditions = b.conditions;
     String boot = BootId.withNamespace();
     machine = boot.isEmpty() ? "" : boot + " " + b.instance.hashCode();
-    program = b.program;
+    softwareVersion = b.softwareVersion;
     managers = new Managers(b.managers);
     Clock clock = b.clock;
     networkFailureMonitor =
@@ -328,13 +328,13 @@ public final class Worker implements AutoCloseable {
 
   private void giveUpLeaving(CompletableFuture<Void> left) {
     if (!left.isDone()) {
-      List<String> there = tasks.ids();
+      List<String> taskIds = tasks.ids();
       left.completeExceptionally(
           new IllegalStateException(
               "the engine did not remove "
-                  + (there.size() == 1 ? "a task" : there.size() + " tasks")
+                  + (taskIds.size() == 1 ? "a task" : taskIds.size() + " tasks")
                   + " in time while this node was leaving the swarm; remaining: "
-                  + String.join(", ", there)));
+                  + String.join(", ", taskIds)));
       close();
     }
   }
@@ -420,7 +420,7 @@ public final class Worker implements AutoCloseable {
         .setTlsInfo(tlsInfo.get())
         .setDataPathAddr(dataPathAddr.get())
         .addAllHostNetworks(networks.map(NetworkFollower::hostNetworks).orElse(List.of()))
-        .setProgram(program)
+        .setProgram(softwareVersion)
         .setBootId(bootId)
         .setFeatureLevel(FeatureLevel.known())
         .build();
@@ -527,7 +527,7 @@ public final class Worker implements AutoCloseable {
       if (asked) {
         link.tellTasks(ToldTasks.of(sessionId, tasks))
             .whenComplete(
-                (told, error) -> {
+                (response, error) -> {
                   if (error != null) {
                     loop.execute(
                         () ->
@@ -655,7 +655,7 @@ public final class Worker implements AutoCloseable {
     private Supplier<String> dataPathAddr = () -> "";
     private Supplier<List<NodeCondition>> conditions = List::of;
     private String instance = "";
-    private String program = "";
+    private String softwareVersion = "";
     private boolean exec = true;
     private Optional<NodeMarks> marks = Optional.empty();
     // File system calls would block the few carrier threads that all virtual threads share.
@@ -792,8 +792,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Sets the daemon version that the node reports to operators. Empty by default. */
-    public Builder program(String program) {
-      this.program = program;
+    public Builder program(String softwareVersion) {
+      this.softwareVersion = softwareVersion;
       return this;
     }
 

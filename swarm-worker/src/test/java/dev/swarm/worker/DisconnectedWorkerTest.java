@@ -108,13 +108,13 @@ final class DisconnectedWorkerTest {
   @Test
   void taskAlreadyReportedAsFailedIsNotRestartedLocally() {
     run(ALWAYS);
-    manager.standingSilent = true; // the report is sent but never acknowledged
+    manager.standingUnresponsive = true; // the report is sent but never acknowledged
     engine.exit("t1", 1);
     loop.passMillis(100);
     loseManager();
     loop.passMillis(60_000);
     assertEquals(1, engine.starts);
-    manager.standingSilent = false;
+    manager.standingUnresponsive = false;
     findManager();
     assertEquals(TaskState.FAILED, last("t1").getState());
   }
@@ -173,7 +173,7 @@ final class DisconnectedWorkerTest {
     findManager();
     assertTrue(engine.isRunning("t0"));
     assertFalse(engine.boxes.containsKey("t1"));
-    assertEquals(1, engine.mostAtOnce);
+    assertEquals(1, engine.mostConcurrent);
   }
 
   @Test

@@ -101,19 +101,20 @@ final class DockerEngineManagersTest {
 
   private static final class FakeGossip implements Hearsay {
     private final List<Collection<String>> partners = new ArrayList<>();
-    private Consumer<SortedMap<String, List<TableRow>>> heard = sortedMap -> {};
+    private Consumer<SortedMap<String, List<TableRow>>> listener = sortedMap -> {};
     private boolean deaf;
 
     @Override
     public boolean listen(
         Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> to) {
       partners.add(hosts);
-      heard = to;
+      listener = to;
       return !deaf;
     }
 
     @Override
-    public void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> to) {}
+    public void overhear(
+        Set<Ipv4> dockerEngineNodes, Consumer<SortedMap<String, List<TableRow>>> to) {}
 
     @Override
     public void ignore() {}
@@ -128,7 +129,7 @@ final class DockerEngineManagersTest {
                 .build();
         rows.add(new TableRow(TableRow.PEERS, address, row.toByteString()));
       }
-      heard.accept(new TreeMap<>(Map.of("back", rows)));
+      listener.accept(new TreeMap<>(Map.of("back", rows)));
     }
   }
 

@@ -233,9 +233,9 @@ final class WorkerTest {
   void heartbeatIntervalEqualsPeriodSetByManager() {
     manager.periodMillis = 700;
     loop.passMillis(10_000);
-    List<Long> beats = List.copyOf(manager.beats);
-    for (int i = 4; i < beats.size(); i++) {
-      assertEquals(700, beats.get(i) - beats.get(i - 1));
+    List<Long> heartbeats = List.copyOf(manager.heartbeats);
+    for (int i = 4; i < heartbeats.size(); i++) {
+      assertEquals(700, heartbeats.get(i) - heartbeats.get(i - 1));
     }
     assertTrue(manager.hedges.isEmpty());
   }
@@ -265,7 +265,7 @@ final class WorkerTest {
   @Test
   void lateHeartbeatReplyCancelsHeartbeatRetriesSentOnNewConnections() {
     loop.passMillis(2000);
-    manager.freshSilent = true;
+    manager.freshUnresponsive = true;
     manager.heartbeatReplyMillis = 700;
     loop.passMillis(3000);
     assertTrue(manager.hedgeReplies.size() > 1);
@@ -276,17 +276,17 @@ final class WorkerTest {
   @Test
   void unansweredHeartbeatIsRepeatedOnNewConnection() {
     loop.passMillis(2000);
-    manager.standingSilent = true;
-    manager.freshSilent = true;
+    manager.standingUnresponsive = true;
+    manager.freshUnresponsive = true;
     loop.passMillis(2000);
-    manager.freshSilent = false;
+    manager.freshUnresponsive = false;
     long healed = loop.millis();
     loop.passMillis(1000);
     assertEquals(1, manager.registrations.size());
     assertTrue(recordingListener.lost.isEmpty(), recordingListener.lost::toString);
     // A fresh connection is tried every 250 ms: half of the period of 500 ms.
     assertTrue(manager.hedges.getFirst() - healed <= 250, manager.hedges::toString);
-    manager.standingSilent = false;
+    manager.standingUnresponsive = false;
     loop.passMillis(1000);
     assertEquals(1, manager.registrations.size());
   }
@@ -294,9 +294,9 @@ final class WorkerTest {
   @Test
   void stalledPersistentConnectionEndsSession() {
     loop.passMillis(1000);
-    manager.standingSilent = true;
+    manager.standingUnresponsive = true;
     loop.passMillis(12_000);
-    manager.standingSilent = false;
+    manager.standingUnresponsive = false;
     assertEquals(
         List.of(
             "this node's connection to the manager is stalled: heartbeats succeed only on new"
@@ -311,12 +311,12 @@ final class WorkerTest {
     manager.assign(task("t1", TaskState.RUNNING));
     for (int i = 0; i < 5; i++) {
       loop.passMillis(3000);
-      manager.standingSilent = true;
-      manager.freshSilent = true;
+      manager.standingUnresponsive = true;
+      manager.freshUnresponsive = true;
       loop.passMillis(1000);
       loop.pause(Duration.ofSeconds(20));
-      manager.standingSilent = false;
-      manager.freshSilent = false;
+      manager.standingUnresponsive = false;
+      manager.freshUnresponsive = false;
     }
     loop.passMillis(20_000);
     assertEquals(1, manager.registrations.size());
@@ -327,8 +327,8 @@ final class WorkerTest {
   @Test
   void sessionIsLostWhenAllHeartbeatsTimeOut() {
     loop.passMillis(1000);
-    manager.standingSilent = true;
-    manager.freshSilent = true;
+    manager.standingUnresponsive = true;
+    manager.freshUnresponsive = true;
     loop.passMillis(6000);
     assertEquals("the manager did not answer a heartbeat", recordingListener.lost.getFirst());
   }
@@ -368,8 +368,8 @@ final class WorkerTest {
     assertEquals(Set.of("m1:2377"), Set.copyOf(manager.addresses));
     loop.passMillis(10_000);
     manager.addresses.clear();
-    manager.standingSilent = true;
-    manager.freshSilent = true;
+    manager.standingUnresponsive = true;
+    manager.freshUnresponsive = true;
     loop.passMillis(3500);
     assertEquals(1, manager.addresses.size(), "it does not hold on to one that says nothing");
     assertNotEquals("m1:2377", manager.addresses.getFirst());
@@ -400,7 +400,7 @@ final class WorkerTest {
 
   @Test
   void gracefulStopCompletesEvenIfManagerDoesNotReply() {
-    manager.standingSilent = true;
+    manager.standingUnresponsive = true;
     CompletionStage<Void> taken = worker.takeBreak();
     loop.passMillis(2500);
     assertTrue(taken.toCompletableFuture().isDone());

@@ -132,8 +132,8 @@ final class DaemonConfigFileParser {
     return node.getTag().equals(Tag.NULL);
   }
 
-  private void addProblem(Node node, String sentence) {
-    problems.add(position(node) + ": " + sentence);
+  private void addProblem(Node node, String message) {
+    problems.add(position(node) + ": " + message);
   }
 
   private String position(Node node) {

@@ -153,8 +153,8 @@ public final class DaemonSettings {
    * Prefixes an error message with the file or environment variable, if any, that set the first
    * {@code --option} it mentions.
    */
-  public String withOrigin(String sentence) {
-    Matcher flag = FIRST_FLAG.matcher(sentence);
+  public String withOrigin(String message) {
+    Matcher flag = FIRST_FLAG.matcher(message);
     String origin =
         flag.find()
             ? DaemonOption.of(flag.group(1)).map(option -> setting(option).origin()).orElse("")
@@ -162,8 +162,8 @@ public final class DaemonSettings {
     return origin.isEmpty()
             || origin.equals(DaemonOptionValue.BUILT_IN)
             || origin.equals(DaemonOptionValue.COMMAND_LINE)
-        ? sentence
-        : origin + ": " + sentence;
+        ? message
+        : origin + ": " + message;
   }
 
   /** Returns all options as a YAML configuration file, with their sources as comments. */

@@ -16,9 +16,9 @@ public final class DockerCommandHintRewriter {
    * Rewrites, for example, {@code docker swarm leave} as {@code swarm leave}. Keeps Docker-only
    * commands.
    */
-  public static String of(String sentence) {
-    return sentence.contains("docker ")
-        ? OTHERS.matcher(SWARM.matcher(sentence).replaceAll("swarm ")).replaceAll("swarm $1")
-        : sentence;
+  public static String of(String message) {
+    return message.contains("docker ")
+        ? OTHERS.matcher(SWARM.matcher(message).replaceAll("swarm ")).replaceAll("swarm $1")
+        : message;
   }
 }

@@ -69,12 +69,12 @@ public final class HttpConnection implements Closeable {
    *
    * @throws DaemonErrorException if the daemon rejects the user
    */
-  HttpConnection greeted(Duration timeout) throws IOException {
-    return greeted(timeout, _ -> {});
+  HttpConnection awaitPing(Duration timeout) throws IOException {
+    return awaitPing(timeout, _ -> {});
   }
 
   /** Also passes the successful answer to {@code listener}. */
-  HttpConnection greeted(Duration timeout, Consumer<HttpReply> listener) throws IOException {
+  HttpConnection awaitPing(Duration timeout, Consumer<HttpReply> listener) throws IOException {
     try {
       HttpReply reply = exchange("GET", PING.toString(), Map.of(), null, timeout);
       if (reply.status() == 401 || reply.status() == 403) {
@@ -126,14 +126,14 @@ public final class HttpConnection implements Closeable {
   /**
    * Sends a request and reads the response headers. The caller then reads the body.
    *
-   * @param patience the timeout for each read or write
+   * @param timeout the timeout for each read or write
    */
   HttpReply exchange(
       String method,
       String target,
       Map<String, String> headers,
       @Nullable RequestBody body,
-      Duration patience)
+      Duration timeout)
       throws IOException {
     StringBuilder head = new StringBuilder(256);
     head.append(method).append(' ').append(target).append(" HTTP/1.1\r\nHost: ");
@@ -148,23 +148,23 @@ public final class HttpConnection implements Closeable {
       head.append("Content-Length: ").append(body == null ? 0 : body.length()).append("\r\n");
     }
     head.append("\r\n");
-    send(ByteBuffer.wrap(head.toString().getBytes(StandardCharsets.ISO_8859_1)), patience);
+    send(ByteBuffer.wrap(head.toString().getBytes(StandardCharsets.ISO_8859_1)), timeout);
     if (body != null && body.length() < 0) {
-      sendChunks(body.bytes(), patience);
+      sendChunks(body.bytes(), timeout);
     } else if (body != null) {
       byte[] piece = new byte[BUFFER_BYTES];
       for (int count = body.bytes().read(piece); count >= 0; count = body.bytes().read(piece)) {
-        send(ByteBuffer.wrap(piece, 0, count), patience);
+        send(ByteBuffer.wrap(piece, 0, count), timeout);
       }
     }
-    return HttpReply.read(input(patience));
+    return HttpReply.read(input(timeout));
   }
 
   /**
    * Stops as soon as the daemon answers, so that a rejection need not wait for a large upload. If a
    * read of {@code body} throws, the daemon gets no last chunk and knows the body is incomplete.
    */
-  private void sendChunks(InputStream body, Duration patience) throws IOException {
+  private void sendChunks(InputStream body, Duration timeout) throws IOException {
     byte[] piece = new byte[CHUNK_BYTES];
     int count;
     do {
@@ -173,7 +173,7 @@ public final class HttpConnection implements Closeable {
       ByteBuffer end = ByteBuffer.wrap(new byte[] {'\r', '\n'});
       ByteBuffer[] chunk = {ByteBuffer.wrap(size), ByteBuffer.wrap(piece, 0, count), end};
       while (end.hasRemaining()) {
-        if (link.await(SelectionKey.OP_READ | SelectionKey.OP_WRITE, patience)) {
+        if (link.await(SelectionKey.OP_READ | SelectionKey.OP_WRITE, timeout)) {
           answeredEarly = true;
           return;
         }
@@ -194,24 +194,24 @@ public final class HttpConnection implements Closeable {
     return new UpgradedConnection(link, in);
   }
 
-  private void send(ByteBuffer bytes, Duration patience) throws IOException {
+  private void send(ByteBuffer bytes, Duration timeout) throws IOException {
     while (bytes.hasRemaining()) {
       if (link.write(bytes) == 0) {
-        link.await(SelectionKey.OP_WRITE, patience);
+        link.await(SelectionKey.OP_WRITE, timeout);
       }
     }
   }
 
-  private InputStream input(Duration patience) {
+  private InputStream input(Duration timeout) {
     return new InputStream() {
       @Override
       public int read() throws IOException {
-        return fill(patience) ? in.get() & 0xff : -1;
+        return fill(timeout) ? in.get() & 0xff : -1;
       }
 
       @Override
       public int read(byte[] into, int offset, int length) throws IOException {
-        if (!fill(patience)) {
+        if (!fill(timeout)) {
           return -1;
         }
         int count = Math.min(length, in.remaining());
@@ -226,7 +226,7 @@ public final class HttpConnection implements Closeable {
     };
   }
 
-  private boolean fill(Duration patience) throws IOException {
+  private boolean fill(Duration timeout) throws IOException {
     while (!in.hasRemaining()) {
       in.clear();
       int count = link.read(in);
@@ -235,7 +235,7 @@ public final class HttpConnection implements Closeable {
         return false;
       }
       if (count == 0) {
-        link.await(SelectionKey.OP_READ, patience);
+        link.await(SelectionKey.OP_READ, timeout);
       }
     }
     return true;

@@ -14,12 +14,12 @@ import java.util.Optional;
  * dial-stdio}, so the account needs access to the daemon's socket, or passwordless sudo, and is an
  * administrator.
  *
- * @param program the ssh executable
+ * @param executable the ssh executable
  * @param socket the path of the daemon's socket on the host
  * @param identity a private key file; empty for ssh's default
  */
 public record SshEndpoint(
-    String program, SshTarget target, String socket, Optional<Tunnel> tunnel, String identity)
+    String executable, SshTarget target, String socket, Optional<Tunnel> tunnel, String identity)
     implements Endpoint {
   private static final String SCHEME = "ssh://";
   public static final String SOCKET = DEFAULT.substring("unix://".length());
@@ -27,8 +27,8 @@ public record SshEndpoint(
   /** Long enough for a user to answer the prompts of ssh. */
   private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(2);
 
-  public SshEndpoint(String program, SshTarget target, String socket, Optional<Tunnel> tunnel) {
-    this(program, target, socket, tunnel, "");
+  public SshEndpoint(String executable, SshTarget target, String socket, Optional<Tunnel> tunnel) {
+    this(executable, target, socket, tunnel, "");
   }
 
   /** TLS to a port on the host's loopback address, which needs no privileges on the host. */
@@ -59,19 +59,19 @@ public record SshEndpoint(
       throw new IllegalArgumentException(
           "cannot use a certificate with " + this + ": omit the socket's path");
     }
-    return new SshEndpoint(program, target, socket, Optional.of(to), identity);
+    return new SshEndpoint(executable, target, socket, Optional.of(to), identity);
   }
 
   @Override
   public HttpConnection open(Duration timeout) throws IOException {
-    return HttpConnection.open(this, () -> connect(timeout)).greeted(LOGIN_TIMEOUT);
+    return HttpConnection.open(this, () -> connect(timeout)).awaitPing(LOGIN_TIMEOUT);
   }
 
   private Link connect(Duration timeout) throws IOException {
     List<String> options =
         new ArrayList<>(identity.isEmpty() ? List.of() : List.of("-i", identity));
     tunnel.ifPresent(to -> options.addAll(List.of("-W", to.at().toString())));
-    List<String> words = target.words(program, timeout, options);
+    List<String> words = target.words(executable, timeout, options);
     if (tunnel.isEmpty()) {
       // The socket is always named, so that the remote account's context cannot redirect it.
       words.add(

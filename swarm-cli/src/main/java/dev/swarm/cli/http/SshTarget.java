@@ -62,8 +62,8 @@ public record SshTarget(String user, String host, Optional<Integer> port) {
   }
 
   /** Returns the ssh command line up to the host. A broken connection ends after about 30 s. */
-  List<String> words(String program, Duration connectTimeout, List<String> options) {
-    List<String> words = new ArrayList<>(List.of(program, "-T"));
+  List<String> words(String executable, Duration connectTimeout, List<String> options) {
+    List<String> words = new ArrayList<>(List.of(executable, "-T"));
     words.addAll(List.of("-o", "ConnectTimeout=" + connectTimeout.toSeconds()));
     words.addAll(List.of("-o", "ServerAliveInterval=10", "-o", "ServerAliveCountMax=3"));
     words.addAll(options);

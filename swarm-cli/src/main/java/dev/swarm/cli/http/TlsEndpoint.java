@@ -34,7 +34,7 @@ public record TlsEndpoint(
   @Override
   public HttpConnection open(Duration timeout) throws IOException {
     return HttpConnection.open(this, () -> connect(timeout))
-        .greeted(Duration.ofSeconds(15), this::learn);
+        .awaitPing(Duration.ofSeconds(15), this::learn);
   }
 
   private void learn(HttpReply ping) {

@@ -121,13 +121,13 @@ public final class NetworkJsonMappings {
    * Maps a network or IPAM driver, which is one nested message in protobuf, to separate JSON fields
    * for its name and options.
    */
-  private record FlatDriver(String name, String options, String otherwise)
+  private record FlatDriver(String name, String options, String fallback)
       implements ProtobufJsonMapping.FieldRule {
     @Override
     public void read(JsonValueWithPath.Members in, Message.Builder into) {
       Driver.Builder driver = Driver.newBuilder();
       String given = in.get(name).map(v -> (String) ScalarJsonConverter.STRING.read(v)).orElse("");
-      driver.setName(given.isEmpty() ? otherwise : given);
+      driver.setName(given.isEmpty() ? fallback : given);
       in.get(options)
           .ifPresent(
               all ->

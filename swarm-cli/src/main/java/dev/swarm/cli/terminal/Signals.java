@@ -15,7 +15,7 @@ public final class Signals {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
-      Object ours =
+      Object handlerProxy =
           Proxy.newProxyInstance(
               Signals.class.getClassLoader(),
               new Class<?>[] {handler},
@@ -28,7 +28,7 @@ public final class Signals {
               });
       signal
           .getMethod("handle", signal, handler)
-          .invoke(null, signal.getConstructor(String.class).newInstance(name), ours);
+          .invoke(null, signal.getConstructor(String.class).newInstance(name), handlerProxy);
     } catch (InvocationTargetException e) {
       throw new IllegalStateException(
           "this JVM does not allow a handler for SIG" + name, e.getCause());

@@ -50,8 +50,8 @@ class DaemonSettingsProperties {
     for (DaemonOption option : DaemonOption.values()) {
       List<String> expected = option.defaults();
       for (Map<DaemonOption, DaemonOptionValue> layer : layers) {
-        DaemonOptionValue said = layer.get(option);
-        expected = said == null ? expected : said.values();
+        DaemonOptionValue configured = layer.get(option);
+        expected = configured == null ? expected : configured.values();
       }
       assertEquals(expected, daemonSettings.list(option), option::key);
     }

@@ -38,15 +38,15 @@ final class DurableManager {
       return Manager.start(options(loaded()));
     }
     SecureRandom random = new SecureRandom();
-    ClusterBootstrap founding =
+    ClusterBootstrap bootstrap =
         ClusterBootstrap.create(
             ClusterBootstrap.defaultSpec(),
             NodeSpec.Availability.DRAIN,
             new RandomIds(random),
             random,
             new SystemClock().now());
-    store(founding.identity());
-    return Manager.start(options(founding.identity()).withFounding(founding));
+    store(bootstrap.identity());
+    return Manager.start(options(bootstrap.identity()).withFounding(bootstrap));
   }
 
   private ManagerOptions options(NodeIdentity identity) {

@@ -118,14 +118,14 @@ class EmbeddedMetricsTest {
   private static ManagerOptions options() {
     SecureRandom random = new SecureRandom();
     SystemClock clock = new SystemClock();
-    ClusterBootstrap founding =
+    ClusterBootstrap bootstrap =
         ClusterBootstrap.create(
             ClusterBootstrap.defaultSpec(),
             NodeSpec.Availability.ACTIVE,
             new RandomIds(random),
             random,
             clock.now());
-    return ManagerOptions.inMemory(new IdentityHolder(founding.identity(), clock), founding);
+    return ManagerOptions.inMemory(new IdentityHolder(bootstrap.identity(), clock), bootstrap);
   }
 
   private static ServiceSpec spec() {

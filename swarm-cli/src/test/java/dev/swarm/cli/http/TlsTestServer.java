@@ -100,14 +100,14 @@ public final class TlsTestServer implements AutoCloseable {
       while (true) {
         Socket socket = server.accept();
         connections.add(socket);
-        Thread.ofPlatform().daemon().start(() -> converse(socket));
+        Thread.ofPlatform().daemon().start(() -> serveConnection(socket));
       }
     } catch (IOException e) {
       // The server was closed.
     }
   }
 
-  private void converse(Socket socket) {
+  private void serveConnection(Socket socket) {
     try (socket) {
       for (String request = request(socket); !request.isEmpty(); request = request(socket)) {
         requests.add(request);

@@ -82,7 +82,7 @@ final class FakeManagerServer implements AutoCloseable {
   }
 
   Server start(SslContext sslContext) throws IOException {
-    Authority rights =
+    Authority authorizer =
         new Authority(
             CLUSTER,
             this::standing,
@@ -97,9 +97,9 @@ final class FakeManagerServer implements AutoCloseable {
                 Access.LOG_MEMBER,
                 DispatcherGrpc.SERVICE_NAME,
                 Access.NODE));
-    OpenCalls calls = new OpenCalls(rights, Runnable::run);
+    OpenCalls calls = new OpenCalls(authorizer, Runnable::run);
     return ManagerPort.builder(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), manager, rights)
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), manager, authorizer)
         .addService(ServerInterceptors.intercept(new Ca(), calls))
         .addService(ServerInterceptors.intercept(new NodeCa(), calls))
         .addService(ServerInterceptors.intercept(new Health(), calls))

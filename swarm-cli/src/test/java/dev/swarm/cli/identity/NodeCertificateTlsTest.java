@@ -167,8 +167,8 @@ class NodeCertificateTlsTest {
     assertEquals(JoinException.Kind.FINGERPRINT, wrongCluster.kind());
     assertTrue(wrongCluster.getMessage().startsWith("remote CA does not match fingerprint"));
 
-    int nobody = FreePorts.port();
-    assertEquals(JoinException.Kind.UNREACHABLE, failedJoin(nobody, server.workerToken).kind());
+    int closedPort = FreePorts.port();
+    assertEquals(JoinException.Kind.UNREACHABLE, failedJoin(closedPort, server.workerToken).kind());
 
     server.reply = reply -> reply.toBuilder().clearCertificate().build();
     assertEquals(JoinException.Kind.TIMEOUT, failedJoinWithoutSleeping(server.workerToken).kind());
@@ -242,10 +242,10 @@ class NodeCertificateTlsTest {
   @Test
   void foreignOrExpiredCertificateCannotConnect() throws Exception {
     try (FakeManagerServer elsewhere = new FakeManagerServer(clock)) {
-      NodeIdentity stranger = elsewhere.node(NodeRole.WORKER);
-      assertEquals(Status.Code.UNAVAILABLE, rejectedHeartbeat(stranger));
+      NodeIdentity foreignNode = elsewhere.node(NodeRole.WORKER);
+      assertEquals(Status.Code.UNAVAILABLE, rejectedHeartbeat(foreignNode));
       // The node now trusts this manager, but its certificate is still from the other cluster.
-      NodeIdentity believing = stranger.withRoot(stranger.root().and(server.served));
+      NodeIdentity believing = foreignNode.withRoot(foreignNode.root().and(server.served));
       assertEquals(Status.Code.UNAVAILABLE, rejectedHeartbeat(believing));
     }
     NodeIdentity old = server.node(NodeRole.WORKER);
@@ -260,21 +260,21 @@ class NodeCertificateTlsTest {
   void clientAndServerAcceptPeerWithoutAlpn(String version) throws Exception {
     NodeIdentity worker = server.node(NodeRole.WORKER);
     IdentityHolder holder = new IdentityHolder(worker, clock);
-    ManagedChannel stockAgent =
+    ManagedChannel dockerAgent =
         NettyChannelBuilder.forAddress("127.0.0.1", server.port())
             .overrideAuthority("swarm-manager")
             .sslContext(
                 new NoAlpnSslContext(
                     () -> holder.clientContext(PeerIdentity.MANAGER_NAME), true, version))
             .build();
-    on(stockAgent, NodeCertificateTlsTest::heartbeat);
+    on(dockerAgent, NodeCertificateTlsTest::heartbeat);
 
-    Server stockManager =
+    Server dockerManager =
         server.start(new NoAlpnSslContext(server.manager::serverContext, false, version));
     try {
-      on(channels.open(at(stockManager.getPort()), holder), NodeCertificateTlsTest::heartbeat);
+      on(channels.open(at(dockerManager.getPort()), holder), NodeCertificateTlsTest::heartbeat);
     } finally {
-      stockManager.shutdownNow();
+      dockerManager.shutdownNow();
     }
   }
 

@@ -9,15 +9,15 @@ import docker.swarmkit.v1.Task;
  * Checks that a task of a service with {@code --on-disconnect} never starts while another task of
  * the same slot is still running on any node. The guarantee needs a working daemon and engine.
  */
-record AtMostOneTaskInvariant(Simulation world) {
+record AtMostOneTaskInvariant(Simulation simulation) {
   void started(Task task, SimWorkerHost host) {
     if (!hasOnDisconnect(task)
         || task.getSlot() == 0
-        || world.faults().daemonsStalled()
-        || world.has(Feature.ENGINES_FAIL)) {
+        || simulation.faults().daemonsStalled()
+        || simulation.has(Feature.ENGINES_FAIL)) {
       return;
     }
-    for (SimWorkerHost other : world.hosts()) {
+    for (SimWorkerHost other : simulation.hosts()) {
       other
           .engine()
           .inSlotOf(task)
@@ -25,7 +25,7 @@ record AtMostOneTaskInvariant(Simulation world) {
           .filter(beside -> isGuaranteed(new TaskId(beside.getId())))
           .ifPresent(
               beside ->
-                  world.reportViolation(
+                  simulation.reportViolation(
                       "task %s runs on %s beside %s on %s, which was to be alone"
                           .formatted(task.getId(), host, beside.getId(), other)));
     }
@@ -39,7 +39,7 @@ record AtMostOneTaskInvariant(Simulation world) {
    * Returns whether the guarantee covers this task. It does not after the removal of its service.
    */
   private boolean isGuaranteed(TaskId beside) {
-    Snapshot now = world.invariants().newest();
+    Snapshot now = simulation.invariants().newest();
     return now.tasks()
         .find(beside)
         .flatMap(task -> now.services().find(task.serviceId()))

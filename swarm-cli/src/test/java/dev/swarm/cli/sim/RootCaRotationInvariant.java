@@ -4,7 +4,7 @@ import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.RootCA;
 
 /** Checks that a root CA rotation never leaves a node with a certificate that managers reject. */
-record RootCaRotationInvariant(Simulation world) implements InvariantChecker.Invariant {
+record RootCaRotationInvariant(Simulation simulation) implements InvariantChecker.Invariant {
   @Override
   public void check(Snapshot before, Snapshot after) {
     if (before.cluster().equals(after.cluster())) {
@@ -14,9 +14,10 @@ record RootCaRotationInvariant(Simulation world) implements InvariantChecker.Inv
   }
 
   private void check(RootCA root) {
-    for (SimWorkerHost host : world.hosts()) {
+    for (SimWorkerHost host : simulation.hosts()) {
       if (!host.isRetired() && !host.isTrustedBy(root)) {
-        world.reportViolation(host + " is locked out: its certificate is of a root that is gone");
+        simulation.reportViolation(
+            host + " is locked out: its certificate is of a root that is gone");
       }
     }
   }

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 /** Plays the user: runs script lines like a shell, and afterwards finishes what they left open. */
 final class ScriptRunner {
   /** A command that takes longer continues in the background. */
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   /** The cluster is idle after this time without a Raft entry. */
   private static final Duration IDLE = Duration.ofSeconds(11);
@@ -73,7 +73,7 @@ final class ScriptRunner {
   }
 
   private boolean await(BooleanSupplier condition) {
-    Duration deadline = simulation.elapsed().plus(PATIENCE);
+    Duration deadline = simulation.elapsed().plus(TIMEOUT);
     while (!condition.getAsBoolean() && simulation.elapsed().compareTo(deadline) < 0) {
       simulation.runFor(Duration.ofMillis(100));
     }

@@ -198,7 +198,7 @@ final class SimAgentLink implements AgentLink {
   /**
    * Connects if needed, then passes the call to the leader, or rejects it if none appears in time.
    */
-  private void admit(Duration patience, Consumer<SimManager.Process> in, Runnable refuse) {
+  private void admit(Duration timeout, Consumer<SimManager.Process> in, Runnable refuse) {
     if (peer.isEmpty()) {
       peer = simulation.manager(workerManagerPair.manager()).process();
       if (peer.isEmpty()) {
@@ -211,8 +211,8 @@ final class SimAgentLink implements AgentLink {
         peer.filter(SimManager.Process::leads).or(this::leader);
     if (answering.isPresent()) {
       in.accept(answering.get());
-    } else if (forwardsCalls() && patience.isPositive()) {
-      Runnable again = () -> admit(patience.minus(POLL_INTERVAL), in, refuse);
+    } else if (forwardsCalls() && timeout.isPositive()) {
+      Runnable again = () -> admit(timeout.minus(POLL_INTERVAL), in, refuse);
       simulation.time().after(POLL_INTERVAL, () -> unlessBroken(again));
     } else {
       refuse.run();

@@ -196,15 +196,15 @@ final class SimManager {
   }
 
   /**
-   * Partitions this manager from the others for {@code length}. {@code isHeard} keeps the outgoing
-   * direction open, and {@code hears} the incoming one.
+   * Partitions this manager from the others for {@code length}. {@code canSend} keeps the outgoing
+   * direction open, and {@code canReceive} the incoming one.
    */
-  void partition(Duration length, boolean isHeard, boolean hears) {
+  void partition(Duration length, boolean canSend, boolean canReceive) {
     for (SimManager other : simulation.managers()) {
-      if (other != this && !isHeard) {
+      if (other != this && !canSend) {
         simulation.network().cut(new SimNetwork.DirectedLink(index, other.index), length);
       }
-      if (other != this && !hears) {
+      if (other != this && !canReceive) {
         simulation.network().cut(new SimNetwork.DirectedLink(other.index, index), length);
       }
     }
@@ -285,9 +285,9 @@ final class SimManager {
 
     /** Simulates waiting for received messages to be handled, which takes at most 50 ms. */
     private CompletionStage<Void> caughtUp() {
-      CompletableFuture<Void> heard = new CompletableFuture<>();
-      simulation.time().after(simRandom.millis(0, 50), () -> heard.complete(null));
-      return heard;
+      CompletableFuture<Void> received = new CompletableFuture<>();
+      simulation.time().after(simRandom.millis(0, 50), () -> received.complete(null));
+      return received;
     }
 
     private SimEventLoop loop() {

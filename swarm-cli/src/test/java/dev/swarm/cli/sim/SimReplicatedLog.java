@@ -199,7 +199,7 @@ final class SimReplicatedLog implements ReplicatedLog {
       synced();
       knownAtStart = knownAtStart < 0 ? raft.size() : knownAtStart;
       advanceCommitIndex(Math.min(raft.size(), copy.size()));
-      tellIfCurrent(running);
+      notifyIfCurrent(running);
     } catch (RuntimeException | IOException | Error fault) {
       simulation.reportException(fault);
     }
@@ -230,7 +230,7 @@ final class SimReplicatedLog implements ReplicatedLog {
             });
   }
 
-  private void tellIfCurrent(StateMachine running) {
+  private void notifyIfCurrent(StateMachine running) {
     if (!current && knownAtStart >= 0 && applied >= knownAtStart) {
       current = true;
       running.current();
@@ -260,7 +260,7 @@ final class SimReplicatedLog implements ReplicatedLog {
     try {
       if (applied < commitIndex) {
         apply(running);
-        tellIfCurrent(running);
+        notifyIfCurrent(running);
       }
       if (applied - imageAt >= imageEvery && !imaging) {
         takeImage(running);

@@ -44,10 +44,10 @@ final class UniqueAddressInvariant implements InvariantChecker.Invariant {
   }
 
   private void claimAddresses(
-      List<Attachment> places, String owner, Map<NetworkAddress, String> owners) {
-    for (Attachment place : places) {
-      for (String address : place.addresses()) {
-        String other = owners.put(new NetworkAddress(place.network(), address), owner);
+      List<Attachment> attachments, String owner, Map<NetworkAddress, String> owners) {
+    for (Attachment attachment : attachments) {
+      for (String address : attachment.addresses()) {
+        String other = owners.put(new NetworkAddress(attachment.network(), address), owner);
         if (other != null) {
           simulation.reportViolation("%s and %s have address %s".formatted(other, owner, address));
         }

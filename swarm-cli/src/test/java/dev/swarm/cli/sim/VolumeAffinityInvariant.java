@@ -139,7 +139,7 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
     boolean own =
         versions.stream()
             .anyMatch(one -> one.spec().getAnnotations().containsLabels(Mounts.DELAY_LABEL));
-    Duration patience =
+    Duration timeout =
         versions.stream()
             .map(
                 one ->
@@ -161,7 +161,7 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
             new Assignment(
                 simulation.elapsed(),
                 Duration.between(task.meta().createdAt(), after.at()).abs(),
-                patience,
+                timeout,
                 refusing));
   }
 

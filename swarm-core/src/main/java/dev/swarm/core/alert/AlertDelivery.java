@@ -56,14 +56,17 @@ public final class AlertDelivery {
   /** Returns the alerts of the request that is due, if one is. A heartbeat has none. */
   public Optional<List<Alert>> next(AlertOutbox outbox, boolean heartbeat, long nanoTime) {
     Duration now = Duration.ofNanos(nanoTime);
-    List<Alert> news = new ArrayList<>(outbox.getAlertsList());
-    news.removeIf(Alert::getDelivered);
-    rejected.retainAll(news);
-    news.removeAll(rejected);
-    if (now.compareTo(news.isEmpty() ? retriesPausedUntil : pausedUntil) < 0) {
+    List<Alert> changedAlerts = new ArrayList<>(outbox.getAlertsList());
+    changedAlerts.removeIf(Alert::getDelivered);
+    rejected.retainAll(changedAlerts);
+    changedAlerts.removeAll(rejected);
+    if (now.compareTo(changedAlerts.isEmpty() ? retriesPausedUntil : pausedUntil) < 0) {
       return Optional.empty();
     }
-    return Optional.of(news.isEmpty() ? rejected.stream().limit(retriesPerMessage).toList() : news)
+    return Optional.of(
+            changedAlerts.isEmpty()
+                ? rejected.stream().limit(retriesPerMessage).toList()
+                : changedAlerts)
         .filter(alerts -> heartbeat || !alerts.isEmpty());
   }
 

@@ -36,10 +36,10 @@ public final class ProblemTracker {
   private static final int TEXT_BYTES_MAX = 500;
 
   /** A problem is {@code confirmed} once two consecutive checks have found it. */
-  private record Sighting(Problem problem, Duration age, boolean confirmed) {}
+  private record ObservedProblem(Problem problem, Duration age, boolean confirmed) {}
 
   private final Map<String, Duration> lastSeen = new HashMap<>();
-  private Map<String, Sighting> current = Map.of();
+  private Map<String, ObservedProblem> current = Map.of();
   private List<Problem> problems = List.of();
   private Optional<Duration> firstCheck = Optional.empty();
   private Duration lastCheck = Duration.ZERO;
@@ -48,12 +48,12 @@ public final class ProblemTracker {
   /** Takes the result of a health check. */
   public void observe(List<Problem> found, Instant at, long nanoTime) {
     Duration check = Duration.ofNanos(nanoTime);
-    Map<String, Sighting> next = new LinkedHashMap<>();
+    Map<String, ObservedProblem> next = new LinkedHashMap<>();
     for (Problem problem : found) {
       String key = ProblemKind.key(problem);
       lastSeen.put(key, check);
       if (problem.getCausedBy().isEmpty() && problem.getSeverity() != Problem.Severity.INFO) {
-        Sighting before = current.get(key);
+        ObservedProblem before = current.get(key);
         // A new leader counts the time before its election, or elections could postpone an alert
         // forever.
         Duration head =
@@ -63,8 +63,8 @@ public final class ProblemTracker {
         next.putIfAbsent(
             key,
             before == null
-                ? new Sighting(problem, head, false)
-                : new Sighting(problem, before.age().plus(check.minus(lastCheck)), true));
+                ? new ObservedProblem(problem, head, false)
+                : new ObservedProblem(problem, before.age().plus(check.minus(lastCheck)), true));
       }
     }
     current = next;
@@ -98,31 +98,31 @@ public final class ProblemTracker {
               : alert);
     }
     current.forEach(
-        (key, sighting) -> {
+        (key, observation) -> {
           Alert known = alerts.get(key);
           int limit =
-              sighting.problem().getSeverity() == Problem.Severity.CRITICAL
+              observation.problem().getSeverity() == Problem.Severity.CRITICAL
                   ? 2 * ALERTS_MAX
                   : ALERTS_MAX;
           if ((known == null ? alerts.size() < limit : known.hasEndedAt())
-              && isDue(sighting, receiver)) {
-            alerts.put(key, open(sighting.problem()));
+              && isDue(observation, receiver)) {
+            alerts.put(key, open(observation.problem()));
           }
         });
     return outbox.toBuilder().clearAlerts().addAllAlerts(alerts.values()).build();
   }
 
-  private boolean isDue(Sighting sighting, AlertReceiver receiver) {
+  private boolean isDue(ObservedProblem observation, AlertReceiver receiver) {
     ReceiverSpec spec = receiver.info().getSpec();
     Duration delay =
         spec.hasAfter()
             ? Durations.toJava(spec.getAfter())
-            : ProblemKind.of(sighting.problem()).delay();
-    return sighting.confirmed()
-        && sighting.age().compareTo(delay) >= 0
+            : ProblemKind.of(observation.problem()).delay();
+    return observation.confirmed()
+        && observation.age().compareTo(delay) >= 0
         && !receiver.isHeartbeat()
         && !receiver.isSilenced(now)
-        && !sighting
+        && !observation
             .problem()
             .getObject()
             .equals(ProblemKind.ALERT_DELIVERY_FAILED.object(receiver.id()));

@@ -33,11 +33,11 @@ final class AddressPool {
               .filter(this::isInside)
               .orElse(first);
       // If any address is free, one is found within this many candidates.
-      long looks =
+      long attempts =
           Math.min(
               taken.taken().size() + kept.size() + 1L,
               size.bitLength() < Long.SIZE ? size.longValue() : Long.MAX_VALUE);
-      for (long look = 0; look < looks; look++) {
+      for (long attempt = 0; attempt < attempts; attempt++) {
         String text = subnet.text(candidate);
         if (!taken.taken().contains(text) && !kept.contains(text)) {
           return Optional.of(text + "/" + subnet.bits());

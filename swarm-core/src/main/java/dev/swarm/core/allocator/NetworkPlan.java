@@ -253,11 +253,11 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
       // Each iteration skips a whole used subnet, so there are few iterations.
       while (at.add(size).subtract(BigInteger.ONE).compareTo(pool.last()) <= 0) {
         Subnet candidate = Subnet.parse(pool.text(at) + "/" + bits).orElseThrow();
-        Optional<Subnet> inTheWay = used.stream().filter(candidate::overlaps).findFirst();
-        if (inTheWay.isEmpty()) {
+        Optional<Subnet> overlapping = used.stream().filter(candidate::overlaps).findFirst();
+        if (overlapping.isEmpty()) {
           return Optional.of(candidate);
         }
-        at = nextMultiple(inTheWay.get().last().max(candidate.last()).add(BigInteger.ONE), size);
+        at = nextMultiple(overlapping.get().last().max(candidate.last()).add(BigInteger.ONE), size);
       }
       return Optional.empty();
     }

@@ -31,10 +31,10 @@ public enum NetworkReach {
           + " node use them: Docker Engine nodes and 'swarm daemon' nodes with gossip"
           + " disabled");
 
-  private final String sentence;
+  private final String message;
 
-  NetworkReach(String sentence) {
-    this.sentence = sentence;
+  NetworkReach(String message) {
+    this.message = message;
   }
 
   /**
@@ -42,13 +42,13 @@ public enum NetworkReach {
    * or drained nodes that have only standalone containers there.
    */
   static NetworkReach of(Snapshot snapshot, List<Network> networks) {
-    boolean told = false;
+    boolean usedWithoutGossip = false;
     boolean gossip = false;
     for (Network network : networks) {
-      told |= isUsedByAny(snapshot, network.id(), snapshot.withoutGossip());
+      usedWithoutGossip |= isUsedByAny(snapshot, network.id(), snapshot.withoutGossip());
       gossip |= isUsedByAny(snapshot, network.id(), snapshot.gossipOnly());
     }
-    if (told) {
+    if (usedWithoutGossip) {
       return gossip ? TORN : AS_TOLD;
     }
     return gossip ? BY_GOSSIP : OPEN;
@@ -111,6 +111,6 @@ public enum NetworkReach {
    * is the number of such nodes, %s is "s" or empty.
    */
   public String sentence() {
-    return sentence;
+    return message;
   }
 }

@@ -35,16 +35,17 @@ public final class NodeAttachments {
    * Returns the node with an address on {@code network}, which it needs before it runs a task
    * there. Returns the same node if it has one or needs none, and empty if the network is full.
    */
-  public static Optional<Node> join(Node node, Network network, AddressBook book) {
+  public static Optional<Node> join(Node node, Network network, AddressBook addressBook) {
     if (!network.spansNodes() || isOn(node, network.id())) {
       return Optional.of(node);
     }
-    return book.draw(network)
+    return addressBook
+        .draw(network)
         .map(
             address -> {
-              List<Attachment> places = new ArrayList<>(node.networks());
-              places.add(new Attachment(network.id(), List.of(address)));
-              return node.withNetworks(places);
+              List<Attachment> attachments = new ArrayList<>(node.networks());
+              attachments.add(new Attachment(network.id(), List.of(address)));
+              return node.withNetworks(attachments);
             });
   }
 
@@ -76,12 +77,12 @@ public final class NodeAttachments {
         next.add(held);
       }
     }
-    AddressBook book = new AddressBook(snapshot);
+    AddressBook addressBook = new AddressBook(snapshot);
     for (String network : open) {
       snapshot
           .networks()
           .find(network)
-          .flatMap(book::draw)
+          .flatMap(addressBook::draw)
           .ifPresent(address -> next.add(new Attachment(network, List.of(address))));
     }
     Plan.Builder plan = Plan.builder();
@@ -112,7 +113,7 @@ public final class NodeAttachments {
               task.ifPresent(
                   found ->
                       found.networks().stream()
-                          .filter(place -> !place.addresses().isEmpty())
+                          .filter(attachment -> !attachment.addresses().isEmpty())
                           .map(Attachment::network)
                           .filter(snapshot.networks()::contains)
                           .forEach(wanted::add));

@@ -34,7 +34,7 @@ public final class TaskNetworks {
 
   private final List<Network> named;
   private final Optional<Network> ingress;
-  private final Optional<AddressBook> book;
+  private final Optional<AddressBook> addressBook;
   private final Optional<NetworkReach> reach;
   private final Optional<EncryptionSupport> encryption;
   private final List<String> driversNeeded;
@@ -54,14 +54,14 @@ public final class TaskNetworks {
   private TaskNetworks(
       List<Network> named,
       Optional<Network> ingress,
-      Optional<AddressBook> book,
+      Optional<AddressBook> addressBook,
       Optional<NetworkReach> reach,
       Optional<EncryptionSupport> encryption,
       Set<NodeId> heldBack,
       Set<NodeId> heldByName) {
     this.named = named;
     this.ingress = ingress;
-    this.book = book;
+    this.addressBook = addressBook;
     this.reach = reach;
     this.encryption = encryption;
     this.heldBack = heldBack;
@@ -75,9 +75,9 @@ public final class TaskNetworks {
 
   /**
    * Looks up the networks that tasks of {@code template} need. All calls in one scheduler run must
-   * share {@code book}, or an address could be allocated twice.
+   * share {@code addressBook}, or an address could be allocated twice.
    */
-  public static TaskNetworks of(Snapshot snapshot, TaskTemplate template, AddressBook book) {
+  public static TaskNetworks of(Snapshot snapshot, TaskTemplate template, AddressBook addressBook) {
     List<NetworkAttachmentConfig> wanted = template.spec().getNetworksList();
     boolean mesh = template.policy().hostPorts().size() > template.policy().fixedPorts().size();
     if (wanted.isEmpty() && !mesh) {
@@ -92,7 +92,7 @@ public final class TaskNetworks {
     return new TaskNetworks(
         named,
         ingress,
-        Optional.of(book),
+        Optional.of(addressBook),
         spanning.isEmpty() ? Optional.empty() : Optional.of(NetworkReach.of(snapshot, spanning)),
         encrypted ? Optional.of(EncryptionSupport.of(snapshot)) : Optional.empty(),
         holding(snapshot, spanning, TaskNetworks::clash),
@@ -101,14 +101,14 @@ public final class TaskNetworks {
 
   /**
    * Returns the nodes still using a removed network that conflicts with one of {@code networks}.
-   * {@code inTheWay} tests for a conflict.
+   * {@code conflicts} tests for a conflict.
    */
   private static Set<NodeId> holding(
-      Snapshot snapshot, List<Network> networks, BiPredicate<Network, Network> inTheWay) {
+      Snapshot snapshot, List<Network> networks, BiPredicate<Network, Network> conflicts) {
     Set<NodeId> nodes = new HashSet<>();
     for (Addresses on : snapshot.addresses().values()) {
       if (on.removed()
-          .filter(gone -> networks.stream().anyMatch(network -> inTheWay.test(gone, network)))
+          .filter(gone -> networks.stream().anyMatch(network -> conflicts.test(gone, network)))
           .isPresent()) {
         nodes.addAll(on.present().keys());
       }
@@ -216,7 +216,7 @@ public final class TaskNetworks {
 
   public boolean isFull() {
     return named.stream()
-        .anyMatch(network -> network.spansNodes() && !book.orElseThrow().has(network, 1));
+        .anyMatch(network -> network.spansNodes() && !addressBook.orElseThrow().has(network, 1));
   }
 
   /**
@@ -233,11 +233,11 @@ public final class TaskNetworks {
    * overlay support skip the ingress network and bind published ports directly.
    */
   public Optional<Places> attach(Node node) {
-    if (book.isEmpty()) {
+    if (addressBook.isEmpty()) {
       return Optional.of(new Places(List.of(), Optional.empty()));
     }
     Node before = nodes.getOrDefault(node.id(), node);
-    AddressBook addresses = book.get();
+    AddressBook addresses = addressBook.get();
     List<Network> networks = new ArrayList<>(named);
     ingress.filter(network -> node.carriesOverlays()).ifPresent(networks::addFirst);
     for (Network network : networks) {
@@ -247,16 +247,17 @@ public final class TaskNetworks {
       }
     }
     Node after = before;
-    List<Attachment> places = new ArrayList<>();
+    List<Attachment> attachments = new ArrayList<>();
     for (Network network : networks) {
       after = NodeAttachments.join(after, network, addresses).orElseThrow();
-      places.add(
+      attachments.add(
           new Attachment(
               network.id(),
               network.spansNodes() ? List.of(addresses.draw(network).orElseThrow()) : List.of()));
     }
     nodes.put(node.id(), after);
     return Optional.of(
-        new Places(List.copyOf(places), after == before ? Optional.empty() : Optional.of(after)));
+        new Places(
+            List.copyOf(attachments), after == before ? Optional.empty() : Optional.of(after)));
   }
 }

@@ -23,13 +23,13 @@ public final class VirtualIps {
     if (networks.isEmpty() && endpoint.getVirtualIpsCount() == 0) {
       return endpoint;
     }
-    AddressBook book = new AddressBook(snapshot);
+    AddressBook addressBook = new AddressBook(snapshot);
     Endpoint.Builder made = endpoint.toBuilder().clearVirtualIps();
     for (Network network : networks) {
       endpoint.getVirtualIpsList().stream()
           .filter(ip -> ip.getNetworkId().equals(network.id()))
           .findFirst()
-          .or(() -> book.draw(network).map(address -> virtualIp(network, address)))
+          .or(() -> addressBook.draw(network).map(address -> virtualIp(network, address)))
           .ifPresent(made::addVirtualIps);
     }
     return made.build();

@@ -181,30 +181,30 @@ public final class BackupCoverage {
       List<VolumeBackup> asked, BackupJobStatus answer, Instant from, Instant to) {
     List<VolumeBackup> results = new ArrayList<>();
     for (VolumeBackup volume : asked) {
-      VolumeBackup said =
+      VolumeBackup reported =
           answer.getVolumesList().stream()
               .filter(one -> one.getName().equals(volume.getName()))
               .findFirst()
               .orElse(volume);
-      if (said.getMode() == Mode.OFF) {
+      if (reported.getMode() == Mode.OFF) {
         results.add(volume.toBuilder().setMode(Mode.OFF).build());
-      } else if (!SNAPSHOT_ID.matcher(said.getSnapshot().getId()).matches()
-          || !Durations.isValid(said.getTakenAt())
-          || !Durations.isValid(said.getPaused())) {
+      } else if (!SNAPSHOT_ID.matcher(reported.getSnapshot().getId()).matches()
+          || !Durations.isValid(reported.getTakenAt())
+          || !Durations.isValid(reported.getPaused())) {
         return failed(asked, "the node sent a malformed answer");
       } else {
-        long millis = Durations.toJava(said.getTakenAt()).toEpochMilli();
+        long millis = Durations.toJava(reported.getTakenAt()).toEpochMilli();
         results.add(
             volume.toBuilder()
-                .setMode(said.getMode() == Mode.LIVE ? Mode.LIVE : Mode.PAUSE)
+                .setMode(reported.getMode() == Mode.LIVE ? Mode.LIVE : Mode.PAUSE)
                 .setSnapshot(
-                    said.getSnapshot().toBuilder()
+                    reported.getSnapshot().toBuilder()
                         .setUnknownFields(UnknownFieldSet.getDefaultInstance()))
                 .setTakenAt(
                     Durations.toWire(
                         Instant.ofEpochMilli(
                             Math.min(Math.max(millis, from.toEpochMilli()), to.toEpochMilli()))))
-                .setPaused(Durations.toWire(Durations.toJava(said.getPaused())))
+                .setPaused(Durations.toWire(Durations.toJava(reported.getPaused())))
                 .build());
       }
     }

@@ -311,17 +311,17 @@ public record BackupSteps(String id, Phase phase) {
               + " removes old backups.");
     }
     String gaps = operation.getWork().getGaps();
-    String flaw =
+    String problem =
         !plan.getDamage().isEmpty()
             ? "the repository is damaged: " + plan.getDamage()
             : gaps.isEmpty() ? "" : "the backup is incomplete: " + gaps;
     plan.setAttemptedAt(Durations.toWire(now))
-        .setFailures(flaw.isEmpty() ? 0 : plan.getFailures() + 1);
+        .setFailures(problem.isEmpty() ? 0 : plan.getFailures() + 1);
     return concat(
         List.of(BackupCatalog.put(plan)),
-        flaw.isEmpty()
+        problem.isEmpty()
             ? end(draft, operation, Phase.DONE, "The backup is complete.", now)
-            : end(draft, operation, Phase.FAILED, flaw, now));
+            : end(draft, operation, Phase.FAILED, problem, now));
   }
 
   public Decision<Snapshot> fail(String why) {

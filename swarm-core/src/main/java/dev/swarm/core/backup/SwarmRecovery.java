@@ -105,7 +105,7 @@ public final class SwarmRecovery {
       return;
     }
     List<Node> old =
-        draft.nodes().stream().filter(node -> NodeSuccession.isOld(draft, node)).toList();
+        draft.nodes().stream().filter(node -> ReplacementNodeChooser.isOld(draft, node)).toList();
     Refuse.ifPresent(
         Checks.range(request.getNodes(), 0, Integer.MAX_VALUE, "the number of nodes")
             .or(
@@ -130,7 +130,7 @@ public final class SwarmRecovery {
   /** Returns what the restore waits for before it maps the nodes. */
   public static Optional<String> awaited(Snapshot state, BackupOperation operation) {
     ContinueRestoreRequest wanted = operation.getWork().getNodes();
-    NodeSuccession nodes = NodeSuccession.of(state);
+    ReplacementNodeChooser nodes = ReplacementNodeChooser.of(state);
     if (nodes.ready().size() < Math.max(1, wanted.getNodes())) {
       return Optional.of(
           "waiting for nodes to join: %d of %d are Ready"
@@ -149,12 +149,13 @@ public final class SwarmRecovery {
           if (work.getSuccessorsCount() > 0) {
             return List.of();
           }
-          Map<Node, Node> successors =
-              NodeSuccession.of(draft).choose(work.getNodes().getNodeMapMap());
-          List<Change> labels = NodeSuccession.inheritLabels(successors);
-          NodeSuccession.changedConstraints(BackupCatalog.after(draft, labels), successors)
+          Map<Node, Node> replacements =
+              ReplacementNodeChooser.of(draft).choose(work.getNodes().getNodeMapMap());
+          List<Change> labels = ReplacementNodeChooser.inheritLabels(replacements);
+          ReplacementNodeChooser.changedConstraints(
+                  BackupCatalog.after(draft, labels), replacements)
               .forEach(note -> BackupSteps.note(operation, note));
-          successors.forEach(
+          replacements.forEach(
               (old, next) -> {
                 work.putSuccessors(old.id().value(), next.id().value());
                 BackupSteps.note(

@@ -32,11 +32,11 @@ public record Memory(Ballot promised, Optional<Accepted> accepted, boolean settl
           ballot.compareTo(promised) < 0
               ? overtaken()
               : new Step(new Memory(ballot, accepted, false), new Answer.Promised(accepted));
-      case Question.Accept(Ballot ballot, String founder) ->
+      case Question.Accept(Ballot ballot, String bootstrapNode) ->
           ballot.compareTo(promised) < 0
               ? overtaken()
               : new Step(
-                  new Memory(ballot, Optional.of(new Accepted(ballot, founder)), false),
+                  new Memory(ballot, Optional.of(new Accepted(ballot, bootstrapNode)), false),
                   new Answer.Agreed());
     };
   }

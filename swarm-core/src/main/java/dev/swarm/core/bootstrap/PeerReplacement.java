@@ -33,7 +33,7 @@ public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> can
     return (draft, context) -> {
       List<Node> managers =
           draft.nodes().stream()
-              .filter(PeerReplacement::isToBeManager)
+              .filter(PeerReplacement::hasDesiredManagerRole)
               .sorted(Comparator.comparing(Node::id))
               .toList();
       List<Node> absent =
@@ -46,17 +46,20 @@ public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> can
       for (Node peer :
           candidates.stream().sorted().flatMap(id -> draft.nodes().find(id).stream()).toList()) {
         // Several copies on one machine share its name and address.
-        List<Node> namesakes =
+        List<Node> sameHostname =
             managers.stream().filter(node -> node.hostname().equals(peer.hostname())).toList();
         Optional<Node> former =
             absent.stream()
                 .filter(
                     node ->
-                        namesakes.equals(List.of(node))
+                        sameHostname.equals(List.of(node))
                             ? peer.address().equals(node.address()) || isGone(node, context.now())
-                            : unlisted && namesakes.size() != 1 && isGone(node, context.now()))
+                            : unlisted && sameHostname.size() != 1 && isGone(node, context.now()))
                 .findFirst();
-        if (former.isPresent() && peer.isReady() && !isToBeManager(peer) && !draft.holdsStill()) {
+        if (former.isPresent()
+            && peer.isReady()
+            && !hasDesiredManagerRole(peer)
+            && !draft.holdsStill()) {
           return Verdict.accept(replace(former.get(), peer), snapshot -> former);
         }
       }
@@ -64,7 +67,7 @@ public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> can
     };
   }
 
-  private static boolean isToBeManager(Node node) {
+  private static boolean hasDesiredManagerRole(Node node) {
     return node.spec().getDesiredRole() == NodeRole.MANAGER;
   }
 
@@ -76,13 +79,13 @@ public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> can
   private static List<Change> replace(Node former, Node peer) {
     NodeSpec.Builder demoted = former.spec().toBuilder().setDesiredRole(NodeRole.WORKER);
     demoted.getAnnotationsBuilder().putLabels(Copies.REPLACED_BY, peer.id().value());
-    NodeSpec.Builder successor = peer.spec().toBuilder();
-    successor
+    NodeSpec.Builder replacement = peer.spec().toBuilder();
+    replacement
         .getAnnotationsBuilder()
         .putAllLabels(former.spec().getAnnotations().getLabelsMap())
         .putAllLabels(peer.spec().getAnnotations().getLabelsMap());
     return List.of(
         new Change.PutNode(former.withSpec(demoted.build())),
-        new Change.PutNode(peer.withSpec(successor.build())));
+        new Change.PutNode(peer.withSpec(replacement.build())));
   }
 }

@@ -69,10 +69,10 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
   /**
    * Starts a Paxos round with a ballot above all known ballots.
    *
-   * @param heard the highest ballot that other machines reported
+   * @param highestSeen the highest ballot that other machines reported
    */
-  public static Begun begin(String self, int needed, Memory memory, Ballot heard) {
-    long round = Math.max(memory.promised().round(), heard.round()) + 1;
+  public static Begun begin(String self, int needed, Memory memory, Ballot highestSeen) {
+    long round = Math.max(memory.promised().round(), highestSeen.round()) + 1;
     Question question = new Question.Prepare(new Ballot(round, self));
     // Persisting the promise keeps this machine from reusing the ballot after a restart.
     return new Begun(memory.on(question).memory(), new Try(self, needed, question, Map.of()));
@@ -92,13 +92,13 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
     Try after = new Try(self, needed, question, more);
     return question instanceof Question.Prepare(Ballot ballot)
             && after.count(Answer.Promised.class) >= needed
-        ? new Try(self, needed, new Question.Accept(ballot, after.founder()), Map.of())
+        ? new Try(self, needed, new Question.Accept(ballot, after.bootstrapNode()), Map.of())
         : after;
   }
 
   private long count(Class<? extends Answer> kind) {
     return answers.values().stream()
-        .filter(heard -> kind.isInstance(heard.answer()))
+        .filter(reply -> kind.isInstance(reply.answer()))
         .map(Heard::machine)
         .distinct()
         .count();
@@ -109,18 +109,18 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
    * bootstrap peers.
    */
   public boolean isAsked() {
-    return answers.values().stream().anyMatch(heard -> heard.machine().equals(self));
+    return answers.values().stream().anyMatch(reply -> reply.machine().equals(self));
   }
 
   /**
    * Returns the node to propose as the swarm's first manager: the one in the highest accepted Paxos
    * proposal, or else this machine.
    */
-  private String founder() {
+  private String bootstrapNode() {
     return answers.values().stream()
         .flatMap(
-            heard ->
-                heard.answer() instanceof Answer.Promised(Optional<Memory.Accepted> accepted)
+            reply ->
+                reply.answer() instanceof Answer.Promised(Optional<Memory.Accepted> accepted)
                     ? accepted.stream()
                     : Optional.<Memory.Accepted>empty().stream())
         .max(Comparator.comparing(Memory.Accepted::ballot))
@@ -135,8 +135,8 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
     Optional<Ballot> later =
         answers.values().stream()
             .flatMap(
-                heard ->
-                    heard.answer() instanceof Answer.Overtaken(Ballot promised)
+                reply ->
+                    reply.answer() instanceof Answer.Overtaken(Ballot promised)
                         ? Optional.of(promised).stream()
                         : Optional.<Ballot>empty().stream())
             .max(Comparator.naturalOrder());
@@ -147,8 +147,10 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
       case Question.Look() ->
           count(Answer.Here.class) >= needed ? new State.Complete() : new State.Asking();
       case Question.Prepare prepare -> new State.Asking();
-      case Question.Accept(Ballot ballot, String founder) ->
-          count(Answer.Agreed.class) >= needed ? new State.Chosen(founder) : new State.Asking();
+      case Question.Accept(Ballot ballot, String bootstrapNode) ->
+          count(Answer.Agreed.class) >= needed
+              ? new State.Chosen(bootstrapNode)
+              : new State.Asking();
     };
   }
 }

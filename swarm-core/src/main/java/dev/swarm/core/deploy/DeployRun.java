@@ -145,7 +145,7 @@ public final class DeployRun {
 
   /** Another client may have changed or removed the stack since the deploy failed. */
   private boolean mayRestore() {
-    if (!hasCome(Durations.toJava(deploy.getTimedFrom()))) {
+    if (!isDue(Durations.toJava(deploy.getTimedFrom()))) {
       return false;
     }
     Optional<String> obstacle = obstacleToRollback();
@@ -190,13 +190,13 @@ public final class DeployRun {
     decided |= timed.isEmpty();
     if (!decided
         && !timeout.isZero()
-        && hasCome(Durations.toJava(deploy.getTimedFrom()).plus(timeout))
+        && isDue(Durations.toJava(deploy.getTimedFrom()).plus(timeout))
         && !isHealthyInTime()) {
       timed.forEach(service -> failed.add(timedOut(service, timeout)));
     } else if (!decided) {
       waiting.stream()
           .filter(ServiceProgress::hasStableIn)
-          .forEach(service -> hasCome(now.plus(Durations.toJava(service.getStableIn()))));
+          .forEach(service -> isDue(now.plus(Durations.toJava(service.getStableIn()))));
       return false;
     }
     if (!failed.isEmpty()) {
@@ -228,7 +228,7 @@ public final class DeployRun {
         && cluster
             .service(progress.getName())
             .filter(service -> ProjectLabels.isProject(service.spec().getAnnotations()))
-            .filter(service -> hasCome(service.meta().updatedAt().plus(CRASH_PERIOD)))
+            .filter(service -> isDue(service.meta().updatedAt().plus(CRASH_PERIOD)))
             .isPresent();
   }
 
@@ -246,7 +246,7 @@ public final class DeployRun {
   }
 
   /** Whether a time has come. If not, the deploy runs again then. */
-  private boolean hasCome(Instant time) {
+  private boolean isDue(Instant time) {
     if (time.isAfter(now) && time.isBefore(wakeAt)) {
       wakeAt = time;
     }

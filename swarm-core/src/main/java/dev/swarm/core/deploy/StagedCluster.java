@@ -216,8 +216,8 @@ final class StagedCluster implements StackCluster {
     return stored(updated.getService(), updated.getWarningsList());
   }
 
-  private Service stored(docker.swarmkit.v1.Service service, List<String> told) {
-    warnings.addAll(told);
+  private Service stored(docker.swarmkit.v1.Service service, List<String> newWarnings) {
+    warnings.addAll(newWarnings);
     return snapshot().services().find(new ServiceId(service.getId())).orElseThrow();
   }
 

@@ -205,11 +205,13 @@ record StepRunner(
   }
 
   private void releasePorts(DeployStep step) throws RejectedException {
-    ServiceSpec successor = part(step).getServices(0).getSpec();
+    ServiceSpec replacement = part(step).getServices(0).getSpec();
     Optional<Service> owner =
-        cluster.service(step.getName()).filter(service -> PortHandover.blocks(service, successor));
+        cluster
+            .service(step.getName())
+            .filter(service -> PortHandover.blocks(service, replacement));
     if (owner.isPresent()) {
-      update(step, owner.get(), PortHandover.release(owner.get(), successor));
+      update(step, owner.get(), PortHandover.release(owner.get(), replacement));
     }
   }
 

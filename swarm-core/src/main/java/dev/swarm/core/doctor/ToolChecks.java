@@ -31,7 +31,7 @@ public final class ToolChecks {
     for (Tool tool : TOOLS) {
       Optional<Host.Output> output = host.run(List.of(tool.command(), tool.versionFlag()), "");
       Optional<SoftwareVersion> version =
-          output.flatMap(said -> SoftwareVersion.in(said.text().split(", libbpf", 2)[0]));
+          output.flatMap(result -> SoftwareVersion.in(result.text().split(", libbpf", 2)[0]));
       found.add(tool.command() + version.map(known -> " " + known).orElse(""));
       problem(tool, output, version).ifPresent(problems::add);
     }

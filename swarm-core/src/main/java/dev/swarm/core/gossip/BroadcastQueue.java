@@ -15,17 +15,17 @@ import java.util.TreeSet;
 final class BroadcastQueue {
   private static final int WAITING_MAX = 50_000;
 
-  private record Broadcast(Object about, byte[] news, int told, long number) {}
+  private record Broadcast(Object about, byte[] payload, int transmissions, long number) {}
 
   private final Map<Object, Broadcast> byAbout = new HashMap<>();
   private final TreeSet<Broadcast> order =
       new TreeSet<>(
-          Comparator.comparingInt(Broadcast::told)
+          Comparator.comparingInt(Broadcast::transmissions)
               .thenComparing(Comparator.comparingLong(Broadcast::number).reversed()));
   private long numbers;
 
-  void add(Object about, byte[] news) {
-    put(new Broadcast(about, news, 0, numbers++));
+  void add(Object about, byte[] payload) {
+    put(new Broadcast(about, payload, 0, numbers++));
     if (order.size() > WAITING_MAX) {
       remove(order.last());
     }
@@ -66,28 +66,32 @@ final class BroadcastQueue {
       if (chosen.size() == countMax || left <= overhead) {
         break;
       }
-      int size = broadcast.news().length + overhead;
+      int size = broadcast.payload().length + overhead;
       if (size <= left) {
         left -= size;
         chosen.add(broadcast);
-      } else if (broadcast.news().length + overhead > bytesMax) {
+      } else if (broadcast.payload().length + overhead > bytesMax) {
         chosen.add(broadcast); // too large for a datagram: dropped below, and left to the TCP sync
       }
     }
-    List<byte[]> news = new ArrayList<>();
+    List<byte[]> batch = new ArrayList<>();
     for (Broadcast broadcast : chosen) {
-      if (broadcast.news().length + overhead <= bytesMax) {
-        news.add(broadcast.news());
+      if (broadcast.payload().length + overhead <= bytesMax) {
+        batch.add(broadcast.payload());
       }
-      if (broadcast.told() + 1 >= timesMax || broadcast.news().length + overhead > bytesMax) {
+      if (broadcast.transmissions() + 1 >= timesMax
+          || broadcast.payload().length + overhead > bytesMax) {
         remove(broadcast);
       } else {
         put(
             new Broadcast(
-                broadcast.about(), broadcast.news(), broadcast.told() + 1, broadcast.number()));
+                broadcast.about(),
+                broadcast.payload(),
+                broadcast.transmissions() + 1,
+                broadcast.number()));
       }
     }
-    return news;
+    return batch;
   }
 
   /** Returns how many times to send each broadcast in a group of this size. */

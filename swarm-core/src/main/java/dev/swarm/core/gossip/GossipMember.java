@@ -30,24 +30,24 @@ public final class GossipMember {
 
   private static final int EXCHANGE_EVERY = 30_000;
   private static final int MANY_MEMBERS = 32;
-  private static final int SOUGHT_AGAIN_AFTER = 1_000;
-  private static final int SOUGHT_AGAIN_MAX = 8_000;
+  private static final int JOIN_RETRY_MILLIS = 1_000;
+  private static final int JOIN_RETRY_MILLIS_MAX = 8_000;
 
   private final String name;
   private final Outbox out = new Outbox();
   private final SwimMembership swimMembership;
   private final NetworkDbTables tables;
-  private final Map<MemberAddress, JoinRetry> sought = new TreeMap<>();
+  private final Map<MemberAddress, JoinRetry> joinRetries = new TreeMap<>();
   private long nextExchange;
   private long now;
 
   private record JoinRetry(long at, long pause) {
     static JoinRetry from(long now) {
-      return new JoinRetry(now, SOUGHT_AGAIN_AFTER);
+      return new JoinRetry(now, JOIN_RETRY_MILLIS);
     }
 
     JoinRetry next(long now) {
-      return new JoinRetry(now + pause, Math.min(2 * pause, SOUGHT_AGAIN_MAX));
+      return new JoinRetry(now + pause, Math.min(2 * pause, JOIN_RETRY_MILLIS_MAX));
     }
   }
 
@@ -77,8 +77,8 @@ public final class GossipMember {
    * Sets the peers to contact. Each is retried with exponential backoff until it is a live member.
    */
   public void seek(Set<MemberAddress> partners) {
-    sought.keySet().retainAll(partners);
-    partners.forEach(partner -> sought.putIfAbsent(partner, JoinRetry.from(now)));
+    joinRetries.keySet().retainAll(partners);
+    partners.forEach(partner -> joinRetries.putIfAbsent(partner, JoinRetry.from(now)));
   }
 
   Set<TableRow> rowsOn(String network) {
@@ -147,9 +147,9 @@ public final class GossipMember {
     now = later;
     return switch (message) {
       case Exchange exchange -> {
-        Message mine = exchange(exchange.joins());
+        Message localState = exchange(exchange.joins());
         merge(exchange, from);
-        yield Optional.of(mine);
+        yield Optional.of(localState);
       }
       case Ping ping ->
           ping.node().isEmpty() || ping.node().equals(name)
@@ -206,7 +206,7 @@ public final class GossipMember {
     now = later;
     swimMembership.tick(now);
     tables.tick(now);
-    sought.replaceAll(
+    joinRetries.replaceAll(
         (partner, joinRetry) -> {
           if (swimMembership.isLive(partner)) {
             return JoinRetry.from(now);

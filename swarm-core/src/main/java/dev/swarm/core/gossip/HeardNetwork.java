@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class HeardNetwork {
   private final NodeId self;
   private final List<TableRow> rows;
-  private final NetworkState heard;
+  private final NetworkState gossiped;
 
   /**
    * Endpoints by address. On the ingress network, the Swarm daemon gossips all of a node's services
@@ -47,11 +47,11 @@ public final class HeardNetwork {
     this.rows = rows;
     Table.Builder<NodeId, NetworkNode> alone = Table.<NodeId, NetworkNode>empty().edit();
     alone.put(self.id(), self);
-    heard =
+    gossiped =
         OthersRows.in(
             new NetworkState(shape, Table.empty(), Table.empty(), alone.build()), self.id(), rows);
     byAddress =
-        heard.endpoints().stream()
+        gossiped.endpoints().stream()
             .sorted(Comparator.comparing(NetworkEndpoint::task))
             .collect(Collectors.groupingBy(NetworkEndpoint::address));
   }
@@ -62,63 +62,68 @@ public final class HeardNetwork {
   }
 
   /**
-   * Returns the network state from the managers, {@code told}, plus what gossip reports about
-   * Docker Engine nodes.
+   * Returns the network state from the managers, {@code fromManagers}, plus what gossip reports
+   * about Docker Engine nodes.
    */
-  public NetworkState beside(NetworkState told) {
-    Table.Builder<TaskId, NetworkEndpoint> endpoints = told.endpoints().edit();
-    for (NetworkEndpoint endpoint : told.endpoints().values()) {
-      if (told.nodes().find(endpoint.node()).filter(NetworkNode::stock).isPresent()) {
+  public NetworkState beside(NetworkState fromManagers) {
+    Table.Builder<TaskId, NetworkEndpoint> endpoints = fromManagers.endpoints().edit();
+    for (NetworkEndpoint endpoint : fromManagers.endpoints().values()) {
+      if (fromManagers.nodes().find(endpoint.node()).filter(NetworkNode::stock).isPresent()) {
         at(endpoint.address())
-            .filter(said -> said.service().equals(endpoint.service()))
+            .filter(fromGossip -> fromGossip.service().equals(endpoint.service()))
             .findFirst()
-            .map(said -> completed(endpoint, said))
+            .map(fromGossip -> completed(endpoint, fromGossip))
             .filter(completed -> !completed.equals(endpoint))
             .ifPresent(completed -> endpoints.put(endpoint.task(), completed));
       }
     }
     return new NetworkState(
-        told.shape(), endpoints.build(), told.services(), withDataPaths(told, this::hostOf));
+        fromManagers.shape(),
+        endpoints.build(),
+        fromManagers.services(),
+        withDataPaths(fromManagers, this::hostOf));
   }
 
   /**
-   * Returns the managers' network state, {@code told}, with the last known data path addresses of
-   * Docker Engine nodes from {@code before}. Used until gossip has synced and supplies them.
+   * Returns the managers' network state, {@code fromManagers}, with the last known data path
+   * addresses of Docker Engine nodes from {@code before}. Used until gossip has synced and supplies
+   * them.
    */
-  public static NetworkState unheard(NetworkState told, NetworkState before) {
+  public static NetworkState unheard(NetworkState fromManagers, NetworkState before) {
     Table<NodeId, NetworkNode> nodes =
         withDataPaths(
-            told,
+            fromManagers,
             node ->
                 before
                     .nodes()
                     .find(node.id())
                     .filter(NetworkNode::isReachable)
                     .map(NetworkNode::tunnelEndpoint));
-    return nodes == told.nodes()
-        ? told
-        : new NetworkState(told.shape(), told.endpoints(), told.services(), nodes);
+    return nodes == fromManagers.nodes()
+        ? fromManagers
+        : new NetworkState(
+            fromManagers.shape(), fromManagers.endpoints(), fromManagers.services(), nodes);
   }
 
   /**
    * Returns the overlay network's state while no manager is connected: the managers' last state,
    * with endpoints added or disabled as gossip reports.
    *
-   * @param told the last state from the managers
+   * @param fromManagers the last state from the managers
    * @param known the gossip entries at that time; only newer entries add endpoints
    */
-  public NetworkState instead(NetworkState told, Set<TableRow> known) {
+  public NetworkState instead(NetworkState fromManagers, Set<TableRow> known) {
     List<TaskId> gone =
-        told.endpoints().stream()
-            .filter(endpoint -> hasGone(told, endpoint))
+        fromManagers.endpoints().stream()
+            .filter(endpoint -> hasGone(fromManagers, endpoint))
             .map(NetworkEndpoint::task)
             .toList();
-    List<TableRow> news = rows.stream().filter(row -> !known.contains(row)).toList();
-    return OthersRows.in(beside(told).withSilent(gone), self, news);
+    List<TableRow> newEntries = rows.stream().filter(row -> !known.contains(row)).toList();
+    return OthersRows.in(beside(fromManagers).withSilent(gone), self, newEntries);
   }
 
-  private boolean hasGone(NetworkState told, NetworkEndpoint endpoint) {
-    NetworkNode node = told.nodes().get(endpoint.node());
+  private boolean hasGone(NetworkState fromManagers, NetworkEndpoint endpoint) {
+    NetworkNode node = fromManagers.nodes().get(endpoint.node());
     if (node == null || node.id().equals(self)) {
       return false;
     }
@@ -129,12 +134,13 @@ public final class HeardNetwork {
     // still gossips.
     return hostOf(node).isPresent()
         && !serves(
-            told.shape().ingress() ? node.address().orElseThrow() : endpoint.address(),
+            fromManagers.shape().ingress() ? node.address().orElseThrow() : endpoint.address(),
             endpoint.service());
   }
 
   private boolean serves(Ipv4 address, ServiceId service) {
-    return at(address).anyMatch(said -> said.serves() && said.service().equals(service));
+    return at(address)
+        .anyMatch(fromGossip -> fromGossip.serves() && fromGossip.service().equals(service));
   }
 
   private Stream<NetworkEndpoint> at(Ipv4 address) {
@@ -145,14 +151,14 @@ public final class HeardNetwork {
   private Optional<IpAddress> hostOf(NetworkNode node) {
     return node.address()
         .flatMap(own -> at(own).findFirst())
-        .flatMap(said -> heard.nodes().find(said.node()))
+        .flatMap(fromGossip -> gossiped.nodes().find(fromGossip.node()))
         .map(NetworkNode::tunnelEndpoint);
   }
 
   private static Table<NodeId, NetworkNode> withDataPaths(
-      NetworkState told, Function<NetworkNode, Optional<IpAddress>> better) {
-    Table.Builder<NodeId, NetworkNode> nodes = told.nodes().edit();
-    for (NetworkNode node : told.nodes().values()) {
+      NetworkState fromManagers, Function<NetworkNode, Optional<IpAddress>> better) {
+    Table.Builder<NodeId, NetworkNode> nodes = fromManagers.nodes().edit();
+    for (NetworkNode node : fromManagers.nodes().values()) {
       if (node.stock()) {
         better
             .apply(node)
@@ -165,17 +171,18 @@ public final class HeardNetwork {
     return nodes.build();
   }
 
-  private static NetworkEndpoint completed(NetworkEndpoint told, NetworkEndpoint said) {
-    boolean attached = told.service().isNone();
+  private static NetworkEndpoint completed(
+      NetworkEndpoint fromManagers, NetworkEndpoint fromGossip) {
+    boolean attached = fromManagers.service().isNone();
     return new NetworkEndpoint(
-        told.task(),
-        told.address(),
-        said.given(),
-        told.node(),
-        told.service(),
-        attached ? said.names() : told.names(),
-        attached ? said.aliases() : told.aliases(),
-        told.draining(),
-        told.healthy());
+        fromManagers.task(),
+        fromManagers.address(),
+        fromGossip.given(),
+        fromManagers.node(),
+        fromManagers.service(),
+        attached ? fromGossip.names() : fromManagers.names(),
+        attached ? fromGossip.aliases() : fromManagers.aliases(),
+        fromManagers.draining(),
+        fromManagers.healthy());
   }
 }

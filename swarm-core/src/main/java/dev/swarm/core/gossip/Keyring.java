@@ -67,25 +67,25 @@ public record Keyring(List<ByteString> keys) {
    * @param nonce {@link #NONCE_BYTES} random bytes, never reused
    */
   public byte[] seal(byte[] plain, byte[] nonce) {
-    return seal(plain, nonce, new byte[0]);
+    return encrypt(plain, nonce, new byte[0]);
   }
 
   /** Encrypts like {@link #seal} and prepends the TCP stream header. */
   public byte[] sealStream(byte[] plain, byte[] nonce) {
     int length = 1 + NONCE_BYTES + plain.length + TAG_BYTES;
     byte[] head = ByteBuffer.allocate(STREAM_HEAD_BYTES).put((byte) STREAM).putInt(length).array();
-    byte[] sealed = seal(plain, nonce, head);
-    return ByteBuffer.allocate(head.length + sealed.length).put(head).put(sealed).array();
+    byte[] encrypted = encrypt(plain, nonce, head);
+    return ByteBuffer.allocate(head.length + encrypted.length).put(head).put(encrypted).array();
   }
 
-  private byte[] seal(byte[] plain, byte[] nonce, byte[] associated) {
+  private byte[] encrypt(byte[] plain, byte[] nonce, byte[] associated) {
     try {
-      byte[] sealed =
+      byte[] encrypted =
           cipher(Cipher.ENCRYPT_MODE, keys.getFirst(), nonce, associated).doFinal(plain);
-      return ByteBuffer.allocate(1 + nonce.length + sealed.length)
+      return ByteBuffer.allocate(1 + nonce.length + encrypted.length)
           .put((byte) UNPADDED)
           .put(nonce)
-          .put(sealed)
+          .put(encrypted)
           .array();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JVM cannot encrypt with AES-GCM", e);
@@ -93,8 +93,8 @@ public record Keyring(List<ByteString> keys) {
   }
 
   /** Decrypts a datagram, trying each key. */
-  public byte[] open(byte[] sealed) throws MalformedException {
-    return open(sealed, new byte[0]);
+  public byte[] open(byte[] encrypted) throws MalformedException {
+    return open(encrypted, new byte[0]);
   }
 
   /** Returns the message length that a TCP stream header declares. */
@@ -114,23 +114,25 @@ public record Keyring(List<ByteString> keys) {
   }
 
   /** Decrypts the message that follows the stream header {@code head}. */
-  public byte[] openStream(byte[] head, byte[] sealed) throws MalformedException {
-    return open(sealed, head);
+  public byte[] openStream(byte[] head, byte[] encrypted) throws MalformedException {
+    return open(encrypted, head);
   }
 
-  private byte[] open(byte[] sealed, byte[] associated) throws MalformedException {
-    if (sealed.length < 1 + NONCE_BYTES + TAG_BYTES || sealed[0] > UNPADDED || sealed[0] < 0) {
+  private byte[] open(byte[] encrypted, byte[] associated) throws MalformedException {
+    if (encrypted.length < 1 + NONCE_BYTES + TAG_BYTES
+        || encrypted[0] > UNPADDED
+        || encrypted[0] < 0) {
       throw new MalformedException(
           "the gossip message is not encrypted, or its encryption header is invalid");
     }
     byte[] nonce = new byte[NONCE_BYTES];
-    ByteBuffer.wrap(sealed, 1, NONCE_BYTES).get(nonce);
+    ByteBuffer.wrap(encrypted, 1, NONCE_BYTES).get(nonce);
     for (ByteString key : keys) {
       try {
         byte[] plain =
             cipher(Cipher.DECRYPT_MODE, key, nonce, associated)
-                .doFinal(sealed, 1 + NONCE_BYTES, sealed.length - 1 - NONCE_BYTES);
-        return sealed[0] == PADDED ? withoutPadding(plain) : plain;
+                .doFinal(encrypted, 1 + NONCE_BYTES, encrypted.length - 1 - NONCE_BYTES);
+        return encrypted[0] == PADDED ? withoutPadding(plain) : plain;
       } catch (AEADBadTagException e) {
         // try the next key
       } catch (GeneralSecurityException e) {

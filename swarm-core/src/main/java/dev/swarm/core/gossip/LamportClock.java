@@ -16,12 +16,12 @@ final class LamportClock {
   }
 
   /** Advances the clock past a received time. Returns false if that time is out of range. */
-  boolean witness(long heard) {
-    if (heard < 0 || heard > MAX) {
+  boolean witness(long received) {
+    if (received < 0 || received > MAX) {
       return false;
     }
-    if (heard >= time) {
-      time = heard + 1;
+    if (received >= time) {
+      time = received + 1;
     }
     return true;
   }

@@ -237,8 +237,8 @@ public final class MessageCodec {
               new MsgPack.Writer().message(2).withNothing("Payload").with("SeqNo", ack.sequence()));
       case Nack nack -> typed(NACK, new MsgPack.Writer().message(1).with("SeqNo", nack.sequence()));
       case Suspect suspect ->
-          typed(SUSPECT, accusation(suspect.from(), suspect.incarnation(), suspect.node()));
-      case Dead dead -> typed(DEAD, accusation(dead.from(), dead.incarnation(), dead.node()));
+          typed(SUSPECT, suspectOrDead(suspect.from(), suspect.incarnation(), suspect.node()));
+      case Dead dead -> typed(DEAD, suspectOrDead(dead.from(), dead.incarnation(), dead.node()));
       case Alive alive ->
           typed(
               ALIVE,
@@ -267,7 +267,7 @@ public final class MessageCodec {
     return ping;
   }
 
-  private static MsgPack.Writer accusation(String from, long incarnation, String node) {
+  private static MsgPack.Writer suspectOrDead(String from, long incarnation, String node) {
     return new MsgPack.Writer()
         .message(3)
         .with("From", from)

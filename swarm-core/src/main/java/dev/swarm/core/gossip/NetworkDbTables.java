@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
 final class NetworkDbTables implements NetworkMemberships.Watcher {
   private static final int ROWS_MAX = 200_000;
   private static final int VALUE_BYTES_MAX = 64 << 10;
-  private static final int TOLD_AT_ONCE = 3;
+  private static final int GOSSIP_FANOUT = 3;
   private static final int EVENTS_BYTES_MAX = SwimMembership.DATAGRAM_BYTES_MAX - 5;
   private static final int EVENT_BYTES = 4;
   private static final int EVENTS_MAX = 100;
@@ -45,7 +45,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
    * The minimum remaining lifetime, in milliseconds, for storing a tombstone of an unknown entry.
    * Otherwise nearly expired tombstones would circulate forever.
    */
-  private static final int DELETED_LEARNT_FOR = DELETED_FOR / 6;
+  private static final int UNKNOWN_TOMBSTONE_MILLIS_MIN = DELETED_FOR / 6;
 
   private static final int SYNC_EVERY = 30_000;
   private static final int SYNC_AWAITED = 500;
@@ -71,7 +71,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   private final Outbox out;
   private final NetworkMemberships networkMemberships;
   private final LamportClock clock = new LamportClock();
-  private final SortedMap<String, Map<RowKey, Row>> mine = new TreeMap<>();
+  private final SortedMap<String, Map<RowKey, Row>> ownEntries = new TreeMap<>();
   private final Map<String, BroadcastQueue> broadcasts = new HashMap<>();
 
   /**
@@ -89,7 +89,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   private final SortedMap<String, List<TableRow>> lastReported = new TreeMap<>();
 
   private final Set<String> changed = new HashSet<>();
-  private boolean metSomebody;
+  private boolean hasSeenPeer;
   private long nextSync;
 
   NetworkDbTables(String self, SwimMembership swimMembership, RandomGenerator random, Outbox out) {
@@ -107,10 +107,10 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
    * own entries on each.
    */
   void publish(SortedMap<String, ? extends Collection<TableRow>> wanted, long now) {
-    for (String gone : List.copyOf(mine.keySet())) {
+    for (String gone : List.copyOf(ownEntries.keySet())) {
       if (!wanted.containsKey(gone)) {
         publish(gone, List.of(), now);
-        Map<RowKey, Row> rows = mine.remove(gone);
+        Map<RowKey, Row> rows = ownEntries.remove(gone);
         if (rows != null) {
           rows.values().removeIf(row -> !row.owner().equals(self));
           left.put(gone, rows);
@@ -123,17 +123,17 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
     }
     wanted.forEach(
         (network, rows) -> {
-          if (!mine.containsKey(network)) {
+          if (!ownEntries.containsKey(network)) {
             Map<RowKey, Row> before = left.remove(network);
-            mine.put(network, before == null ? new HashMap<>() : before);
+            ownEntries.put(network, before == null ? new HashMap<>() : before);
             broadcasts.put(network, new BroadcastQueue());
             networkMemberships.set(network, true, now);
-            List<String> there = networkMemberships.on(network);
-            there.forEach(node -> toSync.put(node, now + SYNC_AWAITED));
-            if (!there.isEmpty()) {
+            List<String> networkMembers = networkMemberships.on(network);
+            networkMembers.forEach(node -> toSync.put(node, now + SYNC_AWAITED));
+            if (!networkMembers.isEmpty()) {
               // Sync with one member immediately: it has all entries, and a task may be waiting for
               // them.
-              syncWith(there.get(random.nextInt(there.size())), now);
+              syncWith(networkMembers.get(random.nextInt(networkMembers.size())), now);
             }
           }
           publish(network, rows, now);
@@ -141,7 +141,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   }
 
   private void publish(String network, Collection<TableRow> wanted, long now) {
-    Map<RowKey, Row> rows = mine.getOrDefault(network, Map.of());
+    Map<RowKey, Row> rows = ownEntries.getOrDefault(network, Map.of());
     Set<RowKey> kept = new HashSet<>();
     for (TableRow row : wanted) {
       RowKey key = new RowKey(row.table(), row.key());
@@ -160,7 +160,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   }
 
   private void put(String network, RowKey key, Row row, long now) {
-    Map<RowKey, Row> rows = mine.get(network);
+    Map<RowKey, Row> rows = ownEntries.get(network);
     BroadcastQueue news = broadcasts.get(network);
     if (rows != null && news != null && (rows.containsKey(key) || rows.size() < ROWS_MAX)) {
       rows.put(key, row);
@@ -176,8 +176,8 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
    * changed since the last call. Omits networks whose first sync is still pending.
    */
   Optional<SortedMap<String, List<TableRow>>> news() {
-    if (metSomebody) {
-      for (String network : mine.keySet()) {
+    if (hasSeenPeer) {
+      for (String network : ownEntries.keySet()) {
         if (!syncedNetworks.contains(network) && networkMemberships.on(network).isEmpty()) {
           syncedNetworks.add(network);
           changed.add(network);
@@ -186,7 +186,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
     }
     boolean news = false;
     for (String network : List.copyOf(changed)) {
-      Map<RowKey, Row> rows = mine.get(network);
+      Map<RowKey, Row> rows = ownEntries.get(network);
       if (rows == null) {
         changed.remove(network);
         news |= lastReported.remove(network) != null;
@@ -212,12 +212,12 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
    * without other members counts as synced.
    */
   void met() {
-    metSomebody = true;
+    hasSeenPeer = true;
   }
 
   Set<TableRow> rowsOn(String network) {
     Set<TableRow> rows = new HashSet<>();
-    mine.getOrDefault(network, Map.of()).values().stream()
+    ownEntries.getOrDefault(network, Map.of()).values().stream()
         .filter(Row::lives)
         .forEach(row -> rows.add(row.row()));
     return rows;
@@ -265,7 +265,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
 
   @Override
   public void joinedNetwork(String node, String network, long now) {
-    if (!node.equals(self) && mine.containsKey(network)) {
+    if (!node.equals(self) && ownEntries.containsKey(network)) {
       // The new member syncs with the members it knows of, which may not include this one yet.
       toSync.putIfAbsent(node, now + SYNC_AWAITED);
     }
@@ -273,7 +273,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
 
   @Override
   public void leftNetwork(String node, String network) {
-    Map<RowKey, Row> rows = mine.get(network);
+    Map<RowKey, Row> rows = ownEntries.get(network);
     if (rows != null) {
       if (rows.values().removeIf(row -> row.owner().equals(node))) {
         changed.add(network);
@@ -287,7 +287,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   }
 
   private void row(TableEvent event, long now) {
-    Map<RowKey, Row> rows = mine.get(event.getNetworkId());
+    Map<RowKey, Row> rows = ownEntries.get(event.getNetworkId());
     RowKey key = new RowKey(event.getTableName(), event.getKey());
     if (!clock.witness(event.getLTime())
         || rows == null
@@ -300,7 +300,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
     boolean deleted = event.getType() == TableEvent.Type.DELETE;
     long remembered = Math.min(DELETED_FOR, event.getResidualReapTime() * 1000L);
     if (known == null
-        ? deleted && remembered < DELETED_LEARNT_FOR
+        ? deleted && remembered < UNKNOWN_TOMBSTONE_MILLIS_MIN
         : event.getLTime() <= known.time()) {
       return;
     }
@@ -337,7 +337,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
       rows(Compound.parseFrom(rows.getData()), now);
     }
     for (String network : sync.getNetworksList()) {
-      if (mine.containsKey(network) && syncedNetworks.add(network)) {
+      if (ownEntries.containsKey(network) && syncedNetworks.add(network)) {
         changed.add(network);
       }
     }
@@ -346,7 +346,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   private void sendAll(MemberAddress to, Collection<String> networks, boolean asks, long now) {
     Compound.Builder all = Compound.newBuilder();
     for (String network : networks) {
-      for (Row row : mine.getOrDefault(network, Map.of()).values()) {
+      for (Row row : ownEntries.getOrDefault(network, Map.of()).values()) {
         all.addMessages(Simple.newBuilder().setPayload(event(network, row, now).toByteString()));
       }
     }
@@ -364,7 +364,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
 
   private void syncWith(String node, long now) {
     Set<String> shared = new TreeSet<>();
-    for (String network : mine.keySet()) {
+    for (String network : ownEntries.keySet()) {
       if (networkMemberships.isOn(network, node)) {
         shared.add(network);
       }
@@ -388,10 +388,10 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
       nextSync = now + SYNC_EVERY;
       forgetDeleted(now);
       Set<String> partners = new TreeSet<>();
-      for (String network : mine.keySet()) {
-        List<String> there = networkMemberships.on(network);
-        if (!there.isEmpty() && there.stream().noneMatch(partners::contains)) {
-          partners.add(there.get(random.nextInt(there.size())));
+      for (String network : ownEntries.keySet()) {
+        List<String> networkMembers = networkMemberships.on(network);
+        if (!networkMembers.isEmpty() && networkMembers.stream().noneMatch(partners::contains)) {
+          partners.add(networkMembers.get(random.nextInt(networkMembers.size())));
         }
       }
       partners.forEach(partner -> syncWith(partner, now));
@@ -399,7 +399,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   }
 
   private void forgetDeleted(long now) {
-    mine.values().forEach(rows -> rows.values().removeIf(row -> now >= row.goneAt()));
+    ownEntries.values().forEach(rows -> rows.values().removeIf(row -> now >= row.goneAt()));
     left.values().forEach(rows -> rows.values().removeIf(row -> now >= row.goneAt()));
     left.values().removeIf(Map::isEmpty);
     networkMemberships.forgetLeft(now);
@@ -409,27 +409,27 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
     if (news.isEmpty()) {
       return;
     }
-    List<String> there = new ArrayList<>(networkMemberships.on(network));
-    if (there.isEmpty()) {
+    List<String> networkMembers = new ArrayList<>(networkMemberships.on(network));
+    if (networkMembers.isEmpty()) {
       news.clear(); // a member that joins later gets a bulk sync
       return;
     }
-    Collections.shuffle(there, random);
+    Collections.shuffle(networkMembers, random);
     Compound.Builder events = Compound.newBuilder();
     for (byte[] event :
         news.nextBatch(
             EVENTS_BYTES_MAX - SwimMembership.PART_OF_DATAGRAM,
             EVENT_BYTES,
             EVENTS_MAX,
-            BroadcastQueue.retransmitLimit(there.size()))) {
+            BroadcastQueue.retransmitLimit(networkMembers.size()))) {
       events.addMessages(Simple.newBuilder().setPayload(ByteString.copyFrom(event)));
     }
     if (events.getMessagesCount() > 0) {
-      User told = NetworkDbEnvelope.user(GossipMessage.Type.COMPOUND, events.build());
-      there.stream()
-          .limit(TOLD_AT_ONCE)
+      User message = NetworkDbEnvelope.user(GossipMessage.Type.COMPOUND, events.build());
+      networkMembers.stream()
+          .limit(GOSSIP_FANOUT)
           .flatMap(node -> swimMembership.addressOf(node).stream())
-          .forEach(to -> out.datagram(to, told));
+          .forEach(to -> out.datagram(to, message));
     }
   }
 

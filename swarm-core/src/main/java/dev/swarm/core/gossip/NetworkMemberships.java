@@ -67,7 +67,7 @@ final class NetworkMemberships {
   }
 
   void receive(NodeEvent event) {
-    if (isNews(event.getNodeName(), event.getLTime())) {
+    if (isNewer(event.getNodeName(), event.getLTime())) {
       if (event.getType() == NodeEvent.Type.LEAVE) {
         forget(event.getNodeName());
       }
@@ -75,7 +75,7 @@ final class NetworkMemberships {
     }
   }
 
-  private boolean isNews(String node, long time) {
+  private boolean isNewer(String node, long time) {
     if (!clock.witness(time)
         || node.equals(self)
         || !swimMembership.isLive(node)
@@ -111,7 +111,7 @@ final class NetworkMemberships {
 
   /** Merges a peer's list of which members are on which networks, received in a push/pull sync. */
   void receive(NetworkPushPull state, long now) {
-    var unused = isNews(state.getNodeName(), state.getLTime());
+    var unused = isNewer(state.getNodeName(), state.getLTime());
     for (NetworkEntry entry : state.getNetworksList()) {
       receive(entry.getNodeName(), entry.getNetworkId(), entry.getLTime(), entry.getLeaving(), now);
     }

@@ -44,7 +44,7 @@ public final class OthersRows {
   private final NetworkState own;
   private final IpAddress here;
   private final Set<Ipv4> taken = new HashSet<>();
-  private final Map<Ipv4, PeerLocation> places = new TreeMap<>();
+  private final Map<Ipv4, PeerLocation> locations = new TreeMap<>();
   private final Table.Builder<TaskId, NetworkEndpoint> endpoints;
   private final Table.Builder<ServiceId, NetworkService> services;
   private final Table.Builder<NodeId, NetworkNode> nodes;
@@ -105,19 +105,19 @@ public final class OthersRows {
   }
 
   private NetworkState with(List<TableRow> rows) {
-    rows.stream().filter(row -> row.table().equals(TableRow.PEERS)).forEach(this::place);
-    Set<Ipv4> silent = new TreeSet<>(places.keySet());
+    rows.stream().filter(row -> row.table().equals(TableRow.PEERS)).forEach(this::addLocation);
+    Set<Ipv4> withoutServiceEntry = new TreeSet<>(locations.keySet());
     for (TableRow row : rows) {
       if (row.table().equals(TableRow.SERVICES)) {
-        named(row).ifPresent(silent::remove);
+        named(row).ifPresent(withoutServiceEntry::remove);
       }
     }
     // An unnamed address is a load balancer or a container that is not ready: reachable, but no
     // backend.
-    for (Ipv4 address : silent) {
+    for (Ipv4 address : withoutServiceEntry) {
       add(new TaskId(address.toString()), address, ServiceId.NONE, List.of(), List.of(), false);
     }
-    for (PeerLocation peerLocation : places.values()) {
+    for (PeerLocation peerLocation : locations.values()) {
       NodeId node = idOf(peerLocation);
       nodes.put(node, new NetworkNode(node, peerLocation.host(), Optional.empty(), true));
     }
@@ -132,7 +132,7 @@ public final class OthersRows {
     return new NodeId(peerLocation.host().toString());
   }
 
-  private void place(TableRow row) {
+  private void addLocation(TableRow row) {
     try {
       PeerRow peer = PeerRow.parseFrom(row.value());
       Optional<Ipv4> address =
@@ -145,7 +145,7 @@ public final class OthersRows {
         Optional<MacAddress> given =
             MacAddress.parse(peer.getEndpointMac())
                 .filter(mac -> mac.isOfOne() && !mac.equals(byRule));
-        places.put(address.get(), new PeerLocation(host.get(), given));
+        locations.put(address.get(), new PeerLocation(host.get(), given));
       }
     } catch (InvalidProtocolBufferException e) {
       return; // ignore a malformed entry
@@ -163,30 +163,30 @@ public final class OthersRows {
    * unknown.
    */
   private Optional<Ipv4> named(TableRow row) {
-    ServiceRow said;
+    ServiceRow entry;
     try {
-      said = ServiceRow.parseFrom(row.value());
+      entry = ServiceRow.parseFrom(row.value());
     } catch (InvalidProtocolBufferException e) {
       return Optional.empty();
     }
-    Optional<Ipv4> address = Ipv4.parse(said.getEndpointIp()).filter(places::containsKey);
-    address.ifPresent(at -> named(row.key(), at, said));
+    Optional<Ipv4> address = Ipv4.parse(entry.getEndpointIp()).filter(locations::containsKey);
+    address.ifPresent(at -> named(row.key(), at, entry));
     return address;
   }
 
-  private void named(String key, Ipv4 address, ServiceRow said) {
-    boolean alone = !ID.matcher(said.getServiceId()).matches();
-    List<String> names = new ArrayList<>(List.of(said.getName()));
-    names.addAll(alone ? List.of() : said.getTaskAliasesList());
+  private void named(String key, Ipv4 address, ServiceRow entry) {
+    boolean alone = !ID.matcher(entry.getServiceId()).matches();
+    List<String> names = new ArrayList<>(List.of(entry.getName()));
+    names.addAll(alone ? List.of() : entry.getTaskAliasesList());
     add(
         new TaskId(key),
         address,
-        alone ? ServiceId.NONE : new ServiceId(said.getServiceId()),
+        alone ? ServiceId.NONE : new ServiceId(entry.getServiceId()),
         names,
-        alone ? said.getTaskAliasesList() : said.getAliasesList(),
-        !said.getServiceDisabled());
-    if (!alone && isName(said.getServiceName())) {
-      service(said);
+        alone ? entry.getTaskAliasesList() : entry.getAliasesList(),
+        !entry.getServiceDisabled());
+    if (!alone && isName(entry.getServiceName())) {
+      service(entry);
     }
   }
 
@@ -197,7 +197,7 @@ public final class OthersRows {
       List<String> names,
       List<String> aliases,
       boolean serves) {
-    PeerLocation peerLocation = Objects.requireNonNull(places.get(address));
+    PeerLocation peerLocation = Objects.requireNonNull(locations.get(address));
     if (!own.endpoints().contains(id)) {
       endpoints.put(
           id,
@@ -222,23 +222,25 @@ public final class OthersRows {
    * Adds a gossiped service, merging the published ports of all its tasks, which can differ during
    * a rolling update. In a conflict, the local tasks' ports win, then the newest gossip entry.
    */
-  private void service(ServiceRow said) {
-    ServiceId id = new ServiceId(said.getServiceId());
+  private void service(ServiceRow entry) {
+    ServiceId id = new ServiceId(entry.getServiceId());
     Optional<NetworkService> assigned = own.services().find(id);
     Map<String, PublishedPort> ports = new TreeMap<>();
     Optional.ofNullable(services.get(id)).ifPresent(known -> put(known.ports(), ports));
     if (own.shape().ingress()) {
-      put(said.getIngressPortsList().stream().flatMap(port -> port(port).stream()).toList(), ports);
+      put(
+          entry.getIngressPortsList().stream().flatMap(port -> port(port).stream()).toList(),
+          ports);
     }
     assigned.ifPresent(known -> put(known.ports(), ports));
     services.put(
         id,
         new NetworkService(
             id,
-            assigned.map(NetworkService::name).orElse(said.getServiceName()),
+            assigned.map(NetworkService::name).orElse(entry.getServiceName()),
             assigned
                 .map(NetworkService::virtualIp)
-                .orElse(Ipv4.parse(said.getVirtualIp()).filter(this::isFree)),
+                .orElse(Ipv4.parse(entry.getVirtualIp()).filter(this::isFree)),
             List.copyOf(ports.values())));
   }
 

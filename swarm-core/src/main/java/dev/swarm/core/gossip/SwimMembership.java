@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SwimMembership {
   static final int DATAGRAM_BYTES_MAX = 1400;
-  private static final int SEAL_BYTES = 29;
+  private static final int ENCRYPTION_OVERHEAD_BYTES = 29;
 
   /** The overhead of a datagram with a single message, in bytes. */
-  static final int PART_OF_DATAGRAM = SEAL_BYTES + 1;
+  static final int PART_OF_DATAGRAM = ENCRYPTION_OVERHEAD_BYTES + 1;
 
   private static final int COMPOUND_BYTES = 2;
   private static final int PART_BYTES = 2;
@@ -45,10 +45,10 @@ final class SwimMembership {
   static final int PROBE_EVERY = 1000;
   private static final int PROBE_ANSWERED_WITHIN = 500;
   private static final int ASKED_IN_PLACE = 3;
-  private static final int TOLD_AT_ONCE = 3;
+  private static final int GOSSIP_FANOUT = 3;
   private static final int SUSPICION_FACTOR = 4;
   private static final int SUSPICION_MAX_FACTOR = 6;
-  private static final int DEAD_TOLD_FOR = 30_000;
+  private static final int GOSSIP_TO_DEAD_MILLIS = 30_000;
   private static final int MEMBERS_MAX = 100_000;
   private static final int IN_PLACE_MAX = 1000;
 
@@ -63,7 +63,7 @@ final class SwimMembership {
     /** The sequence number of the final ping before this suspect is declared dead. */
     private OptionalLong lastQuestion = OptionalLong.empty();
 
-    private final Set<String> accusers = new HashSet<>();
+    private final Set<String> suspectedBy = new HashSet<>();
 
     Member(String name, MemberAddress address) {
       this.name = name;
@@ -79,7 +79,7 @@ final class SwimMembership {
 
   /** An unanswered ping that was sent on behalf of another member. */
   private record IndirectProbe(
-      MemberAddress asker, long sequence, boolean wantsNack, long askedAt) {}
+      MemberAddress requester, long sequence, boolean wantsNack, long askedAt) {}
 
   private final String self;
   private final MemberAddress address;
@@ -173,70 +173,73 @@ final class SwimMembership {
     }
   }
 
-  void alive(Alive said, long now) {
-    if (said.node().equals(self)) {
+  void alive(Alive message, long now) {
+    if (message.node().equals(self)) {
       if (!leaving
-          && (said.incarnation() > incarnation
-              || (said.incarnation() == incarnation && !said.address().equals(address)))) {
-        refute(said.incarnation());
+          && (message.incarnation() > incarnation
+              || (message.incarnation() == incarnation && !message.address().equals(address)))) {
+        refute(message.incarnation());
       }
       return;
     }
-    Member member = others.get(said.node());
+    Member member = others.get(message.node());
     if (member == null) {
-      if (said.node().isEmpty() || others.size() >= MEMBERS_MAX || said.address().equals(address)) {
+      if (message.node().isEmpty()
+          || others.size() >= MEMBERS_MAX
+          || message.address().equals(address)) {
         return; // invalid, over the limit, or an earlier name of this node
       }
-      member = new Member(said.node(), said.address());
-      others.put(said.node(), member);
-      toProbe.add(said.node());
-    } else if (said.incarnation() <= member.incarnation
-        || (!said.address().equals(member.address) && member.state != State.LEFT)) {
+      member = new Member(message.node(), message.address());
+      others.put(message.node(), member);
+      toProbe.add(message.node());
+    } else if (message.incarnation() <= member.incarnation
+        || (!message.address().equals(member.address) && member.state != State.LEFT)) {
       return;
     }
-    member.address = said.address();
-    member.incarnation = said.incarnation();
+    member.address = message.address();
+    member.incarnation = message.incarnation();
     become(member, State.ALIVE, now);
-    broadcast(member.name, said);
+    broadcast(member.name, message);
   }
 
   private static void become(Member member, State state, long now) {
     member.state = state;
     member.since = now;
     member.lastQuestion = OptionalLong.empty();
-    member.accusers.clear();
+    member.suspectedBy.clear();
   }
 
-  void suspect(Suspect said, long now) {
-    if (said.node().equals(self)) {
-      if (!leaving && said.incarnation() >= incarnation) {
-        refute(said.incarnation());
+  void suspect(Suspect message, long now) {
+    if (message.node().equals(self)) {
+      if (!leaving && message.incarnation() >= incarnation) {
+        refute(message.incarnation());
       }
       return;
     }
-    Member member = others.get(said.node());
-    if (member == null || said.incarnation() < member.incarnation || !member.isLive()) {
+    Member member = others.get(message.node());
+    if (member == null || message.incarnation() < member.incarnation || !member.isLive()) {
       return;
     }
     if (member.state == State.ALIVE) {
-      member.incarnation = said.incarnation();
+      member.incarnation = message.incarnation();
       become(member, State.SUSPECT, now);
-    } else if (member.accusers.size() > accusersWanted() || member.accusers.contains(said.from())) {
+    } else if (member.suspectedBy.size() > confirmationsWanted()
+        || member.suspectedBy.contains(message.from())) {
       return;
     }
-    member.accusers.add(said.from());
-    member.deadAt = member.since + suspicionTimeout(member.accusers.size() - 1);
-    broadcast(member.name, said);
+    member.suspectedBy.add(message.from());
+    member.deadAt = member.since + suspicionTimeout(member.suspectedBy.size() - 1);
+    broadcast(member.name, message);
   }
 
-  private int accusersWanted() {
+  private int confirmationsWanted() {
     return count() < SUSPICION_FACTOR ? 0 : SUSPICION_FACTOR - 2;
   }
 
   /** Returns the suspicion timeout, which shrinks as more members confirm the suspicion. */
   private long suspicionTimeout(int confirmed) {
     double least = SUSPICION_FACTOR * Math.max(1, Math.log10(count())) * PROBE_EVERY;
-    int wanted = accusersWanted();
+    int wanted = confirmationsWanted();
     if (wanted == 0) {
       return (long) least;
     }
@@ -245,25 +248,25 @@ final class SwimMembership {
     return (long) Math.max(least, most - share * (most - least));
   }
 
-  void dead(Dead said, long now) {
-    if (said.node().equals(self)) {
-      if (!leaving && said.incarnation() >= incarnation) {
-        refute(said.incarnation());
+  void dead(Dead message, long now) {
+    if (message.node().equals(self)) {
+      if (!leaving && message.incarnation() >= incarnation) {
+        refute(message.incarnation());
       }
       return;
     }
-    Member member = others.get(said.node());
-    if (member == null || said.incarnation() < member.incarnation || !member.isLive()) {
+    Member member = others.get(message.node());
+    if (member == null || message.incarnation() < member.incarnation || !member.isLive()) {
       return;
     }
-    member.incarnation = said.incarnation();
-    become(member, said.from().equals(said.node()) ? State.LEFT : State.DEAD, now);
-    broadcast(member.name, said);
+    member.incarnation = message.incarnation();
+    become(member, message.from().equals(message.node()) ? State.LEFT : State.DEAD, now);
+    broadcast(member.name, message);
     gone.accept(member.name);
   }
 
-  private void refute(long accused) {
-    incarnation = Math.max(incarnation, accused) + 1;
+  private void refute(long suspectedIncarnation) {
+    incarnation = Math.max(incarnation, suspectedIncarnation) + 1;
     broadcastAlive();
   }
 
@@ -277,17 +280,17 @@ final class SwimMembership {
     if (indirectProbes.size() >= IN_PLACE_MAX) {
       return;
     }
-    long mine = ++sequence;
+    long probeSequence = ++sequence;
     indirectProbes.put(
-        mine,
+        probeSequence,
         new IndirectProbe(asked.replyTo().orElse(from), asked.sequence(), asked.wantsNack(), now));
-    out.datagram(asked.target(), new Ping(mine, asked.node(), Optional.of(address), self));
+    out.datagram(asked.target(), new Ping(probeSequence, asked.node(), Optional.of(address), self));
   }
 
   void answered(long answered, long now) {
     IndirectProbe other = indirectProbes.remove(answered);
     if (other != null) {
-      out.datagram(other.asker(), new Message.Ack(other.sequence()));
+      out.datagram(other.requester(), new Message.Ack(other.sequence()));
     } else if (probe != null && probe.sequence() == answered) {
       probe = null;
     } else {
@@ -304,14 +307,14 @@ final class SwimMembership {
       if (now - other.askedAt() >= PROBE_ANSWERED_WITHIN) {
         asked.remove();
         if (other.wantsNack()) {
-          out.datagram(other.asker(), new Nack(other.sequence()));
+          out.datagram(other.requester(), new Nack(other.sequence()));
         }
       }
     }
     for (Member member : List.copyOf(others.values())) {
       if (member.state == State.SUSPECT) {
         expireSuspect(member, now);
-      } else if (!member.isLive() && now - member.since > DEAD_TOLD_FOR) {
+      } else if (!member.isLive() && now - member.since > GOSSIP_TO_DEAD_MILLIS) {
         others.remove(member.name);
       }
     }
@@ -398,20 +401,20 @@ final class SwimMembership {
     }
     List<Member> listeners = new ArrayList<>();
     for (Member member : others.values()) {
-      if (member.isLive() || now - member.since < DEAD_TOLD_FOR) {
+      if (member.isLive() || now - member.since < GOSSIP_TO_DEAD_MILLIS) {
         listeners.add(member);
       }
     }
     Collections.shuffle(listeners, random);
-    for (Member member : listeners.subList(0, Math.min(TOLD_AT_ONCE, listeners.size()))) {
-      List<byte[]> news =
+    for (Member member : listeners.subList(0, Math.min(GOSSIP_FANOUT, listeners.size()))) {
+      List<byte[]> batch =
           broadcasts.nextBatch(
-              DATAGRAM_BYTES_MAX - SEAL_BYTES - COMPOUND_BYTES,
+              DATAGRAM_BYTES_MAX - ENCRYPTION_OVERHEAD_BYTES - COMPOUND_BYTES,
               PART_BYTES,
               PARTS_MAX,
               BroadcastQueue.retransmitLimit(count()));
-      if (!news.isEmpty()) {
-        out.add(new Sending.Datagram(member.address, MessageCodec.compound(news)));
+      if (!batch.isEmpty()) {
+        out.add(new Sending.Datagram(member.address, MessageCodec.compound(batch)));
       }
     }
   }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class BackupHealthRules {
   private BackupHealthRules() {}
 
-  static void judge(Snapshot state, ProblemList problems) {
+  static void check(Snapshot state, ProblemList problems) {
     BackupPlan plan = BackupCatalog.plan(state);
     if (!plan.getEnabled()) {
       return;

@@ -50,7 +50,7 @@ public final class DateHealthRules {
     return !now.plus(NOTICE).isBefore(until) && from.plus(LIFETIME_MIN).isBefore(until);
   }
 
-  static void judgeJoinTokens(Snapshot state, Instant now, ProblemList problems) {
+  static void checkJoinTokens(Snapshot state, Instant now, ProblemList problems) {
     String root =
         state.cluster().map(swarm -> swarm.object().getRootCa().getCaCertHash()).orElse("");
     state.table(StoredKinds.INVITATIONS).stream()
@@ -92,7 +92,7 @@ public final class DateHealthRules {
     }
   }
 
-  static void judge(HealthFacts facts, ProblemList problems) {
+  static void check(HealthFacts facts, ProblemList problems) {
     if (TimeRewind.isFarAhead(facts.lastEntryAt(), facts.at())) {
       problems.add(
           ProblemKind.RAFT_LOG_AHEAD,
@@ -107,7 +107,7 @@ public final class DateHealthRules {
         .rootCaUntil()
         .map(until -> Duration.between(facts.at(), until))
         .filter(left -> left.compareTo(ROOT_CA_NOTICE) < 0)
-        .ifPresent(left -> judgeRootCa(left, problems));
+        .ifPresent(left -> checkRootCa(left, problems));
     new TreeMap<>(facts.expiringUsers())
         .forEach(
             (name, until) ->
@@ -119,7 +119,7 @@ public final class DateHealthRules {
                         .formatted(name)));
   }
 
-  private static void judgeRootCa(Duration left, ProblemList problems) {
+  private static void checkRootCa(Duration left, ProblemList problems) {
     if (left.isPositive()) {
       problems.add(
           ProblemKind.ROOT_CA_EXPIRING,

@@ -18,7 +18,7 @@ final class DownNodeMessageFormatter {
     String drain =
         "to reschedule now, without the node's local volumes, run 'swarm node update --availability drain %s'"
             .formatted(node);
-    String outlook =
+    String nextStep =
         switch (wait.kind()) {
           case DELAY ->
               "for another " + DurationAndSizeFormatter.time(Duration.between(now, wait.until()));
@@ -34,7 +34,7 @@ final class DownNodeMessageFormatter {
                 wait.tasks(),
                 wait.tasks() == 1 ? "task waits" : "tasks wait",
                 wait.nodeName(),
-                outlook),
+                nextStep),
         wait.kind() == NodeWaits.Kind.NO_OTHER_NODE
             ? restore.isEmpty()
                 ? "bring the node back, or add a suitable node"

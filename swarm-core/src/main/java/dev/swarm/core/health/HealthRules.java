@@ -41,15 +41,15 @@ public final class HealthRules {
     boolean changes = quorum.isThere() && facts.managers().stream().anyMatch(ManagerHealth::serves);
     ProblemList problems = new ProblemList(new ProblemOrigins(facts, state, previous));
     if (!changes) {
-      judgeQuorum(facts, quorum, problems);
+      checkQuorum(facts, quorum, problems);
     }
-    judgePauses(facts, state, problems);
-    DateHealthRules.judge(facts, problems);
-    DateHealthRules.judgeJoinTokens(state, facts.at(), problems);
+    checkPauses(facts, state, problems);
+    DateHealthRules.check(facts, problems);
+    DateHealthRules.checkJoinTokens(state, facts.at(), problems);
     facts
         .managers()
-        .forEach(manager -> ManagerHealthRules.judge(manager, facts, changes, problems));
-    judgeNodes(facts, state, problems);
+        .forEach(manager -> ManagerHealthRules.check(manager, facts, changes, problems));
+    checkNodes(facts, state, problems);
     facts
         .setAside()
         .forEach(
@@ -60,19 +60,19 @@ public final class HealthRules {
                     what + " is quarantined after an internal error",
                     "the leader skips it and retries automatically; other objects are not affected."
                         + " Please report this with the leader's daemon log"));
-    judgeServices(facts, problems);
-    VolumeHealthRules.judge(facts.missingData(), state, problems);
-    facts.pending().forEach(tasks -> PendingTaskHealthRules.judge(tasks, facts.at(), problems));
-    facts.networks().forEach(network -> NetworkHealthRules.judge(network, problems));
-    VolumeHealthRules.judgeReaders(state, problems);
-    VolumeHealthRules.judgeConflicts(state, problems);
-    VolumeHealthRules.judgeDrains(state, problems);
-    NextStartHealthRules.judge(facts, state, images.lost(state), problems);
-    ManagerHealthRules.judgeImageSpace(images, state, problems);
-    LastBackup.judge(state, facts.at(), problems);
-    BackupHealthRules.judge(state, problems);
-    ProxyHealthRules.judge(state, facts.at(), problems);
-    judgeReceivers(state, problems);
+    checkServices(facts, problems);
+    VolumeHealthRules.check(facts.missingData(), state, problems);
+    facts.pending().forEach(tasks -> PendingTaskHealthRules.check(tasks, facts.at(), problems));
+    facts.networks().forEach(network -> NetworkHealthRules.check(network, problems));
+    VolumeHealthRules.checkReaders(state, problems);
+    VolumeHealthRules.checkConflicts(state, problems);
+    VolumeHealthRules.checkDrains(state, problems);
+    NextStartHealthRules.check(facts, state, images.lost(state), problems);
+    ManagerHealthRules.checkImageSpace(images, state, problems);
+    LastBackup.check(state, facts.at(), problems);
+    BackupHealthRules.check(state, problems);
+    ProxyHealthRules.check(state, facts.at(), problems);
+    checkReceivers(state, problems);
 
     Status status =
         changes
@@ -84,7 +84,7 @@ public final class HealthRules {
         LastBackup.of(state));
   }
 
-  private static void judgePauses(HealthFacts facts, Snapshot state, ProblemList problems) {
+  private static void checkPauses(HealthFacts facts, Snapshot state, ProblemList problems) {
     if (facts.adopting()) {
       problems.add(
           ProblemKind.ORCHESTRATION_PAUSED,
@@ -116,11 +116,11 @@ public final class HealthRules {
     }
   }
 
-  private static void judgeNodes(HealthFacts facts, Snapshot state, ProblemList problems) {
+  private static void checkNodes(HealthFacts facts, Snapshot state, ProblemList problems) {
     for (NodeHealth node : facts.nodes()) {
-      NodeHealthRules.judge(node, problems.nameOf(node.id(), node.name()), facts.at(), problems);
+      NodeHealthRules.check(node, problems.nameOf(node.id(), node.name()), facts.at(), problems);
     }
-    judgeUnreached(facts, problems);
+    checkUnreached(facts, problems);
     for (NodeWaits.Wait wait : facts.waits()) {
       String restore =
           BackupHealthRules.restoreRemedy(
@@ -134,7 +134,7 @@ public final class HealthRules {
   }
 
   /** Workers learn a manager's new address from the other managers, so never a sole manager's. */
-  private static void judgeUnreached(HealthFacts facts, ProblemList problems) {
+  private static void checkUnreached(HealthFacts facts, ProblemList problems) {
     if (facts.managers().size() != 1 || !facts.leaderHeard()) {
       return;
     }
@@ -155,18 +155,18 @@ public final class HealthRules {
     }
   }
 
-  private static void judgeServices(HealthFacts facts, ProblemList problems) {
+  private static void checkServices(HealthFacts facts, ProblemList problems) {
     Map<String, Long> explained = new HashMap<>();
     facts.pending().forEach(tasks -> explained.merge(tasks.service(), tasks.count(), Long::sum));
     facts
         .waits()
         .forEach(wait -> explained.merge(wait.serviceName(), (long) wait.tasks(), Long::sum));
     for (ServiceHealth service : facts.services()) {
-      ServiceHealthRules.judge(service, explained.getOrDefault(service.name(), 0L), problems);
+      ServiceHealthRules.check(service, explained.getOrDefault(service.name(), 0L), problems);
     }
   }
 
-  private static void judgeQuorum(HealthFacts facts, Quorum quorum, ProblemList problems) {
+  private static void checkQuorum(HealthFacts facts, Quorum quorum, ProblemList problems) {
     if (quorum.managers() == 0) {
       problems.add(
           ProblemKind.NO_QUORUM,
@@ -174,7 +174,7 @@ public final class HealthRules {
           "this manager has not joined the Raft group yet and is retrying",
           "run 'swarm info' for the reason");
     } else if (!quorum.isThere()) {
-      List<String> silent =
+      List<String> unresponsive =
           facts.managers().stream()
               .filter(manager -> manager.answer().isEmpty())
               .map(ManagerHealth::name)
@@ -183,8 +183,8 @@ public final class HealthRules {
           ProblemKind.NO_QUORUM,
           "",
           "running tasks continue, but the swarm accepts no changes and replaces no failed tasks",
-          (silent.size() == 1 ? "start the daemon of " : "start the daemons of ")
-              + String.join(", ", silent)
+          (unresponsive.size() == 1 ? "start the daemon of " : "start the daemons of ")
+              + String.join(", ", unresponsive)
               + "; if a majority is permanently lost or has new IP addresses, force a new cluster:"
               + " run 'swarm init --force-new-cluster' on a surviving manager");
     } else if (facts.managers().stream().anyMatch(ManagerHealth::leads)) {
@@ -205,7 +205,7 @@ public final class HealthRules {
     }
   }
 
-  private static void judgeReceivers(Snapshot state, ProblemList problems) {
+  private static void checkReceivers(Snapshot state, ProblemList problems) {
     state.table(StoredKinds.ALERT_RECEIVERS).stream()
         .filter(receiver -> !receiver.info().getOutbox().getFailure().isEmpty())
         .sorted(Comparator.comparing(AlertReceiver::id))

@@ -68,7 +68,7 @@ public final class LastBackup {
             cluster.object().toBuilder().setLastBackupAt(Durations.toWire(at)).build()));
   }
 
-  static void judge(Snapshot state, Instant now, ProblemList problems) {
+  static void check(Snapshot state, Instant now, ProblemList problems) {
     of(state)
         .filter(at -> overdueAt(state).filter(now::isAfter).isPresent())
         .map(at -> Duration.between(at, now))

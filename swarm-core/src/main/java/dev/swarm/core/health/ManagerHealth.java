@@ -50,6 +50,8 @@ public record ManagerHealth(
 
   /** Whether both the test read and the test write succeeded. */
   public boolean serves() {
-    return answer.filter(said -> said.read().worked() && said.commit().worked()).isPresent();
+    return answer
+        .filter(response -> response.read().worked() && response.commit().worked())
+        .isPresent();
   }
 }

@@ -22,7 +22,7 @@ final class ManagerHealthRules {
   private ManagerHealthRules() {}
 
   /** Adds the manager's problems. If the cluster has no {@code quorum}, checks only disk space. */
-  static void judge(
+  static void check(
       ManagerHealth manager, HealthFacts facts, boolean quorum, ProblemList problems) {
     String name = problems.nameOf(new NodeId(manager.id()), manager.name());
     String who = "manager " + manager.name();
@@ -40,7 +40,7 @@ final class ManagerHealthRules {
     }
     Answer answer = manager.answer().get();
     if (quorum) {
-      judge(name, who, answer, problems);
+      check(name, who, answer, problems);
     }
     if (isShort(answer.disk())) {
       problems.add(
@@ -55,7 +55,7 @@ final class ManagerHealthRules {
     }
   }
 
-  private static void judge(String name, String who, Answer answer, ProblemList problems) {
+  private static void check(String name, String who, Answer answer, ProblemList problems) {
     Trial failed = answer.read().worked() ? answer.commit() : answer.read();
     if (!failed.worked()) {
       problems.add(
@@ -74,7 +74,7 @@ final class ManagerHealthRules {
     }
   }
 
-  static void judgeImageSpace(ImageCopies images, Snapshot state, ProblemList problems) {
+  static void checkImageSpace(ImageCopies images, Snapshot state, ProblemList problems) {
     images
         .byManager()
         .forEach(

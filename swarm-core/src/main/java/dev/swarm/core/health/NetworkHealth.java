@@ -56,13 +56,13 @@ public record NetworkHealth(
   /** Returns the facts of all overlay networks, sorted by name. */
   public static List<NetworkHealth> of(Snapshot state) {
     Collection<HostNetwork> hosts = hostNetworks(state);
-    Stream<NetworkHealth> there =
+    Stream<NetworkHealth> existing =
         state.networks().stream()
             .filter(Network::spansNodes)
             .map(network -> of(state, network, false, overlap(network, hosts)));
-    Stream<NetworkHealth> going =
+    Stream<NetworkHealth> removing =
         state.removedNetworks().map(network -> of(state, network, true, Optional.empty()));
-    return Stream.concat(there, going)
+    return Stream.concat(existing, removing)
         .sorted(Comparator.comparing(NetworkHealth::name).thenComparing(NetworkHealth::removed))
         .toList();
   }
@@ -74,7 +74,7 @@ public record NetworkHealth(
         network.name(),
         used.present().size(),
         used.taken().size(),
-        room(network),
+        capacity(network),
         removed,
         overlap);
   }
@@ -106,16 +106,17 @@ public record NetworkHealth(
         .findFirst();
   }
 
-  private static long room(Network network) {
-    BigInteger room = BigInteger.ZERO;
+  private static long capacity(Network network) {
+    BigInteger capacity = BigInteger.ZERO;
     for (IPAMConfig config : network.object().getIpam().getConfigsList()) {
       String range = config.getRange().isEmpty() ? config.getSubnet() : config.getRange();
-      room = room.add(Subnet.parse(range).map(NetworkHealth::room).orElse(BigInteger.ZERO));
+      capacity =
+          capacity.add(Subnet.parse(range).map(NetworkHealth::capacity).orElse(BigInteger.ZERO));
     }
-    return room.min(BigInteger.valueOf(Long.MAX_VALUE)).longValueExact();
+    return capacity.min(BigInteger.valueOf(Long.MAX_VALUE)).longValueExact();
   }
 
-  private static BigInteger room(Subnet subnet) {
+  private static BigInteger capacity(Subnet subnet) {
     BigInteger all = subnet.last().subtract(subnet.first()).add(BigInteger.ONE);
     return all.subtract(RESERVED).max(BigInteger.ZERO);
   }

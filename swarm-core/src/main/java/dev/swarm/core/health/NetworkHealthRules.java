@@ -10,7 +10,7 @@ final class NetworkHealthRules {
 
   private NetworkHealthRules() {}
 
-  static void judge(NetworkHealth network, ProblemList problems) {
+  static void check(NetworkHealth network, ProblemList problems) {
     long free = network.addresses() - network.addressesTaken();
     if (!network.removed()
         && network.addresses() > 0
@@ -22,10 +22,10 @@ final class NetworkHealthRules {
               .formatted(network.name(), Math.max(0, free), network.addresses()),
           "move its services to a network with a larger --subnet");
     }
-    network.overlap().ifPresent(overlap -> judge(network.name(), overlap, problems));
+    network.overlap().ifPresent(overlap -> check(network.name(), overlap, problems));
   }
 
-  private static void judge(String name, NetworkHealth.Overlap overlap, ProblemList problems) {
+  private static void check(String name, NetworkHealth.Overlap overlap, ProblemList problems) {
     String effect =
         overlap.ingress()
             ? "published ports can fail for clients and nodes in that subnet"

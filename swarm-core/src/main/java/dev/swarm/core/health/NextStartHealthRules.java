@@ -28,7 +28,7 @@ final class NextStartHealthRules {
   /** Why no node can run a replica with its data. */
   private record Obstacle(String cause, String remedy) {}
 
-  static void judge(
+  static void check(
       HealthFacts facts, Snapshot state, List<PushedImage> lostImages, ProblemList problems) {
     Set<String> reported = new HashSet<>();
     facts.pending().forEach(tasks -> reported.add(tasks.service()));
@@ -36,7 +36,7 @@ final class NextStartHealthRules {
     VolumeRule rule = new VolumeRule(state);
     for (Service service :
         state.services().stream().sorted(Comparator.comparing(Service::name)).toList()) {
-      judgeImage(service, lostImages, problems);
+      checkImage(service, lostImages, problems);
       if (!reported.contains(service.name())) {
         rule.needed(service).stream()
             .flatMap(homes -> obstacle(state, rule, service, homes).stream())
@@ -53,7 +53,7 @@ final class NextStartHealthRules {
     }
   }
 
-  private static void judgeImage(Service service, List<PushedImage> lost, ProblemList problems) {
+  private static void checkImage(Service service, List<PushedImage> lost, ProblemList problems) {
     if (lost.isEmpty()) {
       return;
     }

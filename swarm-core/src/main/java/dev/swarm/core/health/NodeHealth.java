@@ -128,12 +128,12 @@ public record NodeHealth(
   /**
    * Returns the facts of all nodes, sorted by name.
    *
-   * @param beats the last heartbeats; empty while there is no leader
+   * @param heartbeats the last heartbeats; empty while there is no leader
    */
-  public static List<NodeHealth> of(Snapshot state, Map<NodeId, Beat> beats) {
+  public static List<NodeHealth> of(Snapshot state, Map<NodeId, Beat> heartbeats) {
     Duration life = certificateLife(state);
     return state.nodes().stream()
-        .map(node -> of(node, Optional.ofNullable(beats.get(node.id())), life))
+        .map(node -> of(node, Optional.ofNullable(heartbeats.get(node.id())), life))
         .sorted(Comparator.comparing(NodeHealth::name).thenComparing(NodeHealth::id))
         .toList();
   }

@@ -16,30 +16,32 @@ final class NodeHealthRules {
 
   private NodeHealthRules() {}
 
-  /** Adds the node's problems; {@code called} is the name or ID to use in suggested commands. */
-  static void judge(NodeHealth node, String called, Instant now, ProblemList problems) {
+  /**
+   * Adds the node's problems; {@code nodeReference} is the name or ID to use in suggested commands.
+   */
+  static void check(NodeHealth node, String nodeReference, Instant now, ProblemList problems) {
     String who = "node " + node.name();
     String age = DurationAndSizeFormatter.time(Duration.between(node.since(), now));
     boolean down = node.state() == Node.State.DOWN;
     if (down && !node.drained()) {
       problems.add(
           ProblemKind.NODE_DOWN,
-          called,
+          nodeReference,
           who + " has been down for " + age,
           "start its daemon; if the node is permanently gone, remove it: run 'swarm node rm %s'; if the downtime is planned, drain it"
-              .formatted(called));
+              .formatted(nodeReference));
     }
     if (node.state() == Node.State.DISCONNECTED && !node.drained()) {
       problems.add(
           ProblemKind.NODE_DOWN,
-          called,
+          nodeReference,
           "the daemon of %s was stopped gracefully %s ago".formatted(who, age),
           "start it again; the node is marked Down a minute after the stop");
     }
     for (String copy : node.beat().map(NodeHealth.Beat::copies).orElse(List.of())) {
       problems.add(
           ProblemKind.NODE_CLONED,
-          called,
+          nodeReference,
           "%s at %s has a copy at %s, such as a cloned disk, which the managers refuse"
               .formatted(who, node.address(), copy),
           "to take it out of the swarm, run 'swarm leave --force' on the copy and join it as a new"
@@ -49,14 +51,14 @@ final class NodeHealthRules {
     if (node.engineAway() && !down) {
       problems.add(
           ProblemKind.ENGINE_DOWN,
-          called,
+          nodeReference,
           "the container engine of %s does not respond, so the node gets no new tasks"
               .formatted(who),
           "run 'systemctl status docker' on the node");
     }
-    node.conditions().forEach(condition -> judge(condition, who, called, problems));
+    node.conditions().forEach(condition -> check(condition, who, nodeReference, problems));
     node.certificateUntil()
-        .ifPresent(until -> judgeCertificate(node, called, now, until, problems));
+        .ifPresent(until -> checkCertificate(node, nodeReference, now, until, problems));
     node.beat()
         .flatMap(NodeHealth.Beat::clockAhead)
         .filter(ahead -> !down && ahead.abs().compareTo(CLOCK_SKEW_MAX) > 0)
@@ -64,7 +66,7 @@ final class NodeHealthRules {
             ahead ->
                 problems.add(
                     ProblemKind.CLOCK_SKEW,
-                    called,
+                    nodeReference,
                     "the clock of %s is %s %s the leader's"
                         .formatted(
                             who,
@@ -73,21 +75,21 @@ final class NodeHealthRules {
                     "enable time synchronization on both (chrony, systemd-timesyncd)"));
   }
 
-  private static void judge(
-      NodeCondition condition, String who, String called, ProblemList problems) {
+  private static void check(
+      NodeCondition condition, String who, String nodeReference, ProblemList problems) {
     switch (condition.kind()) {
       case LEGACY_NETWORK ->
           problems.add(
               ProblemKind.LEGACY_NETWORK,
-              called,
+              nodeReference,
               "%s has a local bridge network, left by an earlier Swarm version, in place of overlay network %s, so traffic on that network does not reach other nodes"
                   .formatted(who, condition.detail()),
               "to drain the node and then activate it, run 'swarm node update --availability drain %s', wait until its tasks have stopped, disconnect any other containers from the network, then run 'swarm node update --availability active %s'"
-                  .formatted(called, called));
+                  .formatted(nodeReference, nodeReference));
       case NETWORK_FAILED ->
           problems.add(
               ProblemKind.NODE_NETWORK_FAILED,
-              called,
+              nodeReference,
               "%s cannot apply its overlay network configuration (%s), so it gets no new tasks that use an overlay network or the routing mesh"
                   .formatted(who, condition.detail()),
               "fix the cause, which its daemon log shows in full, or drain the node; the node"
@@ -95,7 +97,7 @@ final class NodeHealthRules {
       case ADDRESS_GONE ->
           problems.add(
               ProblemKind.NODE_ADDRESS_GONE,
-              called,
+              nodeReference,
               "%s uses the address %s, which its machine no longer has"
                   .formatted(who, condition.detail()),
               "to change the address, run 'swarm update --advertise-addr ADDRESS' on the node, with"
@@ -103,15 +105,15 @@ final class NodeHealthRules {
       case SERVER_CERTIFICATE_EXPIRING ->
           problems.add(
               ProblemKind.SERVER_CERTIFICATE_EXPIRING,
-              called,
+              nodeReference,
               "a TLS certificate of %s expires: %s".formatted(who, condition.detail()),
               "replace the file, and run 'systemctl reload swarm' on the node");
-      case LOW_DISK -> DiskHealthRules.judge(condition, who, called, problems);
+      case LOW_DISK -> DiskHealthRules.check(condition, who, nodeReference, problems);
     }
   }
 
-  private static void judgeCertificate(
-      NodeHealth node, String called, Instant now, Instant until, ProblemList problems) {
+  private static void checkCertificate(
+      NodeHealth node, String nodeReference, Instant now, Instant until, ProblemList problems) {
     Duration left = Duration.between(now, until);
     if (node.hasInvalidCertificate(now)) {
       String why =
@@ -124,17 +126,17 @@ final class NodeHealthRules {
               ? "then run 'swarm node readmit --expired'"
               : "which renews the certificate; if it cannot, readmit the node: run 'swarm node"
                   + " readmit "
-                  + called
+                  + nodeReference
                   + "'";
       problems.add(
           ProblemKind.CERTIFICATE_INVALID,
-          called,
+          nodeReference,
           "the certificate of node %s %s, so the node cannot reconnect".formatted(node.name(), why),
           "start its daemon, " + remedy);
     } else if (left.compareTo(node.certificateLife().dividedBy(LATE_FRACTION)) < 0) {
       problems.add(
           ProblemKind.CERTIFICATE_NOT_RENEWED,
-          called,
+          nodeReference,
           "the certificate of node %s expires in %s and should have been renewed"
               .formatted(node.name(), DurationAndSizeFormatter.time(left)),
           "check its daemon log for the reason");

@@ -12,7 +12,7 @@ final class PendingTaskHealthRules {
 
   private PendingTaskHealthRules() {}
 
-  static void judge(PendingTasks tasks, Instant now, ProblemList problems) {
+  static void check(PendingTasks tasks, Instant now, ProblemList problems) {
     if (tasks.reason().isEmpty()
         && Duration.between(tasks.since(), now).compareTo(PLACED_WITHIN) < 0) {
       return;

@@ -18,7 +18,7 @@ final class ProxyHealthRules {
 
   private ProxyHealthRules() {}
 
-  static void judge(Snapshot state, Instant now, ProblemList problems) {
+  static void check(Snapshot state, Instant now, ProblemList problems) {
     if (!ProxyCatalog.plan(state).getEnabled()) {
       return;
     }
@@ -42,10 +42,10 @@ final class ProxyHealthRules {
                   outdated.size() == 1 ? "" : " and %d more".formatted(outdated.size() - 1)),
           "for the reason, run 'swarm service ps swarm-proxy'");
     }
-    proxy.getDomainsList().forEach(domain -> judge(domain, now, problems));
+    proxy.getDomainsList().forEach(domain -> check(domain, now, problems));
   }
 
-  private static void judge(DomainStatus domain, Instant now, ProblemList problems) {
+  private static void check(DomainStatus domain, Instant now, ProblemList problems) {
     boolean supplied = !domain.getCertificateSecret().isEmpty();
     Instant end = Durations.toJava(domain.getExpiresAt());
     String rotate = "rotate the secret %s and its key".formatted(domain.getCertificateSecret());

@@ -57,7 +57,7 @@ final class RunHealth {
         .takeWhile(run -> run.getState() != State.SUCCEEDED);
   }
 
-  static void judge(ServiceHealth service, ProblemList problems) {
+  static void check(ServiceHealth service, ProblemList problems) {
     service
         .failedRun()
         .or(service::missedRun)

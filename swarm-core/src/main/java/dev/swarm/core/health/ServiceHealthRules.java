@@ -13,9 +13,9 @@ final class ServiceHealthRules {
    * there are more than {@code explained}, the number already reported as pending or on a Down
    * node.
    */
-  static void judge(ServiceHealth service, long explained, ProblemList problems) {
+  static void check(ServiceHealth service, long explained, ProblemList problems) {
     String name = service.name();
-    RunHealth.judge(service, problems);
+    RunHealth.check(service, problems);
     List<String> stuck = service.stuckTasks();
     if (!stuck.isEmpty()) {
       problems.add(

@@ -21,14 +21,14 @@ import java.util.stream.Stream;
 final class VolumeHealthRules {
   private VolumeHealthRules() {}
 
-  static void judge(List<MissingData> missing, Snapshot state, ProblemList problems) {
+  static void check(List<MissingData> missing, Snapshot state, ProblemList problems) {
     missing.stream()
         .collect(Collectors.groupingBy(MissingData::volume, TreeMap::new, Collectors.toList()))
         .values()
-        .forEach(copies -> judge(copies.getFirst(), copies.size() - 1, state, problems));
+        .forEach(copies -> check(copies.getFirst(), copies.size() - 1, state, problems));
   }
 
-  private static void judge(MissingData copy, int others, Snapshot state, ProblemList problems) {
+  private static void check(MissingData copy, int others, Snapshot state, ProblemList problems) {
     boolean known = !copy.dataLeftOn().isEmpty();
     problems.add(
         ProblemKind.VOLUME_DATA_MISSING,
@@ -53,7 +53,7 @@ final class VolumeHealthRules {
                         : ""));
   }
 
-  static void judgeConflicts(Snapshot state, ProblemList problems) {
+  static void checkConflicts(Snapshot state, ProblemList problems) {
     VolumeConflict.open(state).stream()
         .collect(Collectors.groupingBy(VolumeConflict::volume, TreeMap::new, Collectors.toList()))
         .forEach(
@@ -92,7 +92,7 @@ final class VolumeHealthRules {
   }
 
   /** The tasks of a volume that cannot move keep running on the drained node. */
-  static void judgeDrains(Snapshot state, ProblemList problems) {
+  static void checkDrains(Snapshot state, ProblemList problems) {
     if (state.table(StoredKinds.VOLUME_OPERATIONS).isEmpty()) {
       return;
     }
@@ -121,7 +121,7 @@ final class VolumeHealthRules {
     }
   }
 
-  static void judgeReaders(Snapshot state, ProblemList problems) {
+  static void checkReaders(Snapshot state, ProblemList problems) {
     for (StrayReader reader : StrayReader.of(state)) {
       String name = reader.service().name();
       problems.add(

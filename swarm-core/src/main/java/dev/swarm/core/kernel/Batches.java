@@ -22,7 +22,7 @@ public final class Batches {
     BatchTarget open = new BatchTarget(Tool.IP, KernelState.HOST);
     boolean rowsOnly = true;
     for (KernelCommand command : commands) {
-      BatchTarget batchTarget = place(command);
+      BatchTarget batchTarget = targetOf(command);
       if (!batchTarget.equals(open) || (group.size() >= LINES_MAX && open.tool != Tool.NFT)) {
         close(open, group, rowsOnly, batches);
         open = batchTarget;
@@ -76,7 +76,7 @@ public final class Batches {
    * Returns the tool, such as {@code ip} or {@code nft}, that runs a command, and the network
    * namespace to run it in. Devices are created from the host's namespace.
    */
-  private static BatchTarget place(KernelCommand command) {
+  private static BatchTarget targetOf(KernelCommand command) {
     String namespace = command.namespace();
     return switch (command) {
       case KernelCommand.AddNamespace addNamespace -> new BatchTarget(Tool.IP, KernelState.HOST);

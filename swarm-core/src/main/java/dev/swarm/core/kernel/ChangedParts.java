@@ -54,7 +54,7 @@ public record ChangedParts(NetworkView before, NetworkView after) {
           }
           NetworkState old = before.networks().get(id);
           NetworkState state = after.networks().get(id);
-          if (old != null && state != null && !changesStockNode(change, old, state)) {
+          if (old != null && state != null && !changesDockerEngineNode(change, old, state)) {
             ChangeImpactFilter changeImpactFilter =
                 new ChangeImpactFilter(
                     List.of(old, state), change, had.replugged(id, has), had.portsRetaken(has));
@@ -68,7 +68,7 @@ public record ChangedParts(NetworkView before, NetworkView after) {
   }
 
   /** Whether a Docker Engine node came or went, which can change the whole network's MTU. */
-  private static boolean changesStockNode(
+  private static boolean changesDockerEngineNode(
       NetworkChange change, NetworkState old, NetworkState state) {
     return change.nodes().keySet().stream()
         .flatMap(

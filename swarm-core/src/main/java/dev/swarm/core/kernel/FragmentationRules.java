@@ -20,13 +20,13 @@ import java.util.List;
 final class FragmentationRules {
   private static final NftTable.Hook HOOK = new NftTable.Hook("filter", "prerouting", -310);
   private static final int TCP_AND_IP_BYTES = 40;
-  private static final MarkRule DETOUR = new MarkRule(1, 999);
+  private static final MarkRule LOOPBACK_RULE = new MarkRule(1, 999);
 
   private FragmentationRules() {}
 
   /**
    * Adds nftables bridge rules that keep packets within {@code mtu}. They use {@linkplain
-   * #addVipDetour the detour} if the namespace already has one.
+   * #addVipLoopbackRoute the detour} if the namespace already has one.
    *
    * @param own the address and subnet of the bridge
    */
@@ -44,8 +44,8 @@ final class FragmentationRules {
                 "ip daddr != " + own.subnet() + " accept",
                 // Clears the "don't fragment" flag. A kernel that forbids this reports the MTU.
                 "ip length > " + mtu + " ip frag-off 0x4000 ip frag-off set 0"));
-    if (into.rules.contains(DETOUR)) {
-      rules.add("ip length > " + mtu + " meta pkttype host meta mark set " + DETOUR.mark());
+    if (into.rules.contains(LOOPBACK_RULE)) {
+      rules.add("ip length > " + mtu + " meta pkttype host meta mark set " + LOOPBACK_RULE.mark());
     }
     rules.add("ip length > " + mtu + route);
     // A datagram's small last fragment must follow the others, or reassembly fails.
@@ -59,14 +59,15 @@ final class FragmentationRules {
    * Routes oversized packets to a VIP through the loopback device. After NAT, br_netfilter would
    * bridge them unfragmented if their route led straight back to the bridge.
    */
-  static void addVipDetour(Ipv4 own, NftTableBuilder table, Namespace.Builder into) {
-    into.rules.add(DETOUR);
+  static void addVipLoopbackRoute(Ipv4 own, NftTableBuilder table, Namespace.Builder into) {
+    into.rules.add(LOOPBACK_RULE);
     into.routes.put(
-        RouteKey.defaultRoute(DETOUR.table()),
+        RouteKey.defaultRoute(LOOPBACK_RULE.table()),
         new Route(Ipv4.of("127.0.0.1"), KernelNames.LOOPBACK));
     // A looped-back packet keeps its route unless NAT changes its destination. The rule therefore
     // overwrites the task's address, which NAT then restores.
-    String looped = "meta mark " + DETOUR.mark() + " iifname \"" + KernelNames.LOOPBACK + "\"";
+    String looped =
+        "meta mark " + LOOPBACK_RULE.mark() + " iifname \"" + KernelNames.LOOPBACK + "\"";
     table.chain(
         "detour", NftTableBuilder.MANGLE, List.of(looped + " meta mark set 0 ip daddr set " + own));
   }

@@ -145,7 +145,7 @@ final class IngressNamespaceBuilder {
             "iifname \"br0\" ct direction original ct mark 0 ct mark set ether saddr map @marks",
             "iifname \"br0\" ct direction reply ct mark != 0 meta mark set ct mark"));
     table.chain("pre", NftTableBuilder.DESTINATION, arriving());
-    table.set("stock", "ipv4_addr", stock());
+    table.set("stock", "ipv4_addr", dockerEngineAddresses());
     table.chain("post", NftTableBuilder.SOURCE, sources());
     table.set("nodes", "ipv4_addr", nativeNodes());
     table.set("host_only", "inet_proto . inet_service", hostOnlyPorts());
@@ -204,15 +204,15 @@ final class IngressNamespaceBuilder {
    * Returns the addresses of tasks on Docker Engine nodes. Traffic to them needs source NAT, or
    * their replies would bypass this node.
    */
-  private SortedMap<String, String> stock() {
+  private SortedMap<String, String> dockerEngineAddresses() {
     SortedMap<String, String> addresses = new TreeMap<>();
     members.endpoints().stream()
-        .filter(this::isStock)
+        .filter(this::isOnDockerEngineNode)
         .forEach(endpoint -> addresses.put(endpoint.address().toString(), ""));
     return addresses;
   }
 
-  private boolean isStock(NetworkEndpoint endpoint) {
+  private boolean isOnDockerEngineNode(NetworkEndpoint endpoint) {
     return members.nodeOf(endpoint).filter(NetworkNode::stock).isPresent();
   }
 
@@ -278,7 +278,7 @@ final class IngressNamespaceBuilder {
         ports.put(NftTableBuilder.key(port), "goto " + chain);
         table.chain(chain, backends(port, targets(port, endpoints)));
         List<NetworkEndpoint> local = endpoints.stream().filter(members::isHere).toList();
-        if (!local.isEmpty() && endpoints.stream().anyMatch(this::isStock)) {
+        if (!local.isEmpty() && endpoints.stream().anyMatch(this::isOnDockerEngineNode)) {
           here.put(NftTableBuilder.key(port), "goto here_" + chain);
           table.chain("here_" + chain, backends(port, targets(port, local)));
         }
@@ -311,7 +311,9 @@ final class IngressNamespaceBuilder {
                         .isPresent())
         .map(
             endpoint ->
-                endpoint.address() + " . " + (isStock(endpoint) ? port.published() : port.target()))
+                endpoint.address()
+                    + " . "
+                    + (isOnDockerEngineNode(endpoint) ? port.published() : port.target()))
         .toList();
   }
 

@@ -50,7 +50,7 @@ final class VipLoadBalancingRules {
     table.chain("no_backend", INPUT, withoutBackend(members));
     DnsPortRules.add(members, table);
     if (repliesSeen) {
-      members.own().ifPresent(own -> FragmentationRules.addVipDetour(own, table, into));
+      members.own().ifPresent(own -> FragmentationRules.addVipLoopbackRoute(own, table, into));
     }
     into.tables.put(KernelNames.TABLE, table.build());
   }

@@ -23,7 +23,7 @@ public interface KeyEvents {
    * dropped, and other objects continue. An exception from this method ends the control loop's
    * iteration.
    */
-  void failed(Key key, Throwable fault);
+  void failed(Key key, Throwable failure);
 
   /**
    * Reports that the object {@code key} was reconciled successfully after its controller had

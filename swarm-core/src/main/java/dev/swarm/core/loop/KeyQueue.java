@@ -67,8 +67,8 @@ public final class KeyQueue {
    */
   public void reconcile(Draft draft, int bytesMax) {
     reconcileTimers.due(draft.now()).forEach(pending::add);
-    for (int looked = 0; looked < KEYS_PER_ITERATION && !pending.isEmpty(); looked++) {
-      if (draft.raisesLevel() || (looked > 0 && draft.bytes() >= bytesMax)) {
+    for (int checked = 0; checked < KEYS_PER_ITERATION && !pending.isEmpty(); checked++) {
+      if (draft.raisesLevel() || (checked > 0 && draft.bytes() >= bytesMax)) {
         return;
       }
       Key key = pending.poll();
@@ -76,8 +76,8 @@ public final class KeyQueue {
         if (!reconcileKey(key, draft)) {
           return;
         }
-      } catch (RuntimeException | Error fault) {
-        events.failed(key, fault);
+      } catch (RuntimeException | Error failure) {
+        events.failed(key, failure);
         reconcileTimers.set(key, quarantined.retryAt(key, draft.now()));
       }
     }

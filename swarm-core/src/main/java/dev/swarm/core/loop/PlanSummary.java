@@ -34,14 +34,14 @@ public final class PlanSummary {
       done.computeIfAbsent(command.cause(), cause -> new LinkedHashMap<>())
           .merge(verb(command), 1, Integer::sum);
     }
-    String told =
+    String summary =
         done.entrySet().stream()
             .limit(CAUSES_MAX)
             .map(entry -> counts(entry.getValue()) + " (" + words(entry.getKey()) + ")")
             .collect(Collectors.joining("; "));
     String rest =
         done.size() > CAUSES_MAX ? "; " + (done.size() - CAUSES_MAX) + " more causes" : "";
-    return key.describe(before) + ": " + told + rest;
+    return key.describe(before) + ": " + summary + rest;
   }
 
   private static String counts(Map<String, Integer> counts) {

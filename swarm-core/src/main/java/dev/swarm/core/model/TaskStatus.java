@@ -31,11 +31,11 @@ public record TaskStatus(TaskState state, Instant at, String message, String err
   }
 
   /**
-   * Returns the status after applying the report {@code said}, never moving the state backwards;
-   * see {@link TaskState#mayBeSaidAfter}.
+   * Returns the status after applying the report {@code reported}, never moving the state
+   * backwards; see {@link TaskState#mayBeSaidAfter}.
    */
-  public TaskStatus after(TaskStatus said) {
-    return said.state.mayBeSaidAfter(state) ? said : this;
+  public TaskStatus after(TaskStatus reported) {
+    return reported.state.mayBeSaidAfter(state) ? reported : this;
   }
 
   public TaskStatus withErr(String newErr) {

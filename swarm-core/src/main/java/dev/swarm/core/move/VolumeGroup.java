@@ -287,9 +287,9 @@ public final class VolumeGroup {
     if (destination.equals(source)) {
       return Optional.of("the volume is already on that node");
     }
-    Optional<String> unfit = nodeObstacle(snapshot, destination);
-    if (unfit.isPresent()) {
-      return unfit;
+    Optional<String> nodeProblem = nodeObstacle(snapshot, destination);
+    if (nodeProblem.isPresent()) {
+      return nodeProblem;
     }
     Node node = snapshot.nodes().find(destination).orElseThrow();
     if (!node.isActive()) {

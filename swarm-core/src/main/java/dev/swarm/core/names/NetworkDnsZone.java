@@ -62,7 +62,7 @@ final class NetworkDnsZone {
     Set<ServiceId> services = services(state, next, change);
     Table.Builder<String, Map<String, DnsRecords>> names = addresses.edit();
     Table.Builder<Ipv4, String> owners = pointers.edit();
-    called(state, change, services)
+    recordsByName(state, change, services)
         .forEach(
             (who, dnsRecords) -> {
               dnsRecords
@@ -73,7 +73,7 @@ final class NetworkDnsZone {
                   .filter(owners::contains)
                   .forEach(owners::remove);
             });
-    called(next, change, services)
+    recordsByName(next, change, services)
         .forEach(
             (who, dnsRecords) -> {
               dnsRecords
@@ -89,9 +89,9 @@ final class NetworkDnsZone {
    * Builds the DNS records of {@code services} and of the standalone containers in {@code change},
    * keyed by service or task ID.
    */
-  private static Map<String, DnsRecords> called(
+  private static Map<String, DnsRecords> recordsByName(
       NetworkState state, NetworkChange change, Set<ServiceId> services) {
-    Map<String, DnsRecords> called = new TreeMap<>();
+    Map<String, DnsRecords> recordsByName = new TreeMap<>();
     Map<ServiceId, List<NetworkEndpoint>> tasks = new TreeMap<>();
     services.forEach(service -> tasks.put(service, new ArrayList<>()));
     for (NetworkEndpoint endpoint : state.endpoints().values()) {
@@ -103,16 +103,17 @@ final class NetworkDnsZone {
     tasks.forEach(
         (service, its) -> {
           if (!its.isEmpty() || state.services().contains(service)) {
-            called.put(service.value(), DnsRecords.service(state.services().find(service), its));
+            recordsByName.put(
+                service.value(), DnsRecords.service(state.services().find(service), its));
           }
         });
     for (TaskId task : change.endpoints().keySet()) {
       NetworkEndpoint endpoint = state.endpoints().get(task);
       if (endpoint != null && endpoint.service().equals(ServiceId.NONE)) {
-        called.put(task.value(), DnsRecords.attached(endpoint));
+        recordsByName.put(task.value(), DnsRecords.attached(endpoint));
       }
     }
-    return called;
+    return recordsByName;
   }
 
   private static Set<ServiceId> services(

@@ -48,10 +48,10 @@ public record HostPort(String host, int port) {
    * Parses {@code host}, {@code host:port}, {@code [ipv6]}, {@code [ipv6]:port} or a bare IPv6
    * address, each with an optional {@code tcp://} prefix.
    *
-   * @param otherwise the default port
+   * @param fallback the default port
    * @throws IllegalArgumentException with a message fragment such as "is longer than ..."
    */
-  public static HostPort parse(String text, int otherwise) {
+  public static HostPort parse(String text, int fallback) {
     String bare = text.strip();
     if (bare.length() > TEXT_MAX) {
       throw new IllegalArgumentException("is longer than " + TEXT_MAX + " characters");
@@ -65,7 +65,7 @@ public record HostPort(String host, int port) {
       throw new IllegalArgumentException("has no IPv6 address between its brackets");
     }
     if (end == bare.length()) {
-      return new HostPort(host, otherwise);
+      return new HostPort(host, fallback);
     }
     return new HostPort(host, bare.charAt(end) == ':' ? port(bare.substring(end + 1)) : NO_PORT);
   }
@@ -98,8 +98,8 @@ public record HostPort(String host, int port) {
     }
   }
 
-  private static HostPort remote(String text, int otherwise) {
-    HostPort read = parse(text, otherwise);
+  private static HostPort remote(String text, int fallback) {
+    HostPort read = parse(text, fallback);
     if (read.host.isEmpty() || read.host.indexOf('@') >= 0) {
       throw new IllegalArgumentException("names no host");
     }

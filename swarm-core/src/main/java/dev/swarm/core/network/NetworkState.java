@@ -51,16 +51,16 @@ public record NetworkState(
 
   /** Returns a copy in which these tasks are excluded from DNS and load balancing. */
   public NetworkState withSilent(Collection<TaskId> tasks) {
-    SortedMap<TaskId, Optional<NetworkEndpoint>> silent = new TreeMap<>();
+    SortedMap<TaskId, Optional<NetworkEndpoint>> unhealthy = new TreeMap<>();
     for (TaskId task : tasks) {
       endpoints
           .find(task)
           .filter(NetworkEndpoint::serves)
-          .ifPresent(endpoint -> silent.put(task, Optional.of(endpoint.withHealth(false))));
+          .ifPresent(endpoint -> unhealthy.put(task, Optional.of(endpoint.withHealth(false))));
     }
-    return silent.isEmpty()
+    return unhealthy.isEmpty()
         ? this
-        : new NetworkState(shape, edited(endpoints, silent), services, nodes);
+        : new NetworkState(shape, edited(endpoints, unhealthy), services, nodes);
   }
 
   /**
@@ -68,13 +68,13 @@ public record NetworkState(
    * listed but cannot be reached.
    */
   public NetworkState withoutStock() {
-    SortedMap<NodeId, Optional<NetworkNode>> stock = new TreeMap<>();
+    SortedMap<NodeId, Optional<NetworkNode>> dockerEngineNodes = new TreeMap<>();
     nodes.stream()
         .filter(NetworkNode::stock)
-        .forEach(node -> stock.put(node.id(), Optional.empty()));
-    return stock.isEmpty()
+        .forEach(node -> dockerEngineNodes.put(node.id(), Optional.empty()));
+    return dockerEngineNodes.isEmpty()
         ? this
-        : new NetworkState(shape, endpoints, services, edited(nodes, stock));
+        : new NetworkState(shape, endpoints, services, edited(nodes, dockerEngineNodes));
   }
 
   /** Whether both states have equal content. */

@@ -63,12 +63,12 @@ final class NetworkStateExtractor {
         network.object().getSpec().getDriverConfig().getOptionsOrDefault(Network.MTU_OPTION, ""));
   }
 
-  private static Optional<Ipv4> address(List<Attachment> places, String network) {
-    for (Attachment place : places) {
-      if (!place.network().equals(network)) {
+  private static Optional<Ipv4> address(List<Attachment> attachments, String network) {
+    for (Attachment attachment : attachments) {
+      if (!attachment.network().equals(network)) {
         continue;
       }
-      for (String address : place.addresses()) {
+      for (String address : attachment.addresses()) {
         Optional<Ipv4Prefix> read = Ipv4Prefix.parse(address);
         if (read.isPresent()) {
           return read.map(Ipv4Prefix::address);
@@ -81,14 +81,14 @@ final class NetworkStateExtractor {
   /**
    * Whether the node's tasks get new connections. A node in an unknown state may still be running.
    */
-  private static boolean isThere(Node node) {
+  private static boolean getsConnections(Node node) {
     return !node.isDown();
   }
 
   /**
    * Whether a task update leaves the overlay network state of the task and of its node unchanged.
    */
-  static boolean isAlike(Task before, Task after) {
+  static boolean hasSameNetworkState(Task before, Task after) {
     return before.networks().equals(after.networks())
         && before.node().equals(after.node())
         && before.holdsAddresses() == after.holdsAddresses()
@@ -100,8 +100,8 @@ final class NetworkStateExtractor {
   }
 
   /** Whether a node update leaves the endpoints of its tasks unchanged. */
-  static boolean isAlike(Node before, Node after) {
-    return isThere(before) == isThere(after)
+  static boolean hasSameNetworkState(Node before, Node after) {
+    return getsConnections(before) == getsConnections(after)
         && before.hostname().equals(after.hostname())
         && before.description().getPlatform().equals(after.description().getPlatform());
   }
@@ -122,7 +122,7 @@ final class NetworkStateExtractor {
                     snapshot
                         .nodes()
                         .find(task.node())
-                        .filter(node -> isThere(node) || task.isRunnable())
+                        .filter(node -> getsConnections(node) || task.isRunnable())
                         .isPresent());
     return holder.flatMap(
         task ->
@@ -141,7 +141,7 @@ final class NetworkStateExtractor {
         names(task, node),
         aliases(snapshot, network, task),
         !task.isRunnable(),
-        (isHealthy(task) || servesEarly(snapshot, task)) && isThere(node));
+        (isHealthy(task) || servesEarly(snapshot, task)) && getsConnections(node));
   }
 
   /** An agent reports RUNNING only after the container's health check, if any, has passed. */
@@ -175,7 +175,7 @@ final class NetworkStateExtractor {
     if (task.serviceId().isNone()) {
       return TaskDnsNames.ofAttached(task.template().spec().getAttachment().getContainerId());
     }
-    docker.swarmkit.v1.Task.Builder told =
+    docker.swarmkit.v1.Task.Builder message =
         docker.swarmkit.v1.Task.newBuilder()
             .setId(task.id().value())
             .setServiceId(task.serviceId().value())
@@ -183,8 +183,11 @@ final class NetworkStateExtractor {
             .setNodeId(task.node().value())
             .setSlot(task.template().slotNumber(task.slot()))
             .setSpec(task.template().spec());
-    told.getStatusBuilder().getContainerBuilder().setContainerId(task.status().run().containerId());
-    return TaskDnsNames.of(told.build(), node.description());
+    message
+        .getStatusBuilder()
+        .getContainerBuilder()
+        .setContainerId(task.status().run().containerId());
+    return TaskDnsNames.of(message.build(), node.description());
   }
 
   private static List<String> aliases(Snapshot snapshot, String network, Task task) {

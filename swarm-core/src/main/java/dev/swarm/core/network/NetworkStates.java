@@ -81,7 +81,8 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
       changed.after().ifPresent(node -> dirtyObjects.node(snapshot, node));
       if (changed.before().isPresent()
           && changed.after().isPresent()
-          && NetworkStateExtractor.isAlike(changed.before().get(), changed.after().get())) {
+          && NetworkStateExtractor.hasSameNetworkState(
+              changed.before().get(), changed.after().get())) {
         continue;
       }
       // A node's tasks lose and regain their endpoints with the node, and their hostnames may
@@ -95,7 +96,8 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     for (Delta.Changed<Task> changed : delta.tasks()) {
       if (changed.before().isEmpty()
           || changed.after().isEmpty()
-          || !NetworkStateExtractor.isAlike(changed.before().get(), changed.after().get())) {
+          || !NetworkStateExtractor.hasSameNetworkState(
+              changed.before().get(), changed.after().get())) {
         changed.before().ifPresent(dirtyObjects::task);
         changed.after().ifPresent(dirtyObjects::task);
         if (hasProjectTasks(snapshot, changed.latest())) {
@@ -200,13 +202,13 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     snapshot
         .nodes()
         .find(node)
-        .ifPresent(found -> found.networks().forEach(place -> ids.add(place.network())));
+        .ifPresent(found -> found.networks().forEach(attachment -> ids.add(attachment.network())));
     for (TaskId id : snapshot.tasksOn(node).tasks().keys()) {
       snapshot
           .tasks()
           .find(id)
           .filter(Task::holdsAddresses)
-          .ifPresent(task -> task.networks().forEach(place -> ids.add(place.network())));
+          .ifPresent(task -> task.networks().forEach(attachment -> ids.add(attachment.network())));
     }
     return ids;
   }
@@ -218,9 +220,9 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     final Map<String, Set<NodeId>> nodes = new HashMap<>();
 
     void task(Task task) {
-      for (Attachment place : task.networks()) {
-        add(tasks, place.network(), task.id());
-        add(nodes, place.network(), task.node());
+      for (Attachment attachment : task.networks()) {
+        add(tasks, attachment.network(), task.id());
+        add(nodes, attachment.network(), task.node());
       }
     }
 
@@ -231,7 +233,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     }
 
     void node(Snapshot snapshot, Node node) {
-      node.networks().forEach(place -> add(nodes, place.network(), node.id()));
+      node.networks().forEach(attachment -> add(nodes, attachment.network(), node.id()));
       // Its data path address may have changed, which affects every network of its tasks.
       for (String network : partsOf(snapshot, node.id())) {
         add(nodes, network, node.id());
@@ -249,7 +251,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
         }
       }
       for (Node node : snapshot.nodes().values()) {
-        if (node.networks().stream().anyMatch(place -> place.network().equals(network))) {
+        if (node.networks().stream().anyMatch(attachment -> attachment.network().equals(network))) {
           add(nodes, network, node.id());
         }
       }

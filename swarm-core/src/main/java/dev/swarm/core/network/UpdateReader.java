@@ -28,7 +28,7 @@ public final class UpdateReader {
   private SortedMap<String, PartialUpdate> collected = new TreeMap<>();
 
   private static final class PartialUpdate {
-    boolean anew;
+    boolean fullState;
     boolean gone;
     Optional<NetworkShape> shape = Optional.empty();
     final SortedMap<TaskId, Optional<NetworkEndpoint>> endpoints = new TreeMap<>();
@@ -57,7 +57,7 @@ public final class UpdateReader {
   private void collect(NetworkPiece piece) {
     PartialUpdate into =
         collected.computeIfAbsent(piece.getNetworkId(), key -> new PartialUpdate());
-    into.anew |= piece.getAnew();
+    into.fullState |= piece.getAnew();
     into.gone |= piece.getGone();
     if (piece.hasDescription()) {
       into.shape = Optional.of(shape(piece.getNetworkId(), piece.getDescription()));
@@ -87,7 +87,7 @@ public final class UpdateReader {
       return new ViewChange.Gone();
     }
     NetworkChange change = new NetworkChange(all.shape, all.endpoints, all.services, all.nodes);
-    if (!all.anew) {
+    if (!all.fullState) {
       return new ViewChange.Changed(change);
     }
     NetworkShape shape =

@@ -59,10 +59,10 @@ final class EmbeddedSlots {
     }
     // A vacant slot may take over a surplus slot's work, which that slot's own fence does not
     // cover.
-    boolean vacancy = tasks.runnable().size() < wanted;
+    boolean hasFreeSlot = tasks.runnable().size() < wanted;
     Stream<Task> renumbered =
         slots.stream()
-            .filter(slot -> vacancy && isSurplus(service, slot, wanted))
+            .filter(slot -> hasFreeSlot && isSurplus(service, slot, wanted))
             .flatMap(slot -> snapshot.tasksIn(service.id(), slot).stream())
             .filter(task -> ReplacementPolicy.fence(task).isPresent());
     Instant stopped =

@@ -51,12 +51,12 @@ final class JobReconciler {
       ServiceReconciler.retireBeyond(job.completions(), slots, snapshot, service, plan);
     }
     int running = tasks.runnable().size() - tasks.completed();
-    int room = Math.max(0, job.concurrent() - running);
+    int freeSlots = Math.max(0, job.concurrent() - running);
     List<Slot> failed =
         tasks.resting().keys().stream()
             .filter(slot -> !SlotReconciler.isFinished(snapshot, service, slot))
             .toList();
-    for (Slot slot : tasks.numbers().free(room, job.completions(), failed)) {
+    for (Slot slot : tasks.numbers().free(freeSlots, job.completions(), failed)) {
       ServiceReconciler.create(snapshot, service, slot, plan);
     }
   }

@@ -44,7 +44,7 @@ public final class MassFailure {
   }
 
   static boolean includes(Snapshot snapshot, Node node) {
-    return hasStoredHold(node) || wentTogether(snapshot, node);
+    return hasStoredHold(node) || failedTogether(snapshot, node);
   }
 
   /**
@@ -59,7 +59,7 @@ public final class MassFailure {
             && status.holdUntil().isBefore(status.since().plus(GRACE));
     return missing
             && now.isBefore(until)
-            && wentTogether(snapshot, node)
+            && failedTogether(snapshot, node)
             && snapshot.featureLevel() >= FeatureLevel.SAFE_FAILOVER
         ? Optional.of(node.withStatus(status.withHoldUntil(until)))
         : Optional.empty();
@@ -79,7 +79,7 @@ public final class MassFailure {
     return node.status().holdUntil().isAfter(node.status().since().plus(MassDown.WINDOW));
   }
 
-  private static boolean wentTogether(Snapshot snapshot, Node node) {
+  private static boolean failedTogether(Snapshot snapshot, Node node) {
     Instant since = node.status().since();
     return since.isBefore(derivedHold(snapshot))
         && !since.isBefore(snapshot.massDownAt().minus(MassDown.WINDOW));

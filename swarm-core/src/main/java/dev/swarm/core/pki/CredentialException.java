@@ -10,22 +10,22 @@ import dev.swarm.core.PublicApi;
 public final class CredentialException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final String sentence;
+  private final String message;
   private final boolean otherRoot;
 
-  public CredentialException(String sentence) {
-    this(sentence, false);
+  public CredentialException(String message) {
+    this(message, false);
   }
 
-  private CredentialException(String sentence, boolean otherRoot) {
-    super(sentence);
-    this.sentence = sentence;
+  private CredentialException(String message, boolean otherRoot) {
+    super(message);
+    this.message = message;
     this.otherRoot = otherRoot;
   }
 
-  public CredentialException(String sentence, Throwable cause) {
-    super(sentence, cause);
-    this.sentence = sentence;
+  public CredentialException(String message, Throwable cause) {
+    super(message, cause);
+    this.message = message;
     this.otherRoot = false;
   }
 
@@ -40,6 +40,6 @@ public final class CredentialException extends Exception {
 
   @Override
   public String getMessage() {
-    return sentence;
+    return message;
   }
 }

@@ -40,13 +40,13 @@ final class NetworkReachabilityFilter implements Filter.OfNode {
       reasons.add(format(networks.encryption().orElseThrow().refusal(), incapable));
     }
     if (nodes > incapable) {
-      String sentence = networks.reach().map(NetworkReach::sentence).orElse(sentence());
-      reasons.add(format(sentence, nodes - incapable));
+      String message = networks.reach().map(NetworkReach::sentence).orElse(sentence());
+      reasons.add(format(message, nodes - incapable));
     }
     return reasons.toString();
   }
 
-  private static String format(String sentence, long nodes) {
-    return String.format(Locale.ROOT, sentence, nodes, nodes == 1 ? "" : "s");
+  private static String format(String message, long nodes) {
+    return String.format(Locale.ROOT, message, nodes, nodes == 1 ? "" : "s");
   }
 }

@@ -31,16 +31,16 @@ final class RuntimeFilter implements Filter.Selecting {
   }
 
   private static boolean offers(Node node, String runtime) {
-    boolean says = false;
+    boolean declaresRuntimes = false;
     for (PluginDescription plugin : node.description().getEngine().getPluginsList()) {
       if (plugin.getType().equals(Node.RUNTIME_PLUGIN)) {
-        says = true;
+        declaresRuntimes = true;
         if (plugin.getName().equals(runtime)) {
           return true;
         }
       }
     }
-    return !says && runtime.equals(TaskPolicy.CONTAINER);
+    return !declaresRuntimes && runtime.equals(TaskPolicy.CONTAINER);
   }
 
   @Override

@@ -27,11 +27,11 @@ public interface Decision<R> {
   final class FaultException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    public FaultException(Throwable fault) {
+    public FaultException(Throwable failure) {
       super(
           "internal error in the manager: the request was not applied; see the manager's daemon"
               + " log",
-          fault);
+          failure);
     }
   }
 }

@@ -14,7 +14,7 @@ public final class Reason {
       Pattern.compile("(?:[a-z_]\\w*\\.){1,32}[A-Z][\\w$]*(?:Exception|Error|Throwable)(?:: |$)");
 
   private static final Pattern KIND = Pattern.compile("(?:Exception|Error)$");
-  private static final Pattern HUMP = Pattern.compile("(?<=[a-z])(?=[A-Z])");
+  private static final Pattern CAMEL_CASE_BOUNDARY = Pattern.compile("(?<=[a-z])(?=[A-Z])");
 
   private Reason() {}
 
@@ -26,14 +26,16 @@ public final class Reason {
       inner = cause.getCause();
     }
     String message =
-        cause instanceof CommandLineError worded ? worded.commandLineMessage() : cause.getMessage();
-    String said = message == null ? "" : CLASS.matcher(message).replaceAll("").strip();
+        cause instanceof CommandLineError commandLineError
+            ? commandLineError.commandLineMessage()
+            : cause.getMessage();
+    String text = message == null ? "" : CLASS.matcher(message).replaceAll("").strip();
     String kind = kind(cause);
-    if (said.isEmpty()) {
+    if (text.isEmpty()) {
       return kind;
     }
     // The message of these exceptions is only a file name.
-    return cause.getClass().getName().startsWith("java.nio.file.") ? kind + ": " + said : said;
+    return cause.getClass().getName().startsWith("java.nio.file.") ? kind + ": " + text : text;
   }
 
   private static boolean isWrapper(Throwable error) {
@@ -42,6 +44,8 @@ public final class Reason {
 
   private static String kind(Throwable error) {
     String name = KIND.matcher(error.getClass().getSimpleName()).replaceAll("");
-    return name.isEmpty() ? "failure" : String.join(" ", HUMP.split(name)).toLowerCase(Locale.ROOT);
+    return name.isEmpty()
+        ? "failure"
+        : String.join(" ", CAMEL_CASE_BOUNDARY.split(name)).toLowerCase(Locale.ROOT);
   }
 }

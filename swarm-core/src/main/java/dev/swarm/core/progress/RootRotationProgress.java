@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  */
 public record RootRotationProgress(NodeTLSInfo wanted, boolean rotating, List<Node> nodes) {
   public List<Node> withOldCertificate() {
-    return whose(
+    return nodesMatching(
         tls ->
             !tls.getCertIssuerPublicKey().equals(wanted.getCertIssuerPublicKey())
                 || !tls.getCertIssuerSubject().equals(wanted.getCertIssuerSubject()));
@@ -25,7 +25,7 @@ public record RootRotationProgress(NodeTLSInfo wanted, boolean rotating, List<No
   public List<Node> withOldRoot() {
     return rotating || !withOldCertificate().isEmpty()
         ? nodes
-        : whose(tls -> !tls.getTrustRoot().equals(wanted.getTrustRoot()));
+        : nodesMatching(tls -> !tls.getTrustRoot().equals(wanted.getTrustRoot()));
   }
 
   public Progress progress() {
@@ -46,7 +46,7 @@ public record RootRotationProgress(NodeTLSInfo wanted, boolean rotating, List<No
         : waiting(withOldRoot(), "has the old root CA");
   }
 
-  private List<Node> whose(Predicate<NodeTLSInfo> test) {
+  private List<Node> nodesMatching(Predicate<NodeTLSInfo> test) {
     return nodes.stream().filter(node -> test.test(node.getDescription().getTlsInfo())).toList();
   }
 

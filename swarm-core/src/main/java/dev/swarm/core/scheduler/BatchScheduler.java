@@ -102,8 +102,9 @@ final class BatchScheduler {
             networks
                 .attach(room.node())
                 .ifPresentOrElse(
-                    places -> {
-                      Scheduler.assign(task, room.node(), places, room.take(policy), volumes, plan);
+                    attachments -> {
+                      Scheduler.assign(
+                          task, room.node(), attachments, room.take(policy), volumes, plan);
                       placed = true;
                     },
                     () -> Scheduler.explain(task, TaskStatus.NO_ADDRESS, now, plan));
@@ -139,10 +140,11 @@ final class BatchScheduler {
               .map(node -> new Room(node, snapshot.tasksOn(node.id()).load(), service.id()))
               .filter(free -> filters.admit(free, task.slot()))
               .findFirst();
-      Optional<TaskNetworks.Places> places = room.flatMap(free -> networks.attach(free.node()));
-      if (places.isPresent()) {
+      Optional<TaskNetworks.Places> attachments =
+          room.flatMap(free -> networks.attach(free.node()));
+      if (attachments.isPresent()) {
         Room free = room.orElseThrow();
-        Scheduler.assign(task, free.node(), places.get(), free.take(policy), volumes, plan);
+        Scheduler.assign(task, free.node(), attachments.get(), free.take(policy), volumes, plan);
         placed = true;
         return; // the next pass sees this task
       }
@@ -175,8 +177,8 @@ final class BatchScheduler {
         choice.get().passOver();
         continue;
       }
-      Optional<TaskNetworks.Places> places = networks.attach(candidateNode.node());
-      if (places.isEmpty()) {
+      Optional<TaskNetworks.Places> attachments = networks.attach(candidateNode.node());
+      if (attachments.isEmpty()) {
         exhausted = true;
         if (networks.isFull()) {
           break;
@@ -184,7 +186,7 @@ final class BatchScheduler {
         choice.get().passOver(); // a node that is already attached needs fewer addresses
         continue;
       }
-      assign(tasks.removeFirst(), candidateNode, places.get());
+      assign(tasks.removeFirst(), candidateNode, attachments.get());
       if (!tasks.isEmpty() && volumes.choosesForSiblings(tasks.getFirst())) {
         plan.more(); // the others join this task
         return;
@@ -229,9 +231,10 @@ final class BatchScheduler {
     return false;
   }
 
-  private void assign(Task task, CandidateNode candidateNode, TaskNetworks.Places places) {
+  private void assign(Task task, CandidateNode candidateNode, TaskNetworks.Places attachments) {
 
-    Scheduler.assign(task, candidateNode.node(), places, candidateNode.take(policy), volumes, plan);
+    Scheduler.assign(
+        task, candidateNode.node(), attachments, candidateNode.take(policy), volumes, plan);
     placed = true;
   }
 

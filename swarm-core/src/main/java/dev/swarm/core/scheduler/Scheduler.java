@@ -69,8 +69,8 @@ public final class Scheduler {
     }
     List<Task> anywhere = new ArrayList<>();
     List<Task> preset = new ArrayList<>();
-    boolean cut = false;
-    int looked = 0;
+    boolean truncated = false;
+    int checked = 0;
     for (TaskId id : waiting.keys()) {
       Task task = snapshot.tasks().get(id);
       if (task == null) {
@@ -78,8 +78,8 @@ public final class Scheduler {
       }
       // With more tasks than the limit, the hash order of their IDs selects the tasks for this
       // pass. That order is reproducible, because Java specifies string hash codes.
-      if (++looked > TASKS_PER_PASS) {
-        cut = true;
+      if (++checked > TASKS_PER_PASS) {
+        truncated = true;
         break;
       }
       (task.node().isNone() ? anywhere : preset).add(task);
@@ -95,9 +95,9 @@ public final class Scheduler {
       return plan.more().build(); // remaining capacity is known once these are placed
     }
     placeAnywhere(snapshot, service.get(), anywhere, now, plan);
-    if (cut && plan.isEmpty()) {
+    if (truncated && plan.isEmpty()) {
       explainRest(snapshot, waiting, anywhere, now, plan);
-    } else if (cut) {
+    } else if (truncated) {
       plan.more();
     }
     return plan.build();
@@ -151,23 +151,25 @@ public final class Scheduler {
   }
 
   /**
-   * Copies the scheduling error of the first task in {@code told}, the tasks just tried, to the
+   * Copies the scheduling error of the first task in {@code tried}, the tasks just tried, to the
    * untried pending tasks with the same spec.
    */
   private static void explainRest(
       Snapshot snapshot,
       Table<TaskId, TaskId> waiting,
-      List<Task> told,
+      List<Task> tried,
       Instant now,
       Plan.Builder plan) {
-    if (told.isEmpty()) {
+    if (tried.isEmpty()) {
       return;
     }
-    String why = told.getFirst().status().err();
-    Set<TaskId> toldIds = told.stream().map(Task::id).collect(Collectors.toSet());
+    String why = tried.getFirst().status().err();
+    Set<TaskId> triedIds = tried.stream().map(Task::id).collect(Collectors.toSet());
     for (TaskId id : waiting.keys()) {
       Task task = snapshot.tasks().get(id);
-      if (task != null && task.template() == told.getFirst().template() && !toldIds.contains(id)) {
+      if (task != null
+          && task.template() == tried.getFirst().template()
+          && !triedIds.contains(id)) {
         explain(task, why, now, plan);
       }
     }
@@ -196,7 +198,7 @@ public final class Scheduler {
     }
     ordered.addAll(others);
     Set<NodeId> given = new HashSet<>();
-    AddressBook book = new AddressBook(snapshot);
+    AddressBook addressBook = new AddressBook(snapshot);
     Neighbors neighbors = ordered.isEmpty() ? Neighbors.NONE : Neighbors.of(snapshot, service);
     Map<TaskTemplate, TaskNetworks> networksOf = new IdentityHashMap<>();
     for (Task task : ordered) {
@@ -210,7 +212,8 @@ public final class Scheduler {
       }
       TaskPolicy policy = policyOf(service, task);
       TaskNetworks networks =
-          networksOf.computeIfAbsent(task.template(), key -> TaskNetworks.of(snapshot, key, book));
+          networksOf.computeIfAbsent(
+              task.template(), key -> TaskNetworks.of(snapshot, key, addressBook));
       Needs needs = new Needs(service.id(), policy, networks, neighbors, service.isSystem());
       VolumeAffinity volumes = new VolumeAffinity(snapshot, service, needs, now);
       if (volumes.access(task, node) == VolumeAffinity.Access.FORBIDDEN) {
@@ -233,13 +236,13 @@ public final class Scheduler {
         explain(task, StoppingTasks.explain(snapshot, stopping.get()), now, plan);
         continue;
       }
-      Optional<TaskNetworks.Places> places = networks.attach(node);
-      if (places.isEmpty()) {
+      Optional<TaskNetworks.Places> attachments = networks.attach(node);
+      if (attachments.isEmpty()) {
         explain(task, TaskStatus.NO_ADDRESS, now, plan);
         continue;
       }
       given.add(node.id());
-      assign(task, node, places.get(), room.take(policy), volumes, plan);
+      assign(task, node, attachments.get(), room.take(policy), volumes, plan);
       if (networks.isOpen() && !node.tellsStock()) {
         plan.more();
         return;
@@ -258,7 +261,7 @@ public final class Scheduler {
   static void assign(
       Task task,
       Node node,
-      TaskNetworks.Places places,
+      TaskNetworks.Places attachments,
       List<Claim> claims,
       VolumeAffinity volumes,
       Plan.Builder plan) {
@@ -267,7 +270,7 @@ public final class Scheduler {
           "the volumes of task %s forbid node %s".formatted(task.id(), node.id()));
     }
     NodeId volumeLeftOn = volumes.leftOn(task, node.id());
-    places
+    attachments
         .node()
         .ifPresent(
             reached ->
@@ -275,7 +278,7 @@ public final class Scheduler {
                     new Command.Make(new Change.PutNode(reached), Cause.Plain.NETWORKS_CHANGED)));
     plan.add(
         new Command.Make(
-            new Change.AssignTask(task.id(), node.id(), places.ofTask(), claims, volumeLeftOn),
+            new Change.AssignTask(task.id(), node.id(), attachments.ofTask(), claims, volumeLeftOn),
             Cause.Plain.FITS));
   }
 

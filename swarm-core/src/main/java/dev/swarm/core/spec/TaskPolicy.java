@@ -180,8 +180,8 @@ public record TaskPolicy(
    * Returns the ports that a task binds on its node: only host-mode ports if the node supports
    * overlay networks, otherwise all.
    */
-  public List<NodePort> portsOn(boolean carriesOverlays) {
-    return carriesOverlays ? fixedPorts : hostPorts;
+  public List<NodePort> portsOn(boolean supportsOverlays) {
+    return supportsOverlays ? fixedPorts : hostPorts;
   }
 
   private static Map<String, Integer> generic(Resources reserved) {

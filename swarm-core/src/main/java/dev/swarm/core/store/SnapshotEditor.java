@@ -388,7 +388,7 @@ final class SnapshotEditor {
     if (before < FeatureLevel.VOLUMES && featureLevel() >= FeatureLevel.VOLUMES) {
       convertVolumeNodes();
     } else if (before < FeatureLevel.VOLUME_MARKS) {
-      new VolumeSuccession(this).convert();
+      new VolumeTakeover(this).convert();
     }
   }
 
@@ -401,7 +401,7 @@ final class SnapshotEditor {
     Table<ServiceId, Table<Slot, NodeId>> locations = volumeNodes.build();
     recorder.convert(tasks.tasks(), services.build(), locations);
     locations.keys().forEach(volumeNodes::removeAll);
-    new VolumeSuccession(this).convert();
+    new VolumeTakeover(this).convert();
   }
 
   private void putNode(Node put) {

@@ -61,7 +61,7 @@ final class VolumeRecorder {
       record(after.template(), after.slot(), after.node(), leftOn, takesOver);
     }
     if (marks) {
-      new VolumeSuccession(store).started(after, earlier).forEach(this::leave);
+      new VolumeTakeover(store).started(after, earlier).forEach(this::leave);
     }
   }
 

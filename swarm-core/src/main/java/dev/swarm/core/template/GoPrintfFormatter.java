@@ -39,7 +39,7 @@ final class GoPrintfFormatter {
       case "s", "v", "d", "t" ->
           precision == null
               ? TemplateFunctions.show(argument)
-              : cut(TemplateFunctions.show(argument), Integer.parseInt(precision));
+              : truncate(TemplateFunctions.show(argument), Integer.parseInt(precision));
       case "q" -> quoted(TemplateFunctions.show(argument));
       case "x" -> TemplateFunctions.decimal(argument).toBigInteger().toString(16);
       case "f" ->
@@ -73,7 +73,7 @@ final class GoPrintfFormatter {
     return out.append('"').toString();
   }
 
-  private static String cut(String text, int length) {
+  private static String truncate(String text, int length) {
     return text.length() <= length ? text : text.substring(0, length);
   }
 

@@ -111,7 +111,7 @@ interface GoTemplateExpression {
   record If(GoTemplateExpression condition, List<Part> then, List<Part> otherwise) implements Part {
     @Override
     public void write(TemplateEvaluator templateEvaluator, Object dot) {
-      boolean taken = TemplateFunctions.truth(condition.value(templateEvaluator, dot));
+      boolean taken = TemplateFunctions.isTruthy(condition.value(templateEvaluator, dot));
       templateEvaluator.write(taken ? then : otherwise, dot);
     }
   }

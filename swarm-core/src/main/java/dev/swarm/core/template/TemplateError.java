@@ -8,8 +8,8 @@ public final class TemplateError extends IllegalArgumentException {
     super(message);
   }
 
-  TemplateError in(String place) {
-    TemplateError error = new TemplateError(place + ": " + getMessage());
+  TemplateError in(String location) {
+    TemplateError error = new TemplateError(location + ": " + getMessage());
     error.initCause(this);
     return error;
   }

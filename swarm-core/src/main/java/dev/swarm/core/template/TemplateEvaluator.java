@@ -101,7 +101,7 @@ final class TemplateEvaluator {
 
   void with(GoTemplateExpression.With with, Object dot) {
     Object value = with.value().value(this, dot);
-    boolean taken = TemplateFunctions.truth(value);
+    boolean taken = TemplateFunctions.isTruthy(value);
     List<Part> block = taken ? with.then() : with.otherwise();
     scoped(with.variable(), value, () -> write(block, taken ? value : dot));
   }
@@ -111,7 +111,7 @@ final class TemplateEvaluator {
     if (!(values instanceof Map || values instanceof List || values instanceof Nothing)) {
       throw error(range.values(), "range can't iterate over " + TemplateFunctions.show(values));
     }
-    if (!TemplateFunctions.truth(values)) {
+    if (!TemplateFunctions.isTruthy(values)) {
       write(range.otherwise(), dot);
     } else if (values instanceof List<?> list) {
       for (int i = 0; i < list.size(); i++) {

@@ -85,7 +85,7 @@ final class TemplateFunctions {
       case "index" -> index(a);
       case "and" -> firstThat(a, false);
       case "or" -> firstThat(a, true);
-      case "not" -> !truth(arg(a, 0, 1));
+      case "not" -> !isTruthy(arg(a, 0, 1));
       case "eq" -> equalsAny(a);
       case "ne" -> !same(arg(a, 0, 2), arg(a, 1, 2));
       case "lt" -> compare(arg(a, 0, 2), arg(a, 1, 2)) < 0;
@@ -116,7 +116,7 @@ final class TemplateFunctions {
   }
 
   /** Returns whether a value is true in an {@code if}: not empty, zero or false. */
-  static boolean truth(Object value) {
+  static boolean isTruthy(Object value) {
     return switch (value) {
       case Map<?, ?> map -> !map.isEmpty();
       case List<?> list -> !list.isEmpty();
@@ -258,7 +258,7 @@ final class TemplateFunctions {
       throw new IllegalArgumentException("wrong number of arguments: want at least 1, got 0");
     }
     for (Object value : arguments) {
-      if (truth(value) == truth) {
+      if (isTruthy(value) == truth) {
         return value;
       }
     }
@@ -277,7 +277,7 @@ final class TemplateFunctions {
       return decimal(a).compareTo(decimal(b)) == 0;
     }
     if (a == Nothing.ABSENT || b == Nothing.ABSENT) {
-      return !truth(a) && !truth(b);
+      return !isTruthy(a) && !isTruthy(b);
     }
     return a.equals(b);
   }

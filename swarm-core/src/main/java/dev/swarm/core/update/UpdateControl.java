@@ -129,8 +129,9 @@ public final class UpdateControl {
       throws RejectedException {
     UpdateStatus status = UpdateRules.status(service);
     // Healthy canaries are still judged, and may still be given a promotion time.
-    boolean judged = status.hasCanary() && status.getCanary().getPhase() == Canary.Phase.WAITING;
-    if (status.getPausedOnRequest() || (isPaused(status) && !judged)) {
+    boolean canaryMonitored =
+        status.hasCanary() && status.getCanary().getPhase() == Canary.Phase.WAITING;
+    if (status.getPausedOnRequest() || (isPaused(status) && !canaryMonitored)) {
       return List.of();
     }
     boolean begun = service.isUpdating() || status.hasCanary();

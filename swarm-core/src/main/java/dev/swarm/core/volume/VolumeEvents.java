@@ -75,9 +75,10 @@ public final class VolumeEvents {
 
   /** Ignores the new mark that each start of a writer brings. */
   static Stream<NodeVolume> changedCopies(Delta delta) {
-    UnaryOperator<NodeVolume> essence = copy -> copy.withMark(VolumeMarks.NONE).withMeta(Meta.NONE);
+    UnaryOperator<NodeVolume> normalize =
+        copy -> copy.withMark(VolumeMarks.NONE).withMeta(Meta.NONE);
     return delta.of(StoredKinds.VOLUMES).stream()
-        .filter(copy -> !copy.before().map(essence).equals(copy.after().map(essence)))
+        .filter(copy -> !copy.before().map(normalize).equals(copy.after().map(normalize)))
         .map(Changed::latest);
   }
 

@@ -35,13 +35,13 @@ public final class RestoreForecast {
    *     count
    */
   public static List<Stop> stops(Snapshot paused, List<Returned> nodes, Instant now) {
-    Map<TaskId, String> objections = new HashMap<>();
+    Map<TaskId, String> rejectionReasons = new HashMap<>();
     Restoration.unknown(paused, nodes)
-        .forEach(each -> objections.put(each.task().id(), each.reason()));
+        .forEach(each -> rejectionReasons.put(each.task().id(), each.reason()));
     Snapshot settled = finished(paused, nodes, now);
     List<Stop> stops = new ArrayList<>();
     for (Running task : running(paused, nodes)) {
-      Optional.ofNullable(objections.get(task.id()))
+      Optional.ofNullable(rejectionReasons.get(task.id()))
           .or(() -> reason(settled, task.id()))
           .ifPresent(why -> stops.add(new Stop(task.id(), task.node(), task.serviceName(), why)));
     }

@@ -232,13 +232,13 @@ final class Simulation {
     public void planned(Key key, Plan plan, int count, Snapshot before) {}
 
     @Override
-    public void failed(Key key, Throwable fault) {
-      if (fault instanceof Error error) {
+    public void failed(Key key, Throwable failure) {
+      if (failure instanceof Error error) {
         throw error;
       }
       rules.quarantine(key);
       incompleteReason =
-          "internal error while reconciling %s: %s".formatted(key.describe(snapshot), fault);
+          "internal error while reconciling %s: %s".formatted(key.describe(snapshot), failure);
     }
 
     @Override

@@ -30,42 +30,42 @@ public final class Reported {
   private Reported() {}
 
   public static TaskStatus status(docker.swarmkit.v1.TaskStatus wire, Instant now) {
-    TaskStatus told = FromWire.status(wire);
+    TaskStatus reported = FromWire.status(wire);
     return new TaskStatus(
-        told.state(),
-        time(told.at(), now),
-        Excerpt.of(told.message(), TEXT_BYTES_MAX),
-        Excerpt.of(told.err(), TEXT_BYTES_MAX),
-        run(told.run()));
+        reported.state(),
+        time(reported.at(), now),
+        Excerpt.of(reported.message(), TEXT_BYTES_MAX),
+        Excerpt.of(reported.err(), TEXT_BYTES_MAX),
+        run(reported.run()));
   }
 
-  private static Instant time(Instant told, Instant now) {
-    if (told.isBefore(Instant.EPOCH)) {
+  private static Instant time(Instant reported, Instant now) {
+    if (reported.isBefore(Instant.EPOCH)) {
       return Instant.EPOCH;
     }
-    return told.isAfter(now.plus(SKEW_MAX)) ? now : told;
+    return reported.isAfter(now.plus(SKEW_MAX)) ? now : reported;
   }
 
-  private static TaskStatus.Run run(TaskStatus.Run told) {
-    return told == TaskStatus.Run.NONE
-        ? told
+  private static TaskStatus.Run run(TaskStatus.Run reported) {
+    return reported == TaskStatus.Run.NONE
+        ? reported
         : new TaskStatus.Run(
-            Excerpt.of(told.containerId(), ID_BYTES_MAX),
-            told.pid(),
-            told.exitCode(),
-            ports(told.ports()));
+            Excerpt.of(reported.containerId(), ID_BYTES_MAX),
+            reported.pid(),
+            reported.exitCode(),
+            ports(reported.ports()));
   }
 
   /**
    * Copies a reported port status up to a size limit, dropping invalid ports and unknown fields.
    */
-  private static PortStatus ports(PortStatus told) {
-    if (told.getPortsCount() == 0) {
+  private static PortStatus ports(PortStatus reported) {
+    if (reported.getPortsCount() == 0) {
       return PortStatus.getDefaultInstance();
     }
     PortStatus.Builder kept = PortStatus.newBuilder();
     int bytes = 0;
-    for (PortConfig port : told.getPortsList()) {
+    for (PortConfig port : reported.getPortsList()) {
       if (!isPort(port.getTargetPort()) || !isPort(port.getPublishedPort())) {
         continue;
       }

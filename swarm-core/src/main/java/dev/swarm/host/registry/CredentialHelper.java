@@ -26,19 +26,19 @@ final class CredentialHelper {
     if (!NAME.matcher(name).matches()) {
       throw new IOException("\"" + Printable.of(name) + "\" is not a credential helper name");
     }
-    String program = "docker-credential-" + name;
+    String executable = "docker-credential-" + name;
     ExternalCommand.Result result =
-        new ExternalCommand(program, environment, TIMEOUT).run(List.of("get"), server);
+        new ExternalCommand(executable, environment, TIMEOUT).run(List.of("get"), server);
     if (result.exitCode() != 0) {
       if (result.output().strip().equals(NOT_FOUND)) {
         return Optional.empty();
       }
       throw new IOException(
           "%s exited with code %d; run 'echo %s | %s get' to see why"
-              .formatted(program, result.exitCode(), server, program));
+              .formatted(executable, result.exitCode(), server, executable));
     }
     JsonObjectReader reply =
-        JsonObjectReader.parse(parser, result.output(), "the output of " + program);
+        JsonObjectReader.parse(parser, result.output(), "the output of " + executable);
     String user = reply.text("Username");
     String secret = reply.text("Secret");
     Credentials found =

@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 public record ImageLookups(
     Function<String, ImageLookup> lookUp, UnaryOperator<String> credentials) {
   /** A public registry takes several round trips for each image, and limits bursts. */
-  private static final int LOOKUPS_AT_ONCE = 8;
+  private static final int CONCURRENT_LOOKUPS_MAX = 8;
 
   /**
    * Returns the completed stack. Each image is looked up once.
@@ -61,7 +61,8 @@ public record ImageLookups(
       }
     }
     ExecutorService threads =
-        Executors.newFixedThreadPool(LOOKUPS_AT_ONCE, NodeThreads.factory("swarm-image-lookup"));
+        Executors.newFixedThreadPool(
+            CONCURRENT_LOOKUPS_MAX, NodeThreads.factory("swarm-image-lookup"));
     try {
       Map<Future<ImageLookup>, List<StackService.Builder>> lookups = new LinkedHashMap<>();
       unpinned.forEach(

@@ -67,7 +67,7 @@ class ClusterSurveyTest {
     return ClusterSurvey.refusal(machine, host, false, facts()).stream().toList();
   }
 
-  private static void assertSays(String text, List<String> lines) {
+  private static void assertMentions(String text, List<String> lines) {
     assertTrue(lines.stream().anyMatch(line -> line.contains(text)), lines.toString());
   }
 
@@ -75,48 +75,48 @@ class ClusterSurveyTest {
   void anUnreachableManagerBlocksTheAdoption() {
     assertEquals(List.of(), blockers());
     second.getManagerStatusBuilder().setReachability(Reachability.UNREACHABLE);
-    assertSays("manager n2 is not Ready and Reachable", blockers());
+    assertMentions("manager n2 is not Ready and Reachable", blockers());
   }
 
   @Test
   void anUnfinishedUpdateOfAServiceThatNeedsProtectionBlocksTheAdoption() {
     proxy.getUpdateStatusBuilder().setState(UpdateState.PAUSED);
-    assertSays("service proxy needs a temporary constraint", blockers());
+    assertMentions("service proxy needs a temporary constraint", blockers());
   }
 
   @Test
   void aRunningJobThatNeedsAManagerBlocksTheAdoption() {
     proxy.getSpecBuilder().getReplicatedJobBuilder();
-    assertSays("a demotion would stop job proxy", blockers());
+    assertMentions("a demotion would stop job proxy", blockers());
   }
 
   @Test
   void anAdoptionThatBeganElsewhereMustContinueThere() {
     first.getSpecBuilder().getAnnotationsBuilder().putLabels(ServicePins.MANAGER_LABEL, "n2");
-    assertSays("an adoption has begun on n2", blockers());
+    assertMentions("an adoption has begun on n2", blockers());
   }
 
   @Test
   void aHostMustBeTheNodeThatItClaimsToBe() {
     Machine machine = record().machine("n2").orElseThrow();
     assertEquals(List.of(), refusal(machine, "n2", Engine.MANAGER, "28.5.1"));
-    assertSays("the host is not node n2", refusal(machine, "other", Engine.MANAGER, "28.5.1"));
+    assertMentions("the host is not node n2", refusal(machine, "other", Engine.MANAGER, "28.5.1"));
   }
 
   @Test
   void aSpareMachineMustBeFreeAndAsNewAsTheManagers() {
     Machine spare = Machine.spare("ssh://spare");
     assertEquals(List.of(), refusal(spare, "", Engine.INACTIVE, "28.0.0"));
-    assertSays("in no swarm", refusal(spare, "x", Engine.MEMBER, "28.0.0"));
-    assertSays("upgrade it to 28.5.1", refusal(spare, "", Engine.INACTIVE, "20.10.24"));
+    assertMentions("in no swarm", refusal(spare, "x", Engine.MEMBER, "28.0.0"));
+    assertMentions("upgrade it to 28.5.1", refusal(spare, "", Engine.INACTIVE, "20.10.24"));
   }
 
   @Test
   void thePlanWarnsOfOutagesAndOfAnEvenNumberOfManagers() {
     ClusterForecast plan = ClusterForecast.of(record(), facts());
-    assertSays("Keep proxy in place", plan.steps());
-    assertSays("n2: proxy", plan.restarts());
-    assertSays("service proxy: it runs only on n2", plan.warnings());
-    assertSays("keeps its 2 managers", plan.warnings());
+    assertMentions("Keep proxy in place", plan.steps());
+    assertMentions("n2: proxy", plan.restarts());
+    assertMentions("service proxy: it runs only on n2", plan.warnings());
+    assertMentions("keeps its 2 managers", plan.warnings());
   }
 }

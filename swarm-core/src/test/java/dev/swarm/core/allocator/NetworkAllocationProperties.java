@@ -138,9 +138,11 @@ class NetworkAllocationProperties {
     spec.getAnnotationsBuilder().setName("net");
     spec.getIpamBuilder().addConfigs(IPAMConfig.newBuilder().setSubnet("10.9.8.0/" + bits));
     Network network = clusterFixture.network(spec.build()).orElseThrow();
-    AddressBook book = new AddressBook(clusterFixture.snapshot());
+    AddressBook addressBook = new AddressBook(clusterFixture.snapshot());
     Set<String> drawn = new HashSet<>();
-    for (Optional<String> next = book.draw(network); next.isPresent(); next = book.draw(network)) {
+    for (Optional<String> next = addressBook.draw(network);
+        next.isPresent();
+        next = addressBook.draw(network)) {
       assertTrue(drawn.add(next.get()), next.get());
       assertTrue(
           Subnet.parse("10.9.8.0/" + bits)
@@ -288,12 +290,13 @@ class NetworkAllocationProperties {
   private static void checkNodeIsThere(Snapshot snapshot, Task task) {
     Node node = snapshot.nodes().find(task.node()).orElseThrow();
     List<String> reached = node.networks().stream().map(Attachment::network).toList();
-    task.networks().forEach(place -> assertTrue(reached.contains(place.network())));
+    task.networks().forEach(attachment -> assertTrue(reached.contains(attachment.network())));
   }
 
-  private static void collect(List<Attachment> places, Map<String, List<String>> into) {
-    for (Attachment place : places) {
-      into.computeIfAbsent(place.network(), n -> new ArrayList<>()).addAll(place.addresses());
+  private static void collect(List<Attachment> attachments, Map<String, List<String>> into) {
+    for (Attachment attachment : attachments) {
+      into.computeIfAbsent(attachment.network(), n -> new ArrayList<>())
+          .addAll(attachment.addresses());
     }
   }
 

@@ -48,15 +48,16 @@ class NetworkAllocationTest {
         "no suitable node (missing plugin on 1 node)",
         clusterFixture.liveTasks(web).getFirst().status().err());
 
-    NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
+    NodeId dockerEngine = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
     clusterFixture.settle();
     assertEquals(List.of("10.0.0.4/24", "10.0.0.5/24"), addresses(web));
-    assertTrue(clusterFixture.liveTasks(web).stream().allMatch(task -> task.node().equals(stock)));
+    assertTrue(
+        clusterFixture.liveTasks(web).stream().allMatch(task -> task.node().equals(dockerEngine)));
     // The VIP is allocated first, then the node's address, then the tasks' addresses.
     assertEquals("10.0.0.2/24", clusterFixture.service(web).endpoint().getVirtualIps(0).getAddr());
     assertEquals(
         List.of(new Attachment(net.id(), List.of("10.0.0.3/24"))),
-        clusterFixture.node(stock).networks());
+        clusterFixture.node(dockerEngine).networks());
   }
 
   @Test
@@ -140,17 +141,17 @@ class NetworkAllocationTest {
 
   @Test
   void dockerEngineNodeGetsOverlayTaskOnlyAfterJavaPeerEnablesGossip() {
-    NodeId ours = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
+    NodeId nativeNode = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
     ServiceId web = clusterFixture.service(on(network("back", ""), 1));
     clusterFixture.run();
-    NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
-    clusterFixture.availability(ours, Availability.PAUSE);
+    NodeId dockerEngine = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
+    clusterFixture.availability(nativeNode, Availability.PAUSE);
     clusterFixture.update(web, ServiceSpecFixtures.replicas(clusterFixture.service(web).spec(), 2));
     clusterFixture.settle();
     assertEquals(1, waiting(web).size());
-    clusterFixture.withNetworkPlugin(ours, Node.GOSSIP);
+    clusterFixture.withNetworkPlugin(nativeNode, Node.GOSSIP);
     clusterFixture.settle();
-    assertEquals(Set.of(ours, stock), nodes(web));
+    assertEquals(Set.of(nativeNode, dockerEngine), nodes(web));
   }
 
   private Set<String> networksOf(NodeId node) {
@@ -161,33 +162,34 @@ class NetworkAllocationTest {
 
   @Test
   void onlyNodesWithGossipEnabledShareAnOverlayWithDockerEngineNodes() {
-    NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("a-stock"));
-    NodeId ours =
+    NodeId dockerEngine = clusterFixture.makeDockerEngineNode(clusterFixture.node("a-stock"));
+    NodeId nativeNode =
         clusterFixture.withNetworkPlugin(
             clusterFixture.makeNativeNode(clusterFixture.node("ours")), Node.GOSSIP);
     NodeId alone = clusterFixture.makeNativeNode(clusterFixture.node("silent"));
     clusterFixture.availability(alone, Availability.PAUSE);
     ServiceId web = clusterFixture.service(on(network("back", ""), 4));
     clusterFixture.settle();
-    assertEquals(Set.of(stock, ours), nodes(web));
+    assertEquals(Set.of(dockerEngine, nativeNode), nodes(web));
 
     clusterFixture.availability(alone, Availability.ACTIVE);
     clusterFixture.update(web, ServiceSpecFixtures.replicas(clusterFixture.service(web).spec(), 9));
     clusterFixture.settle();
-    assertEquals(Set.of(stock, ours), nodes(web), "stock engines would not find it there");
+    assertEquals(
+        Set.of(dockerEngine, nativeNode), nodes(web), "stock engines would not find it there");
     assertEquals(List.of(), waiting(web));
   }
 
   @Test
   void nodesWithoutGossipArePreferredAndShareNoOverlayWithDockerEngineNodes() {
-    NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("a-stock"));
-    NodeId ours = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
+    NodeId dockerEngine = clusterFixture.makeDockerEngineNode(clusterFixture.node("a-stock"));
+    NodeId nativeNode = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
     Network net = network("back", "");
     ServiceId web = clusterFixture.service(on(net, 3));
     clusterFixture.settle();
-    assertEquals(Set.of(ours), nodes(web));
+    assertEquals(Set.of(nativeNode), nodes(web));
 
-    clusterFixture.availability(ours, Availability.PAUSE);
+    clusterFixture.availability(nativeNode, Availability.PAUSE);
     clusterFixture.update(web, ServiceSpecFixtures.replicas(on(net, 3), 4));
     ServiceId other = clusterFixture.service(on(network("other", ""), 2));
     clusterFixture.settle();
@@ -196,10 +198,10 @@ class NetworkAllocationTest {
             + " cannot join the task's networks, because 'swarm daemon' nodes with gossip"
             + " disabled use those networks)",
         waiting(web).getFirst().status().err());
-    assertEquals(Set.of(stock), nodes(other), "ours can take none now");
+    assertEquals(Set.of(dockerEngine), nodes(other), "ours can take none now");
 
-    clusterFixture.availability(ours, Availability.ACTIVE);
-    clusterFixture.availability(stock, Availability.PAUSE);
+    clusterFixture.availability(nativeNode, Availability.ACTIVE);
+    clusterFixture.availability(dockerEngine, Availability.PAUSE);
     clusterFixture.update(
         other, ServiceSpecFixtures.replicas(clusterFixture.service(other).spec(), 3));
     clusterFixture.settle();
@@ -258,10 +260,10 @@ class NetworkAllocationTest {
     clusterFixture.settle();
     assertEquals(Set.of(capable), nodes(web));
 
-    NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
+    NodeId dockerEngine = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
     clusterFixture.update(web, ServiceSpecFixtures.replicas(clusterFixture.service(web).spec(), 4));
     clusterFixture.settle();
-    assertEquals(Set.of(capable, stock), nodes(web));
+    assertEquals(Set.of(capable, dockerEngine), nodes(web));
   }
 
   @Test
@@ -319,19 +321,19 @@ class NetworkAllocationTest {
 
   @Test
   void overlayTasksMoveToDockerEngineNodeWhenTheOnlyOtherNodeIsDrained() {
-    NodeId ours = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
-    NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
+    NodeId nativeNode = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
+    NodeId dockerEngine = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
     Network net = network("back", "");
     ServiceId web = clusterFixture.service(on(net, 3));
     ServiceId db =
         clusterFixture.service(
             ServiceSpecFixtures.network(ServiceSpecFixtures.replicated("db", 2), net.id()));
     clusterFixture.settle();
-    assertEquals(Set.of(ours), nodes(web));
-    clusterFixture.availability(ours, Availability.DRAIN);
+    assertEquals(Set.of(nativeNode), nodes(web));
+    clusterFixture.availability(nativeNode, Availability.DRAIN);
     clusterFixture.run();
-    assertEquals(Set.of(stock), nodes(web));
-    assertEquals(Set.of(stock), nodes(db));
+    assertEquals(Set.of(dockerEngine), nodes(web));
+    assertEquals(Set.of(dockerEngine), nodes(db));
   }
 
   private List<Task> waiting(ServiceId service) {
@@ -344,35 +346,39 @@ class NetworkAllocationTest {
 
   @Test
   void taskWithoutNetworksGetsNoAttachments() {
-    NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
+    NodeId dockerEngine = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
     ServiceId web = clusterFixture.service(ServiceSpecFixtures.replicated("web", 2));
     clusterFixture.settle();
     assertTrue(clusterFixture.liveTasks(web).stream().allMatch(task -> task.networks().isEmpty()));
-    assertTrue(clusterFixture.node(stock).networks().isEmpty());
+    assertTrue(clusterFixture.node(dockerEngine).networks().isEmpty());
     assertTrue(clusterFixture.snapshot().addresses().isEmpty());
   }
 
   @Test
   void nodeWithoutOverlaySupportRunsOnlyOneReplicaOfAServiceWithAnIngressPort() {
     Network ingress = clusterFixture.network(NetworkPlan.ingress()).orElseThrow();
-    NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
-    NodeId ours = clusterFixture.node("ours");
+    NodeId dockerEngine = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
+    NodeId nativeNode = clusterFixture.node("ours");
     ServiceId web =
         clusterFixture.service(
             ServiceSpecFixtures.meshPort(ServiceSpecFixtures.replicated("web", 4), 80));
     clusterFixture.settle();
     List<Task> there =
-        clusterFixture.liveTasks(web).stream().filter(task -> task.node().equals(stock)).toList();
+        clusterFixture.liveTasks(web).stream()
+            .filter(task -> task.node().equals(dockerEngine))
+            .toList();
     List<Task> here =
-        clusterFixture.liveTasks(web).stream().filter(task -> task.node().equals(ours)).toList();
+        clusterFixture.liveTasks(web).stream()
+            .filter(task -> task.node().equals(nativeNode))
+            .toList();
     assertEquals(1, here.size());
     assertEquals(3, there.size());
     assertTrue(here.getFirst().networks().isEmpty());
     there.forEach(task -> assertEquals(ingress.id(), task.networks().getFirst().network()));
     assertEquals(
         ingress.id(), clusterFixture.service(web).endpoint().getVirtualIps(0).getNetworkId());
-    assertEquals(ingress.id(), clusterFixture.node(stock).networks().getFirst().network());
-    assertTrue(clusterFixture.node(ours).networks().isEmpty());
+    assertEquals(ingress.id(), clusterFixture.node(dockerEngine).networks().getFirst().network());
+    assertTrue(clusterFixture.node(nativeNode).networks().isEmpty());
   }
 
   @Test
@@ -432,7 +438,7 @@ class NetworkAllocationTest {
 
   @Test
   void hostNetworkNeedsNoAddressOrOverlaySupport() {
-    NodeId ours = clusterFixture.node("ours");
+    NodeId nativeNode = clusterFixture.node("ours");
     clusterFixture.apply(
         new Change.PutNetwork(new Network("host-id", Meta.NONE, NetworkPlan.predefined("host"))));
     ServiceId web =
@@ -440,7 +446,7 @@ class NetworkAllocationTest {
             ServiceSpecFixtures.network(ServiceSpecFixtures.replicated("web", 1), "host"));
     clusterFixture.settle();
     Task task = clusterFixture.only(clusterFixture.liveTasks(web));
-    assertEquals(ours, task.node());
+    assertEquals(nativeNode, task.node());
     assertEquals(List.of(new Attachment("host-id", List.of())), task.networks());
     assertEquals(0, clusterFixture.service(web).endpoint().getVirtualIpsCount());
   }
@@ -654,7 +660,7 @@ class NetworkAllocationTest {
   private List<String> addresses(ServiceId service) {
     return clusterFixture.liveTasks(service).stream()
         .flatMap(task -> task.networks().stream())
-        .flatMap(place -> place.addresses().stream())
+        .flatMap(attachment -> attachment.addresses().stream())
         .toList();
   }
 

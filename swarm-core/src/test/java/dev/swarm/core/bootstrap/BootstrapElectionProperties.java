@@ -21,14 +21,14 @@ class BootstrapElectionProperties {
   private static final int EVENTS = 400;
 
   private record Message(
-      int from, int to, String asker, Question question, Optional<Try.Heard> back) {}
+      int from, int to, String requester, Question question, Optional<Try.Heard> back) {}
 
   private static final class Machine {
     private final int place;
     private String id;
     private Memory memory = Memory.EMPTY;
     private Optional<Try> attempt = Optional.empty();
-    private Ballot heard = Ballot.NONE;
+    private Ballot received = Ballot.NONE;
 
     Machine(int place) {
       this.place = place;
@@ -68,7 +68,7 @@ class BootstrapElectionProperties {
 
     void begin(Machine machine) {
       if (!machine.memory.settled()) {
-        Try.Begun begun = Try.begin(machine.id, needed, machine.memory, machine.heard);
+        Try.Begun begun = Try.begin(machine.id, needed, machine.memory, machine.received);
         machine.memory = begun.memory();
         ask(machine, begun.first());
       }
@@ -83,10 +83,10 @@ class BootstrapElectionProperties {
             new Message(
                 message.to(),
                 message.from(),
-                message.asker(),
+                message.requester(),
                 message.question(),
                 Optional.of(new Try.Heard(to.id, step.answer()))));
-      } else if (message.asker().equals(to.id) && to.attempt.isPresent()) {
+      } else if (message.requester().equals(to.id) && to.attempt.isPresent()) {
         Try before = to.attempt.get();
         Try after = before.on(message.question(), "a" + message.from(), message.back().get());
         to.attempt = Optional.of(after);
@@ -102,14 +102,14 @@ class BootstrapElectionProperties {
         case Try.State.Asking() -> {}
         case Try.State.Complete() -> {}
         case Try.State.Overtaken(Ballot by) -> {
-          machine.heard = by;
+          machine.received = by;
           machine.attempt = Optional.empty();
         }
         case Try.State.Settled() ->
             machine.memory = machine.memory.inSwarm(); // joins the existing swarm
-        case Try.State.Chosen(String founder) -> {
-          if (founder.equals(machine.id) && !machine.memory.settled()) {
-            founders.add(founder);
+        case Try.State.Chosen(String bootstrapNode) -> {
+          if (bootstrapNode.equals(machine.id) && !machine.memory.settled()) {
+            founders.add(bootstrapNode);
             machine.memory = machine.memory.inSwarm();
           }
         }
@@ -123,7 +123,7 @@ class BootstrapElectionProperties {
         begin(machine);
       } else if (kind < 6) {
         machine.attempt = Optional.empty(); // restarted
-        machine.heard = Ballot.NONE;
+        machine.received = Ballot.NONE;
       } else if (kind < 8 && machine.place < forgetful) {
         machines.set(machine.place, new Machine(machine.place));
         machines.get(machine.place).id = "again" + ++born;

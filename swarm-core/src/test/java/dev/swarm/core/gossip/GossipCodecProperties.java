@@ -137,9 +137,9 @@ class GossipCodecProperties {
       @ForAll @Size(12) byte[] nonce,
       @ForAll @IntRange(max = 1000) int where)
       throws MalformedException {
-    byte[] sealed = KEYS.seal(plain, nonce);
-    assertArrayEquals(plain, KEYS.open(sealed));
-    sealed[1 + where % (sealed.length - 1)] ^= 1;
-    assertThrows(MalformedException.class, () -> KEYS.open(sealed));
+    byte[] encrypted = KEYS.seal(plain, nonce);
+    assertArrayEquals(plain, KEYS.open(encrypted));
+    encrypted[1 + where % (encrypted.length - 1)] ^= 1;
+    assertThrows(MalformedException.class, () -> KEYS.open(encrypted));
   }
 }

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  */
 final class GossipSimulation {
   private static final int DELAY_MILLIS_MAX = 20;
-  private static final int KEYS_HEARD_WITHIN = 600_000;
+  private static final int KEYS_RECEIVED_WITHIN = 600_000;
   private static final int GOODBYE = 1000;
 
   private record Event(long at, long number, Runnable what) {}
@@ -128,7 +128,7 @@ final class GossipSimulation {
     Keyring next = keys();
     machines
         .values()
-        .forEach(machine -> later(random.nextInt(KEYS_HEARD_WITHIN), () -> machine.keys = next));
+        .forEach(machine -> later(random.nextInt(KEYS_RECEIVED_WITHIN), () -> machine.keys = next));
   }
 
   private Keyring keys() {
@@ -216,8 +216,8 @@ final class GossipSimulation {
           GossipMember.answer(to.get().name(), ping, from.at)
               .ifPresent(answer -> send(at, List.of(answer)));
         } else {
-          for (Message heard : heard(message, to.get())) {
-            send(at, to.get().received(heard, from.at, now));
+          for (Message received : received(message, to.get())) {
+            send(at, to.get().received(received, from.at, now));
           }
         }
       }
@@ -226,24 +226,24 @@ final class GossipSimulation {
     }
   }
 
-  private List<Message> heard(Message message, GossipMember by) {
-    return bug.map(planted -> planted.heard(message, by.name(), now)).orElse(List.of(message));
+  private List<Message> received(Message message, GossipMember by) {
+    return bug.map(planted -> planted.received(message, by.name(), now)).orElse(List.of(message));
   }
 
   private void stream(SimulatedHost from, SimulatedHost at, Keyring keys, Message message) {
     Optional<GossipMember> to = reached(from, at, keys);
-    Optional<GossipMember> asker = from.member();
-    if (to.isEmpty() || asker.isEmpty() || random.nextDouble() < lost) {
+    Optional<GossipMember> requester = from.member();
+    if (to.isEmpty() || requester.isEmpty() || random.nextDouble() < lost) {
       return;
     }
     try {
-      for (Message heard : heard(message, to.get())) {
-        Optional<Message> answer = to.get().asked(heard, from.at, now);
+      for (Message received : received(message, to.get())) {
+        Optional<Message> answer = to.get().asked(received, from.at, now);
         send(at, to.get().take());
         if (answer.isPresent()) {
-          for (Message said : heard(answer.get(), asker.get())) {
-            asker.get().answered(said, at.at, now);
-            send(from, asker.get().take());
+          for (Message reply : received(answer.get(), requester.get())) {
+            requester.get().answered(reply, at.at, now);
+            send(from, requester.get().take());
           }
         }
       }

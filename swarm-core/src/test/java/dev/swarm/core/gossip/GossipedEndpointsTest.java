@@ -69,7 +69,7 @@ class GossipedEndpointsTest {
     return some.build();
   }
 
-  private static List<TableRow> said(NetworkState whole) {
+  private static List<TableRow> entriesOf(NetworkState whole) {
     NetworkView view = new NetworkView(1, new TreeMap<>(Map.of(whole.shape().id(), whole)));
     List<TableRow> rows = new ArrayList<>();
     whole.nodes().keys().stream()
@@ -98,14 +98,14 @@ class GossipedEndpointsTest {
     if (whole.nodes().find(SELF).isEmpty()) {
       return;
     }
-    NetworkState heard = OthersRows.in(assigned(whole), SELF, said(whole));
-    assertEquals(serving(whole), serving(heard));
+    NetworkState received = OthersRows.in(assigned(whole), SELF, entriesOf(whole));
+    assertEquals(serving(whole), serving(received));
     for (NetworkService service : whole.services().values()) {
-      heard.services().find(service.id()).ifPresent(found -> assertEquals(service, found));
+      received.services().find(service.id()).ifPresent(found -> assertEquals(service, found));
     }
     for (NetworkEndpoint endpoint : whole.endpoints().values()) {
       Optional<Ipv4> host = whole.nodes().find(endpoint.node()).map(NetworkNode::dataPath);
-      assertEquals(host, whereIs(heard, endpoint.address()), "also before it is ready");
+      assertEquals(host, whereIs(received, endpoint.address()), "also before it is ready");
     }
   }
 
@@ -152,7 +152,7 @@ class GossipedEndpointsTest {
         TableRow.SERVICES, key, row.setName(key).setEndpointIp(address).build().toByteString());
   }
 
-  private static NetworkState heard(int network, TableRow... rows) {
+  private static NetworkState received(int network, TableRow... rows) {
     NetworkState own = assigned(NetworkState.of(RandomNetworkGenerator.shape(network)));
     return OthersRows.in(own, SELF, Arrays.asList(rows));
   }
@@ -167,7 +167,7 @@ class GossipedEndpointsTest {
             .addAliases("shop")
             .addTaskAliases("0a1b2c3d4e5f");
     NetworkState state =
-        heard(
+        received(
             1,
             peer("k", "10.0.1.5", "02:42:aa:00:00:01", "192.168.7.9"),
             task("k", "10.0.1.5", web));
@@ -186,7 +186,7 @@ class GossipedEndpointsTest {
   void disabledEndpointIsReachableButNotLoadBalanced() {
     ServiceRow.Builder web = ServiceRow.newBuilder().setServiceId("webid").setServiceName("web");
     NetworkState state =
-        heard(
+        received(
             1,
             peer("k", "10.0.1.5", "", "192.168.7.9"),
             task("k", "10.0.1.5", web.setServiceDisabled(true)));
@@ -198,7 +198,7 @@ class GossipedEndpointsTest {
   void gossipedEndpointWithUnknownOrLocalHostAddressIsIgnored() {
     ServiceRow.Builder web = ServiceRow.newBuilder().setServiceId("webid").setServiceName("web");
     NetworkState state =
-        heard(
+        received(
             1,
             task("a", "10.0.1.5", web),
             peer("b", "10.0.1.6", "", HERE.toString()),
@@ -210,7 +210,7 @@ class GossipedEndpointsTest {
   @Example
   void portsOfOldAndNewTasksAreMergedDuringAnUpdate() {
     NetworkState state =
-        heard(
+        received(
             0,
             peer("old", "10.0.0.5", "", "192.168.7.9"),
             peer("new", "10.0.0.6", "", "192.168.7.8"),

@@ -52,43 +52,43 @@ enum InjectedBug {
     Optional<TableEvent.Builder> in(TableEvent.Builder event, boolean bySync);
   }
 
-  /** Returns the messages that {@code self} receives in place of {@code said}. */
-  List<Message> heard(Message said, String self, long now) {
+  /** Returns the messages that {@code self} receives in place of {@code sent}. */
+  List<Message> received(Message sent, String self, long now) {
     return switch (this) {
-      case OLD_NAME, NEWEST_KEY -> List.of(said);
-      case STANDING_CLOCK -> changed(said, (event, unused) -> Optional.of(event.setLTime(1)));
+      case OLD_NAME, NEWEST_KEY -> List.of(sent);
+      case STANDING_CLOCK -> changed(sent, (event, unused) -> Optional.of(event.setLTime(1)));
       case STALE_ROW ->
           changed(
-              said,
+              sent,
               (event, bySync) ->
                   Optional.of(
                       bySync && event.getKey().hashCode() % 8 == 0 ? event.setLTime(now) : event));
       case HASTY_REAPING ->
           changed(
-              said,
+              sent,
               (event, bySync) -> Optional.of(event).filter(builder -> !bySync || lives(event)));
       case ENDLESS_TOMBSTONE ->
           changed(
-              said,
+              sent,
               (event, unused) ->
                   Optional.of(lives(event) ? event : event.setResidualReapTime(TOMBSTONE_SECONDS)));
-      case NO_REFUTATION -> unaccused(said, self);
-      case UNSEEN_LEAVING -> List.of(said instanceof Exchange all ? withoutLeaving(all) : said);
+      case NO_REFUTATION -> unaccused(sent, self);
+      case UNSEEN_LEAVING -> List.of(sent instanceof Exchange all ? withoutLeaving(all) : sent);
     };
   }
 
   boolean ignores(List<Message> datagram, String self) {
     return this == NO_REFUTATION
         && datagram.stream()
-            .anyMatch(said -> said instanceof Suspect suspect && suspect.node().equals(self));
+            .anyMatch(sent -> sent instanceof Suspect suspect && suspect.node().equals(self));
   }
 
   private static boolean lives(TableEvent.Builder event) {
     return event.getType() != TableEvent.Type.DELETE;
   }
 
-  private static List<Message> unaccused(Message said, String self) {
-    return switch (said) {
+  private static List<Message> unaccused(Message sent, String self) {
+    return switch (sent) {
       case Suspect suspect when suspect.node().equals(self) -> List.of();
       case Dead dead when dead.node().equals(self) -> List.of();
       case Exchange all ->
@@ -97,15 +97,15 @@ enum InjectedBug {
                   all.joins(),
                   all.peers().stream().filter(peer -> !peer.name().equals(self)).toList(),
                   all.state()));
-      case Suspect suspect -> List.of(said);
-      case Dead dead -> List.of(said);
-      case Alive alive -> List.of(said);
-      case Ack ack -> List.of(said);
-      case Nack nack -> List.of(said);
-      case Ping ping -> List.of(said);
-      case IndirectPing ping -> List.of(said);
-      case User user -> List.of(said);
-      case Failure failure -> List.of(said);
+      case Suspect suspect -> List.of(sent);
+      case Dead dead -> List.of(sent);
+      case Alive alive -> List.of(sent);
+      case Ack ack -> List.of(sent);
+      case Nack nack -> List.of(sent);
+      case Ping ping -> List.of(sent);
+      case IndirectPing ping -> List.of(sent);
+      case User user -> List.of(sent);
+      case Failure failure -> List.of(sent);
     };
   }
 
@@ -123,12 +123,12 @@ enum InjectedBug {
     }
   }
 
-  private static List<Message> changed(Message said, EventMutation eventMutation) {
+  private static List<Message> changed(Message sent, EventMutation eventMutation) {
     try {
       return List.of(
-          said instanceof User user
+          sent instanceof User user
               ? new User(changed(user.payload(), eventMutation, false).toByteString())
-              : said);
+              : sent);
     } catch (InvalidProtocolBufferException e) {
       throw new AssertionError(e);
     }

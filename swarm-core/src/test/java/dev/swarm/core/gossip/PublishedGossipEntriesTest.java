@@ -34,7 +34,7 @@ class PublishedGossipEntriesTest {
   private static final ServiceId WEB = new ServiceId("web-id");
 
   private boolean ingress;
-  private boolean stock = true;
+  private boolean dockerEngine = true;
   private final List<NetworkEndpoint> endpoints = new ArrayList<>();
   private final List<NetworkService> services =
       new ArrayList<>(
@@ -69,7 +69,8 @@ class PublishedGossipEntriesTest {
         HERE, new NetworkNode(HERE, Ipv4.of("192.168.0.1"), Optional.of(Ipv4.of("10.0.1.2"))));
     nodes.put(
         THERE,
-        new NetworkNode(THERE, Ipv4.of("192.168.0.2"), Optional.of(Ipv4.of("10.0.1.3")), stock));
+        new NetworkNode(
+            THERE, Ipv4.of("192.168.0.2"), Optional.of(Ipv4.of("10.0.1.3")), dockerEngine));
     NetworkShape shape =
         new NetworkShape(
             "net",
@@ -109,7 +110,7 @@ class PublishedGossipEntriesTest {
   @Test
   void nothingIsPublishedWithoutADockerEngineNode() {
     task("one", 5, false, true);
-    stock = false;
+    dockerEngine = false;
     assertEquals(List.of(), rows("a"));
   }
 

@@ -102,8 +102,8 @@ final class SimulatedHost {
               own.forEach(rows::remove);
               others.put(network, rows);
             });
-    Map<String, Set<TableRow>> heard = new TreeMap<>();
-    told.forEach((network, rows) -> heard.put(network, new HashSet<>(rows)));
-    return heard.equals(others);
+    Map<String, Set<TableRow>> received = new TreeMap<>();
+    told.forEach((network, rows) -> received.put(network, new HashSet<>(rows)));
+    return received.equals(others);
   }
 }

@@ -44,7 +44,7 @@ class HealthRulesTest {
         name, name, name + ":2377", name.equals("m1"), Optional.of(answer), "");
   }
 
-  private static ManagerHealth silent(String name) {
+  private static ManagerHealth unresponsive(String name) {
     return new ManagerHealth(
         name, name, name + ":2377", false, Optional.empty(), "connection refused");
   }
@@ -53,12 +53,12 @@ class HealthRulesTest {
     return List.of(manager("m1", WELL), manager("m2", WELL), manager("m3", WELL));
   }
 
-  private static NodeHealth node(Node.State state, boolean drained, boolean away, Beat beat) {
-    return node(state, drained, away, beat, NOW.plus(Duration.ofDays(60)));
+  private static NodeHealth node(Node.State state, boolean drained, boolean away, Beat heartbeat) {
+    return node(state, drained, away, heartbeat, NOW.plus(Duration.ofDays(60)));
   }
 
   private static NodeHealth node(
-      Node.State state, boolean drained, boolean away, Beat beat, Instant until) {
+      Node.State state, boolean drained, boolean away, Beat heartbeat, Instant until) {
     return new NodeHealth(
         new NodeId("id1"),
         "w1",
@@ -66,12 +66,12 @@ class HealthRulesTest {
         NOW.minusSeconds(300),
         drained,
         away,
-        Optional.of(beat),
+        Optional.of(heartbeat),
         Optional.of(until),
         LIFE);
   }
 
-  private static Beat beat(int clockAheadMillis) {
+  private static Beat heartbeat(int clockAheadMillis) {
     return new Beat(Duration.ofMillis(100), Optional.of(Duration.ofMillis(clockAheadMillis)));
   }
 
@@ -96,9 +96,9 @@ class HealthRulesTest {
       List<NodeHealth> nodes,
       List<PendingTasks> tasks,
       List<NetworkHealth> networks,
-      List<String> setAside) {
+      List<String> quarantined) {
     return new HealthFacts(
-        NOW, managers, nodes, tasks, networks, setAside, false, Instant.MIN, true);
+        NOW, managers, nodes, tasks, networks, quarantined, false, Instant.MIN, true);
   }
 
   private static HealthFacts still(boolean holdsStill, Instant tasksStayUntil) {
@@ -120,20 +120,20 @@ class HealthRulesTest {
             Status.HEALTHY),
         new Row(
             "one of three silent",
-            facts(List.of(manager("m1", WELL), manager("m2", WELL), silent("m3"))),
+            facts(List.of(manager("m1", WELL), manager("m2", WELL), unresponsive("m3"))),
             Status.DEGRADED,
             "manager m3 (m3:2377) does not respond: connection refused",
             "swarm node demote m3"),
         new Row(
             "two of three silent",
-            facts(List.of(manager("m1", LEADERLESS), silent("m2"), silent("m3"))),
+            facts(List.of(manager("m1", LEADERLESS), unresponsive("m2"), unresponsive("m3"))),
             Status.NO_QUORUM,
             "accepts no changes",
             "daemons of m2, m3",
             "--force-new-cluster"),
         new Row(
             "two of three silent, and the last word still good",
-            facts(List.of(manager("m1", WELL), silent("m2"), silent("m3"))),
+            facts(List.of(manager("m1", WELL), unresponsive("m2"), unresponsive("m3"))),
             Status.NO_QUORUM,
             "accepts no changes"),
         new Row(
@@ -175,50 +175,52 @@ class HealthRulesTest {
             "no disk",
             facts(List.of(manager("m1", new Answer(QUICK, QUICK, Disk.NONE)))),
             Status.HEALTHY),
-        new Row("a node", with(node(ready, false, false, beat(20))), Status.HEALTHY),
+        new Row("a node", with(node(ready, false, false, heartbeat(20))), Status.HEALTHY),
         new Row(
             "a node down",
-            with(node(down, false, false, beat(0))),
+            with(node(down, false, false, heartbeat(0))),
             Status.DEGRADED,
             "node w1 has been down for 5 minutes",
             "swarm node rm w1"),
         new Row(
             "a node that left, and joined again",
-            with(node(down, false, false, beat(0)), node(ready, false, false, beat(0))),
+            with(node(down, false, false, heartbeat(0)), node(ready, false, false, heartbeat(0))),
             Status.DEGRADED,
             "swarm node rm id1"),
         new Row(
             "a node on a break",
-            with(node(away, false, false, beat(0))),
+            with(node(away, false, false, heartbeat(0))),
             Status.DEGRADED,
             "the daemon of node w1 was stopped gracefully",
             "start it again"),
         new Row(
-            "a node down that is to rest", with(node(down, true, false, beat(0))), Status.HEALTHY),
+            "a node down that is to rest",
+            with(node(down, true, false, heartbeat(0))),
+            Status.HEALTHY),
         new Row(
             "an engine away",
-            with(node(ready, false, true, beat(0))),
+            with(node(ready, false, true, heartbeat(0))),
             Status.DEGRADED,
             "engine of node w1 does not respond"),
         new Row(
             "a clock ahead",
-            with(node(ready, false, false, beat(7000))),
+            with(node(ready, false, false, heartbeat(7000))),
             Status.DEGRADED,
             "7.0 s ahead of the leader's"),
         new Row(
             "a clock behind",
-            with(node(ready, false, false, beat(-90_000))),
+            with(node(ready, false, false, heartbeat(-90_000))),
             Status.DEGRADED,
             "90 s behind the leader's"),
         new Row(
             "a certificate not renewed",
-            with(node(ready, false, false, beat(0), soon)),
+            with(node(ready, false, false, heartbeat(0), soon)),
             Status.DEGRADED,
             "expires in 10 days",
             "should have been renewed"),
         new Row(
             "a certificate ended",
-            with(node(ready, false, false, beat(0), NOW.minusSeconds(1))),
+            with(node(ready, false, false, heartbeat(0), NOW.minusSeconds(1))),
             Status.DEGRADED,
             "has expired",
             "swarm node readmit --expired"),

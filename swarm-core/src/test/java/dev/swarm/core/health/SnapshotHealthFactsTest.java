@@ -40,11 +40,11 @@ class SnapshotHealthFactsTest {
     NodeId b = clusterFixture.node("b");
     NodeId a = clusterFixture.node("a");
     clusterFixture.state(b, Node.State.DOWN);
-    var beat = new NodeHealth.Beat(Duration.ofMillis(300), Optional.empty());
-    List<NodeHealth> nodes = NodeHealth.of(clusterFixture.snapshot(), Map.of(a, beat));
+    var heartbeat = new NodeHealth.Beat(Duration.ofMillis(300), Optional.empty());
+    List<NodeHealth> nodes = NodeHealth.of(clusterFixture.snapshot(), Map.of(a, heartbeat));
     assertEquals(List.of(a, b), nodes.stream().map(NodeHealth::id).toList());
     assertEquals(
-        List.of(Optional.of(beat), Optional.empty()),
+        List.of(Optional.of(heartbeat), Optional.empty()),
         nodes.stream().map(NodeHealth::beat).toList());
     assertEquals(Node.State.DOWN, nodes.getLast().state());
   }

@@ -177,7 +177,7 @@ class DesiredKernelTest {
             .get("tcp . 8080"));
   }
 
-  private static NetworkState sharedWithStock() {
+  private static NetworkState sharedWithDockerEngine() {
     NetworkState ours = network(0, endpoint(0, HERE, 0, 5), endpoint(0, THERE, 1, 6));
     Table.Builder<NodeId, NetworkNode> nodes = ours.nodes().edit();
     NetworkNode other = ours.nodes().find(RandomNetworkGenerator.node(1)).orElseThrow();
@@ -187,7 +187,7 @@ class DesiredKernelTest {
 
   @Test
   void dockerEngineTasksAreReachedOnThePublishedPortWithSourceNat() {
-    Namespace ingress = namespace(sharedWithStock());
+    Namespace ingress = namespace(sharedWithDockerEngine());
 
     assertEquals(
         List.of(
@@ -225,7 +225,7 @@ class DesiredKernelTest {
             false);
     Namespace ingress =
         new DesiredKernel()
-            .of(view(sharedWithStock()), silent)
+            .of(view(sharedWithDockerEngine()), silent)
             .of(silent.namespaceOf(NetworkFixtures.INGRESS));
     assertEquals(List.of("meta l4proto tcp dnat to 10.0.0.5:80"), chain(ingress, "tcp_8080"));
   }

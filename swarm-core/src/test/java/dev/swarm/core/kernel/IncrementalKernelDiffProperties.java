@@ -85,7 +85,7 @@ class IncrementalKernelDiffProperties {
   }
 
   private static NodeFacts facts(NetworkView view, Random random) {
-    SortedMap<String, SortedMap<Ipv4, String>> cables = new TreeMap<>();
+    SortedMap<String, SortedMap<Ipv4, String>> vethPairs = new TreeMap<>();
     view.networks()
         .forEach(
             (id, state) -> {
@@ -93,7 +93,7 @@ class IncrementalKernelDiffProperties {
               state.endpoints().stream()
                   .filter(endpoint -> random.nextInt(3) == 0)
                   .forEach(one -> plugged.put(one.address(), id + one.address()));
-              cables.put(id, plugged);
+              vethPairs.put(id, plugged);
             });
     Set<LocalPort> local = new HashSet<>();
     Set<PublishedPort> held = new HashSet<>();
@@ -110,7 +110,7 @@ class IncrementalKernelDiffProperties {
         4789,
         1500,
         Set.copyOf(Settings.asked()),
-        cables,
+        vethPairs,
         local,
         held,
         random.nextInt(8) != 0);

@@ -92,8 +92,8 @@ class DnsResolutionProperties {
                           .ifPresent(
                               endpoint ->
                                   assertEquals(
-                                      said(answer),
-                                      said(
+                                      output(answer),
+                                      output(
                                           names.answer(
                                               other,
                                               endpoint.address(),
@@ -103,7 +103,7 @@ class DnsResolutionProperties {
   }
 
   /** Returns the answer without the network on which the query arrived. */
-  private static Object said(Answer answer) {
+  private static Object output(Answer answer) {
     return answer instanceof Answer.Elsewhere elsewhere ? elsewhere.networks() : answer;
   }
 

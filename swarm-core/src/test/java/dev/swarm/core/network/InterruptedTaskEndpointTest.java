@@ -37,7 +37,7 @@ class InterruptedTaskEndpointTest {
             node, docker.toBuilder().clearEngine().setFeatureLevel(7).build(), "192.0.2.1"));
     cluster.report(task.id(), TaskState.STARTING);
     assertFalse(serves(network, task));
-    assertFalse(NetworkStateExtractor.isAlike(task, cluster.task(task.id())));
+    assertFalse(NetworkStateExtractor.hasSameNetworkState(task, cluster.task(task.id())));
 
     cluster.report(task.id(), TaskState.RUNNING);
     assertTrue(serves(network, task));

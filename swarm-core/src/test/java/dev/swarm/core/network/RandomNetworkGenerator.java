@@ -66,8 +66,8 @@ public final class RandomNetworkGenerator {
                 ? Optional.empty()
                 : Optional.of(address(number, 200 + i + random.nextInt(2) * 10));
         // Node 0, the node under test, is always native.
-        boolean stock = i > 0 && random.nextInt(3) == 0;
-        nodes.put(node(i), new NetworkNode(node(i), dataPath(i), own, stock));
+        boolean dockerEngine = i > 0 && random.nextInt(3) == 0;
+        nodes.put(node(i), new NetworkNode(node(i), dataPath(i), own, dockerEngine));
       }
     }
     Table.Builder<ServiceId, NetworkService> services =

@@ -133,14 +133,14 @@ class ReconcileProperties {
     for (Service service : List.copyOf(clusterFixture.snapshot().services().values())) {
       Key key = new ServiceKey(service.id());
       Plan plan;
-      int looks = 0;
+      int polls = 0;
       long specVersion;
       do {
         specVersion =
             clusterFixture.service(service.id()).specVersion(); // a rollback changes the spec
         plan = clusterFixture.reconcileKey(key);
         clusterFixture.carryOut(plan);
-        assertTrue(++looks < 10, "it never has enough");
+        assertTrue(++polls < 10, "it never has enough");
       } while (plan.more() || clusterFixture.service(service.id()).specVersion() != specVersion);
       Plan again = clusterFixture.reconcileKey(key);
       assertTrue(again.commands().isEmpty() || isUpdateOnly(again), () -> "asked again: " + again);

@@ -122,8 +122,8 @@ class TaskReplacementReasonTest {
   void failedHealthCheckIsRecordedAsUnhealthy() {
     ServiceId id = running(ServiceSpecFixtures.replicated("web", 1));
     TaskId old = clusterFixture.only(clusterFixture.liveTasks(id)).id();
-    String stock = "task: non-zero exit (143): dockerexec: unhealthy container";
-    ends(old, TaskState.FAILED, stock, 143);
+    String dockerError = "task: non-zero exit (143): dockerexec: unhealthy container";
+    ends(old, TaskState.FAILED, dockerError, 143);
     replaced(id, old, Cause.Plain.UNHEALTHY);
   }
 

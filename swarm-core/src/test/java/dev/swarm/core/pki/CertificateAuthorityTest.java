@@ -82,9 +82,9 @@ class CertificateAuthorityTest {
 
   @Test
   void certificateWithForeignCaWrongKeyOrInvalidDatesIsRejected() throws Exception {
-    CertificateAuthority stranger = CertificateAuthority.create(NOW, random);
+    CertificateAuthority foreignCa = CertificateAuthority.create(NOW, random);
     assertThrows(
-        CredentialException.class, () -> issue(stranger, authority.root(), NodeRole.WORKER));
+        CredentialException.class, () -> issue(foreignCa, authority.root(), NodeRole.WORKER));
     NodeIdentity node = issue(authority, authority.root(), NodeRole.WORKER);
     var otherKey = PrivateKeys.generate(random).getPrivate();
     assertThrows(

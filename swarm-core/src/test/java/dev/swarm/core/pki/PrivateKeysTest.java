@@ -24,13 +24,14 @@ class PrivateKeysTest {
   private final SecureRandom random = new SecureRandom();
   private final PrivateKey key = PrivateKeys.generate(random).getPrivate();
   private final byte[] open = PrivateKeys.encode(key);
-  private final byte[] sealed = PrivateKeys.encode(key, PASSPHRASE, random);
+  private final byte[] encrypted = PrivateKeys.encode(key, PASSPHRASE, random);
 
   @Test
   void encryptedKeyDecryptsWithCorrectPassphrase() throws CredentialException {
-    assertTrue(new String(sealed, US_ASCII).startsWith("-----BEGIN ENCRYPTED PRIVATE KEY-----\n"));
-    assertTrue(PrivateKeys.isEncrypted(sealed));
-    assertEquals(key, PrivateKeys.decode(sealed, PASSPHRASE));
+    assertTrue(
+        new String(encrypted, US_ASCII).startsWith("-----BEGIN ENCRYPTED PRIVATE KEY-----\n"));
+    assertTrue(PrivateKeys.isEncrypted(encrypted));
+    assertEquals(key, PrivateKeys.decode(encrypted, PASSPHRASE));
   }
 
   @Test
@@ -41,20 +42,21 @@ class PrivateKeysTest {
 
   @Test
   void encryptedPemIsSaltedAndContainsNoPlaintext() {
-    String body = new String(sealed, US_ASCII).replace("\n", "");
+    String body = new String(encrypted, US_ASCII).replace("\n", "");
     String plain = Base64.getEncoder().encodeToString(key.getEncoded());
     for (int at = 40; at + 20 <= plain.length(); at++) {
       assertFalse(body.contains(plain.substring(at, at + 20)));
     }
     // The salt makes each encryption of the same key different.
     String again = new String(PrivateKeys.encode(key, PASSPHRASE, random), US_ASCII);
-    assertNotEquals(new String(sealed, US_ASCII), again);
+    assertNotEquals(new String(encrypted, US_ASCII), again);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "x", "SWMKEY-1-the right on", "SWMKEY-1-the right one "})
   void wrongPassphraseIsRejected(String wrong) {
-    var refusal = assertThrows(CredentialException.class, () -> PrivateKeys.decode(sealed, wrong));
+    var refusal =
+        assertThrows(CredentialException.class, () -> PrivateKeys.decode(encrypted, wrong));
     assertEquals(
         "cannot decrypt the private key with the given encryption key", refusal.getMessage());
   }
@@ -82,14 +84,14 @@ class PrivateKeysTest {
 
   @Test
   void encryptedKeyIsRejectedWithoutPassphrase() {
-    assertThrows(CredentialException.class, () -> PrivateKeys.decode(sealed));
+    assertThrows(CredentialException.class, () -> PrivateKeys.decode(encrypted));
   }
 
   /** A caller that passes a passphrase relies on the key being encrypted. */
   @Test
   void unencryptedKeyIsRejectedIfPassphraseIsGiven() {
     assertThrows(CredentialException.class, () -> PrivateKeys.decode(open, PASSPHRASE));
-    byte[] both = (new String(sealed, US_ASCII) + new String(open, US_ASCII)).getBytes(US_ASCII);
+    byte[] both = (new String(encrypted, US_ASCII) + new String(open, US_ASCII)).getBytes(US_ASCII);
     assertThrows(CredentialException.class, () -> PrivateKeys.decode(both, PASSPHRASE));
   }
 

@@ -57,11 +57,11 @@ class UnlockKeyTextProperties {
    */
   private static void assertRefused(String text) {
     var refusal = assertThrows(CredentialException.class, () -> UnlockKeyText.parse(text));
-    String said = String.valueOf(refusal.getMessage()) + refusal.getCause();
-    assertTrue(said.startsWith("invalid key: "), said);
+    String output = String.valueOf(refusal.getMessage()) + refusal.getCause();
+    assertTrue(output.startsWith("invalid key: "), output);
     String secret = text.strip();
     for (int at = PREFIX; at + 8 <= secret.length() && secret.startsWith("SWMKEY-1-"); at++) {
-      assertFalse(said.contains(secret.substring(at, at + 8)), said);
+      assertFalse(output.contains(secret.substring(at, at + 8)), output);
     }
   }
 }

@@ -277,13 +277,13 @@ final class RandomChangeGenerator {
 
   /** Generates attachments with random addresses, which may already be in use. */
   private static List<Attachment> attachments(Random dice) {
-    List<Attachment> places = new ArrayList<>();
+    List<Attachment> attachments = new ArrayList<>();
     for (int network = 0; network < NETWORKS; network++) {
       if (dice.nextInt(3) == 0) {
-        places.add(new Attachment("net" + network, List.of(address(dice))));
+        attachments.add(new Attachment("net" + network, List.of(address(dice))));
       }
     }
-    return places;
+    return attachments;
   }
 
   private static List<Claim> claims(Random dice) {

@@ -153,7 +153,9 @@ class SnapshotProperties {
                 .filter(task -> !task.state().isTerminal())
                 .filter(task -> task.isRunnable() || !task.state().isBefore(TaskState.ASSIGNED))
                 .flatMap(task -> task.networks().stream()))
-        .forEach(place -> place.addresses().forEach(ip -> count(held, place.network(), ip)));
+        .forEach(
+            attachment ->
+                attachment.addresses().forEach(ip -> count(held, attachment.network(), ip)));
     snapshot.services().stream()
         .flatMap(service -> service.endpoint().getVirtualIpsList().stream())
         .forEach(ip -> count(held, ip.getNetworkId(), ip.getAddr()));
@@ -180,8 +182,8 @@ class SnapshotProperties {
             .flatMap(
                 task ->
                     task.networks().stream()
-                        .filter(place -> !place.addresses().isEmpty())
-                        .map(place -> List.<Object>of(place.network(), task.node())))
+                        .filter(attachment -> !attachment.addresses().isEmpty())
+                        .map(attachment -> List.<Object>of(attachment.network(), task.node())))
             .collect(Collectors.groupingBy(on -> on, Collectors.counting()));
     Map<List<Object>, Long> counted = new HashMap<>();
     snapshot

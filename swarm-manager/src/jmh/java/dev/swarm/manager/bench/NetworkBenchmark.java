@@ -140,7 +140,7 @@ public class NetworkBenchmark {
     return description.build();
   }
 
-  private static Attachment place(int number) {
+  private static Attachment attachment(int number) {
     int at = ADDRESS_FIRST + number;
     return new Attachment(NETWORK, List.of("10.64.%d.%d/16".formatted(at >> 8, at & 255)));
   }
@@ -165,7 +165,7 @@ public class NetworkBenchmark {
                       Node.Status.NEW,
                       Certificate.getDefaultInstance(),
                       NodeRole.WORKER)
-                  .withNetworks(List.of(place(i)))));
+                  .withNetworks(List.of(attachment(i)))));
     }
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("web");
@@ -183,7 +183,7 @@ public class NetworkBenchmark {
           new Change.AssignTask(
               id,
               new NodeId(BenchmarkClusters.id('n', i % NODES)),
-              List.of(place(NODES + i)),
+              List.of(attachment(NODES + i)),
               List.of()));
     }
     return changes;

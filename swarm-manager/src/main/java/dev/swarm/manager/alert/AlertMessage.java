@@ -22,13 +22,17 @@ import java.util.stream.Stream;
 /**
  * The body of a request to an alert receiver.
  *
- * @param news the alerts that opened or ended
+ * @param changedAlerts the alerts that opened or ended
  * @param outbox has the other alerts too
  * @param cluster the swarm's ID
  * @param manager the name of the sending manager
  */
 record AlertMessage(
-    ReceiverSpec receiver, List<Alert> news, AlertOutbox outbox, String cluster, String manager) {
+    ReceiverSpec receiver,
+    List<Alert> changedAlerts,
+    AlertOutbox outbox,
+    String cluster,
+    String manager) {
   static final String TEST = "Test";
 
   /** Discord accepts 2,000 characters. */
@@ -83,7 +87,7 @@ record AlertMessage(
     StringBuilder text =
         new StringBuilder("Swarm manager " + Printable.of(manager) + " reports:\n");
     for (Alert alert :
-        news.stream()
+        changedAlerts.stream()
             .sorted(
                 Comparator.comparingInt(
                     one -> one.hasEndedAt() ? 1 : -one.getProblem().getSeverityValue()))
@@ -107,21 +111,23 @@ record AlertMessage(
   private ObjectNode alertmanager(ObjectNode json) {
     List<Alert> others =
         outbox.getAlertsList().stream()
-            .filter(alert -> !alert.hasEndedAt() && !news.contains(alert))
+            .filter(alert -> !alert.hasEndedAt() && !changedAlerts.contains(alert))
             .toList();
     // The receiver may have rejected the last message for its size.
     List<Alert> repeated =
         others.stream()
             .filter(alert -> alert.getDelivered() && outbox.getFailure().isEmpty())
             .toList();
-    List<Alert> alerts = Stream.concat(news.stream(), repeated.stream()).toList();
+    List<Alert> alerts = Stream.concat(changedAlerts.stream(), repeated.stream()).toList();
     // Each manager reports a lost quorum by itself, and no message ends a test.
-    Problem first = news.getFirst().getProblem();
+    Problem first = changedAlerts.getFirst().getProblem();
     boolean apart = ProblemKind.NO_QUORUM.matches(first) || first.getKind().equals(TEST);
     json.put("version", "4")
         .put("groupKey", apart ? String.join("/", cluster, first.getKind(), manager) : cluster)
         .put("truncatedAlerts", others.size() - repeated.size())
-        .put("status", status(others.isEmpty() && news.stream().allMatch(Alert::hasEndedAt)))
+        .put(
+            "status",
+            status(others.isEmpty() && changedAlerts.stream().allMatch(Alert::hasEndedAt)))
         .put("receiver", receiver.getName())
         .put("externalURL", "");
     json.putObject("groupLabels").put("cluster", cluster);

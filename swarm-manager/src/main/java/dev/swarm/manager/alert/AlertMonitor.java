@@ -165,12 +165,13 @@ public final class AlertMonitor implements CommitListener {
   private CompletionStage<AlertOutbox> deliver(
       OutboxId id, AlertReceiver receiver, AlertOutbox outbox) {
     AlertDelivery delivery = deliveries.computeIfAbsent(id, unused -> new AlertDelivery());
-    Optional<List<Alert>> news = delivery.next(outbox, receiver.isHeartbeat(), clock.nanoTime());
-    if (news.isEmpty() || receiver.isSilenced(clock.now())) {
+    Optional<List<Alert>> changedAlerts =
+        delivery.next(outbox, receiver.isHeartbeat(), clock.nanoTime());
+    if (changedAlerts.isEmpty() || receiver.isSilenced(clock.now())) {
       return CompletableFuture.completedStage(outbox);
     }
     return sender
-        .send(id.receiver(), news.get(), outbox)
+        .send(id.receiver(), changedAlerts.get(), outbox)
         .thenComposeAsync(
             response -> {
               if (!response.failure().isEmpty()
@@ -178,7 +179,9 @@ public final class AlertMonitor implements CommitListener {
                 LOG.warn("a request to {} failed; retrying: {}", receiver, response.failure());
               }
               return store(
-                  id, outbox, delivery.after(outbox, news.get(), response, clock.nanoTime()));
+                  id,
+                  outbox,
+                  delivery.after(outbox, changedAlerts.get(), response, clock.nanoTime()));
             },
             events::execute);
   }

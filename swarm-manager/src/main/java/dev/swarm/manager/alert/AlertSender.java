@@ -10,7 +10,9 @@ import java.util.concurrent.CompletionStage;
 /** Sends requests to alert receivers. */
 @FunctionalInterface
 public interface AlertSender {
-  /** Sends a heartbeat, or a message about the {@code news} in an outbox, without blocking. */
+  /**
+   * Sends a heartbeat, or a message about the {@code changedAlerts} in an outbox, without blocking.
+   */
   CompletionStage<AlertDelivery.Response> send(
-      ReceiverSpec receiver, List<Alert> news, AlertOutbox outbox);
+      ReceiverSpec receiver, List<Alert> changedAlerts, AlertOutbox outbox);
 }

@@ -20,11 +20,15 @@ public record WebhookSender(Supplier<Snapshot> state, NodeId self, Executor bloc
     implements AlertSender {
   @Override
   public CompletionStage<AlertDelivery.Response> send(
-      ReceiverSpec receiver, List<Alert> news, AlertOutbox outbox) {
+      ReceiverSpec receiver, List<Alert> changedAlerts, AlertOutbox outbox) {
     Snapshot now = state.get();
     var message =
         new AlertMessage(
-            receiver, news, outbox, now.cluster().map(Cluster::id).orElse(""), now.nodeName(self));
+            receiver,
+            changedAlerts,
+            outbox,
+            now.cluster().map(Cluster::id).orElse(""),
+            now.nodeName(self));
     return CompletableFuture.supplyAsync(
         () -> new WebhookClient(System.getenv(), Duration.ofSeconds(10), clock).send(message),
         blocking);

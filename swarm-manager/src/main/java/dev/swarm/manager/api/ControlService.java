@@ -223,9 +223,9 @@ public final class ControlService extends UnsupportedControlMethods {
   @Override
   public void listClusters(
       ListClustersRequest request, StreamObserver<ListClustersResponse> observer) {
-    List<String> setAside = settings.setAside().get();
+    List<String> quarantined = settings.setAside().get();
     linearizableReader.list(
-        s -> ClusterControl.list(s, request).toBuilder().addAllSetAside(setAside).build(),
+        s -> ClusterControl.list(s, request).toBuilder().addAllSetAside(quarantined).build(),
         observer);
   }
 

@@ -45,8 +45,8 @@ public final class Replies {
             : failure;
     return switch (cause) {
       case Rejection.RejectedException rejected -> status(rejected.rejection());
-      case Decision.FaultException fault ->
-          Status.INTERNAL.withDescription(fault.getMessage()).withCause(fault);
+      case Decision.FaultException error ->
+          Status.INTERNAL.withDescription(error.getMessage()).withCause(error);
       default ->
           // The change may or may not be committed; the client must read the object to find out.
           Status.UNKNOWN

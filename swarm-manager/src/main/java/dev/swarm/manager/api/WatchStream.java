@@ -126,10 +126,10 @@ final class WatchStream {
       WatchMessage message;
       try {
         message = message(next.get());
-      } catch (RuntimeException fault) {
+      } catch (RuntimeException failure) {
         LOG.error(
             "internal error while sending changes to a watch client; closing the client's stream",
-            fault);
+            failure);
         fail();
         return;
       }

@@ -46,37 +46,37 @@ public final class BackupFile {
   /**
    * Writes a backup of {@code state}, and leaves {@code out} open.
    *
-   * @param program the software version, for display
+   * @param softwareVersion the software version, for display
    */
   public static void write(
       Snapshot state,
       BackupKey key,
       Instant now,
-      String program,
+      String softwareVersion,
       SecureRandom random,
       OutputStream out)
       throws IOException {
     SummedOutput summed = new SummedOutput(out);
-    byte[] head = head(state, now, program).bytes();
+    byte[] head = head(state, now, softwareVersion).bytes();
     summed.write(head);
-    SealedOutput sealed = new SealedOutput(summed, new Sealer(key.keys(), random), head);
-    GZIPOutputStream zipped = new GZIPOutputStream(sealed);
+    SealedOutput encrypted = new SealedOutput(summed, new Sealer(key.keys(), random), head);
+    GZIPOutputStream zipped = new GZIPOutputStream(encrypted);
     BufferedOutputStream buffered = new BufferedOutputStream(zipped, BUFFER_BYTES);
     ImageWriter.write(state, buffered);
     buffered.flush();
     zipped.finish();
-    sealed.finish();
+    encrypted.finish();
     summed.finish();
   }
 
-  private static BackupHead head(Snapshot state, Instant now, String program) {
+  private static BackupHead head(Snapshot state, Instant now, String softwareVersion) {
     long managers =
         state.nodes().stream().map(Node::role).filter(role -> role == NodeRole.MANAGER).count();
     SequencedMap<String, String> facts = new LinkedHashMap<>();
     facts.put(BackupHead.TAKEN, now.truncatedTo(ChronoUnit.SECONDS).toString());
     facts.put(BackupHead.SWARM, state.cluster().map(Cluster::id).orElse(""));
     facts.put(BackupHead.VERSION, Long.toString(state.index()));
-    facts.put(BackupHead.PROGRAM, program);
+    facts.put(BackupHead.PROGRAM, softwareVersion);
     facts.put(FORMAT, Integer.toString(state.featureLevel()));
     facts.put("Managers", Long.toString(managers));
     facts.put("Workers", Long.toString(state.nodes().size() - managers));
@@ -137,8 +137,8 @@ public final class BackupFile {
   private static Snapshot open(InputStream summed, BackupHead head, Sealer sealer)
       throws IOException {
     InputStream marked = new BufferedInputStream(summed, BUFFER_BYTES);
-    InputStream sealed = new SealedInput(marked, sealer, head.bytes(), "the backup");
-    InputStream state = new BufferedInputStream(new GZIPInputStream(sealed), BUFFER_BYTES);
+    InputStream encrypted = new SealedInput(marked, sealer, head.bytes(), "the backup");
+    InputStream state = new BufferedInputStream(new GZIPInputStream(encrypted), BUFFER_BYTES);
     Snapshot read = ImageReader.read(state);
     drain(state); // Only the last frame proves that nothing is missing.
     return read;

@@ -25,7 +25,7 @@ import io.grpc.stub.StreamObserver;
 public final class NodeCaService extends NodeCAGrpc.NodeCAImplBase {
   private static final Metadata.Key<String> HEADER =
       Metadata.Key.of(ManagerProgram.HEADER, Metadata.ASCII_STRING_MARSHALLER);
-  private static final Context.Key<Boolean> PROGRAM =
+  private static final Context.Key<Boolean> MANAGER_CAPABLE =
       Context.keyWithDefault("swarm-manager-program", false);
 
   private final CertificateIssuer issuer;
@@ -47,7 +47,7 @@ public final class NodeCaService extends NodeCAGrpc.NodeCAImplBase {
           ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         boolean keepsLog = ManagerProgram.LOG_VERSION.equals(headers.get(HEADER));
         return Contexts.interceptCall(
-            Context.current().withValue(PROGRAM, keepsLog), call, headers, next);
+            Context.current().withValue(MANAGER_CAPABLE, keepsLog), call, headers, next);
       }
     };
   }
@@ -66,7 +66,7 @@ public final class NodeCaService extends NodeCAGrpc.NodeCAImplBase {
               : wrong.asRuntimeException());
       return;
     }
-    Replies.answer(issuer.issue(caller, PROGRAM.get(), request), out);
+    Replies.answer(issuer.issue(caller, MANAGER_CAPABLE.get(), request), out);
   }
 
   @Override

@@ -77,7 +77,7 @@ final class AgentNotifier {
   void sendOrDrop(AgentSession session, Runnable what) {
     try {
       what.run();
-    } catch (RuntimeException | Error fault) {
+    } catch (RuntimeException | Error failure) {
       sessions.drop(session, INTERNAL_ERROR);
       control
           .faults()
@@ -85,7 +85,7 @@ final class AgentNotifier {
               "node "
                   + session.node
                   + " must register again because this manager failed to send updates to that node",
-              fault);
+              failure);
     }
   }
 

@@ -43,9 +43,9 @@ final class AgentSession {
 
   final StreamReceiver<SessionMessage> messages;
   private volatile long beats;
-  private volatile long beatNanos;
+  private volatile long heartbeatNanos;
   private volatile HeartbeatTiming plan;
-  private long beatsSeen;
+  private long heartbeatsSeen;
   private long heartbeatAgeNanos;
 
   private volatile boolean open = true;
@@ -73,7 +73,7 @@ final class AgentSession {
    * Whether the agent talks through its own node's manager, whose Raft replies count as its
    * heartbeats. That manager ends the session when the leader changes.
    */
-  volatile boolean besideManager;
+  volatile boolean viaLocalManager;
 
   /** Whether the agent has closed its stream of session messages. */
   boolean streamClosed;
@@ -99,7 +99,7 @@ final class AgentSession {
     this.relay = relay;
     this.isNative = isNative;
     this.plan = plan;
-    beatNanos = nowNanos;
+    heartbeatNanos = nowNanos;
     this.messages = messages;
   }
 
@@ -108,7 +108,7 @@ final class AgentSession {
    * to the agent. Thread-safe.
    */
   void recordHeartbeat(HeartbeatTiming given, long nowNanos) {
-    beatNanos = nowNanos;
+    heartbeatNanos = nowNanos;
     // The count comes first: a check that sees a shorter period must also see this heartbeat.
     BEATS.incrementAndGet(this);
     plan = given;
@@ -123,18 +123,18 @@ final class AgentSession {
   }
 
   /** Returns the number of heartbeats received. Thread-safe. */
-  long beats() {
+  long heartbeats() {
     return beats;
   }
 
   /** Returns how many heartbeats had arrived when this session was last checked for a timeout. */
-  long beatsSeen() {
-    return beatsSeen;
+  long heartbeatsSeen() {
+    return heartbeatsSeen;
   }
 
   /** Returns the period at which the agent itself sends heartbeats. */
   Duration period() {
-    return besideManager
+    return viaLocalManager
         ? Collections.max(List.of(plan.period(), HeartbeatTiming.SMALL_CLUSTER_PERIOD_MAX))
         : plan.period();
   }
@@ -150,7 +150,7 @@ final class AgentSession {
 
   /** Returns the time since the last heartbeat or the registration, including pauses. */
   long sinceHeartbeat(long nowNanos) {
-    return nowNanos - beatNanos;
+    return nowNanos - heartbeatNanos;
   }
 
   /**
@@ -161,15 +161,15 @@ final class AgentSession {
     long now = beats;
     long atMost = Math.max(0, Math.min(sinceHeartbeat(nowNanos), aliveNanos));
     return setHeartbeatAge(
-        now, Math.min(atMost, countedNanos + (now == beatsSeen ? heartbeatAgeNanos : 0)));
+        now, Math.min(atMost, countedNanos + (now == heartbeatsSeen ? heartbeatAgeNanos : 0)));
   }
 
   long setHeartbeatAge(long nanos) {
     return setHeartbeatAge(beats, nanos);
   }
 
-  private long setHeartbeatAge(long beatsNow, long nanos) {
-    beatsSeen = beatsNow;
+  private long setHeartbeatAge(long heartbeatsNow, long nanos) {
+    heartbeatsSeen = heartbeatsNow;
     heartbeatAgeNanos = nanos;
     return nanos;
   }

@@ -25,7 +25,7 @@ final class CloneGuard {
   private static final Logger LOG = LoggerFactory.getLogger(CloneGuard.class);
 
   /** One heartbeat may have been under way when its sender stopped. */
-  private static final int PROVING_BEATS = 2;
+  private static final int PROVING_HEARTBEATS = 2;
 
   /** Well above the longest pause between an agent's registration attempts. */
   private static final Duration FORGET_AFTER = Duration.ofSeconds(30);
@@ -35,7 +35,7 @@ final class CloneGuard {
   private record Claimant(NodeId node, String addr) {}
 
   /** The session that a claimant first competed with, and its heartbeat count at that time. */
-  private record Claim(String session, long beats, boolean isCopy) {}
+  private record Claim(String session, long heartbeats, boolean isCopy) {}
 
   private final Cache<Claimant, Claim> claims;
 
@@ -64,12 +64,13 @@ final class CloneGuard {
       claim = new Claim("", 0, true);
     } else if (live.isPresent() && !isSameMachine(live.get(), addr, request)) {
       AgentSession holder = live.get();
-      long beats =
+      long heartbeats =
           before
               .filter(old -> old.session.equals(holder.id))
-              .map(Claim::beats)
-              .orElse(holder.beats());
-      claim = new Claim(holder.id, beats, holder.beats() - beats >= PROVING_BEATS);
+              .map(Claim::heartbeats)
+              .orElse(holder.heartbeats());
+      claim =
+          new Claim(holder.id, heartbeats, holder.heartbeats() - heartbeats >= PROVING_HEARTBEATS);
     } else {
       return Optional.empty();
     }

@@ -110,7 +110,7 @@ public final class Dispatcher implements CommitListener {
   private final NodeFailureDetector failureDetector;
   private final RegistrationRateLimiter registrations;
   private final CloneGuard clones;
-  private final HeardBeats heard;
+  private final HeardBeats heartbeats;
   private final AgentRequests requests;
   private Snapshot seen = Snapshot.EMPTY; // on the event loop: the state last sent to agents
   private volatile boolean leading;
@@ -120,7 +120,7 @@ public final class Dispatcher implements CommitListener {
    * Creates a dispatcher.
    *
    * @param managers the manager addresses to send to agents; never empty on the leader
-   * @param ears signals when all received heartbeats are processed
+   * @param receiveBacklog signals when all received heartbeats are processed
    */
   public Dispatcher(
       ControlLoop control,
@@ -128,21 +128,22 @@ public final class Dispatcher implements CommitListener {
       Clock clock,
       IdSource ids,
       Supplier<List<WeightedPeer>> managers,
-      ReceiveBacklog ears) {
+      ReceiveBacklog receiveBacklog) {
     this.control = control;
     this.events = events;
     this.clock = clock;
     this.ids = ids;
     registrations = new RegistrationRateLimiter(clock::nanoTime);
     clones = new CloneGuard(clock::nanoTime);
-    heard = new HeardBeats(clock, clones);
+    heartbeats = new HeardBeats(clock, clones);
     requests = new AgentRequests(events, sessions, control::snapshot);
     notifier = new AgentNotifier(control, sessions, managers);
     pacer = new UpdatePacer(events, this::flush);
     engineRestarts = new DockerEngineRestarts(events);
     assignmentQueue = new AssignmentQueue(events, this::sendAssignments);
     nativeUpdates = new NodeUpdateSender(events, pacer::request);
-    failureDetector = new NodeFailureDetector(control, events, clock, sessions, () -> plan, ears);
+    failureDetector =
+        new NodeFailureDetector(control, events, clock, sessions, () -> plan, receiveBacklog);
   }
 
   /**
@@ -150,7 +151,7 @@ public final class Dispatcher implements CommitListener {
    * register the tracker as a commit listener.
    */
   public HeardBeats heard() {
-    return heard;
+    return heartbeats;
   }
 
   /** Returns the sender of requests to the connected agents. */
@@ -296,9 +297,9 @@ public final class Dispatcher implements CommitListener {
       receiver.closed(refusal.get());
       return;
     }
-    boolean goesOn = now != null && now.isOpen() && now.id.equals(request.getSessionId());
+    boolean resumesSession = now != null && now.isOpen() && now.id.equals(request.getSessionId());
     NodeDescription description = request.getDescription();
-    if (!registrations.permits(node, goesOn, clock.nanoTime())) {
+    if (!registrations.permits(node, resumesSession, clock.nanoTime())) {
       if (now != null) {
         now.recordHeartbeat(
             now.plan(),
@@ -330,8 +331,8 @@ public final class Dispatcher implements CommitListener {
   private boolean isLive(AgentSession session) {
     Duration due = session.period().plus(LATE_HEARTBEAT);
     return !session.streamClosed
-        && session.beats() > 0
-        && heard.silence(session.node).filter(age -> age.compareTo(due) <= 0).isPresent();
+        && session.heartbeats() > 0
+        && heartbeats.silence(session.node).filter(age -> age.compareTo(due) <= 0).isPresent();
   }
 
   private void open(
@@ -349,7 +350,7 @@ public final class Dispatcher implements CommitListener {
     AgentSession session =
         new AgentSession(
             node, ids.next(), addr, relay, isOurAgent, plan, clock.nanoTime(), receiver);
-    session.besideManager =
+    session.viaLocalManager =
         isOurAgent
             && control.sinceReply(node).isPresent()
             && (relay.equals(node) || control.isLeader(node));
@@ -380,9 +381,9 @@ public final class Dispatcher implements CommitListener {
     }
     HeartbeatTiming given = plan;
     session.recordHeartbeat(given, clock.nanoTime());
-    heard.heard(node, request.getSentAtMillis());
+    heartbeats.recordHeartbeat(node, request.getSentAtMillis());
     Duration period =
-        sessions.all().size() < ALIGNED_SESSIONS_MIN || session.besideManager
+        sessions.all().size() < ALIGNED_SESSIONS_MIN || session.viaLocalManager
             ? session.period()
             : given.alignedPeriod(clock.nanoTime());
     return CompletableFuture.completedFuture(
@@ -521,15 +522,15 @@ public final class Dispatcher implements CommitListener {
     return all;
   }
 
-  private void collect(CompletableFuture<List<Returned>> all, int looks) {
-    List<Returned> told = new ArrayList<>();
+  private void collect(CompletableFuture<List<Returned>> all, int pollsLeft) {
+    List<Returned> reported = new ArrayList<>();
     for (AgentSession session : sessions.all()) {
       Optional<Returned> one = session.reportedTasks;
       if (one.isPresent()) {
-        told.add(one.get());
+        reported.add(one.get());
       } else if (session.isNative && session.isOpen() && seen.holdsStill()) {
-        if (looks > 0) {
-          events.schedule(TASK_REPORT_POLL_INTERVAL, () -> collect(all, looks - 1));
+        if (pollsLeft > 0) {
+          events.schedule(TASK_REPORT_POLL_INTERVAL, () -> collect(all, pollsLeft - 1));
         } else {
           String why =
               "node "
@@ -541,8 +542,8 @@ public final class Dispatcher implements CommitListener {
         return;
       }
     }
-    told.sort(Comparator.comparing(Returned::node));
-    all.complete(told);
+    reported.sort(Comparator.comparing(Returned::node));
+    all.complete(reported);
   }
 
   /**
@@ -745,12 +746,12 @@ public final class Dispatcher implements CommitListener {
   private int sendNativeUpdates(AgentChangeBuffer.Changes changed) {
     try {
       return nativeUpdates.committed(changed.snapshot(), changed.deltas());
-    } catch (RuntimeException | Error fault) {
+    } catch (RuntimeException | Error failure) {
       endAll();
       control
           .faults()
           .contain(
-              "cannot send network updates to the nodes; all nodes must register again", fault);
+              "cannot send network updates to the nodes; all nodes must register again", failure);
       return 0;
     }
   }

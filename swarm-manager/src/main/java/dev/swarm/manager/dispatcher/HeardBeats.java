@@ -30,28 +30,28 @@ public final class HeardBeats implements CommitListener {
 
   private final Clock clock;
   private final CloneGuard clones;
-  private final Map<NodeId, HeartbeatStats> heard = new ConcurrentHashMap<>();
+  private final Map<NodeId, HeartbeatStats> statsByNode = new ConcurrentHashMap<>();
 
   /**
    * A node's last heartbeat and minimum lag (receive time minus send time). Network delay only adds
    * lag, so the minimum estimates the clock offset.
    *
-   * @param beats the number of heartbeats in this window
+   * @param heartbeats the number of heartbeats in this window
    * @param lagMillis the minimum lag in this window
    * @param lagBefore the minimum lag in the previous window
    */
-  private record HeartbeatStats(long atNanos, int beats, long lagMillis, long lagBefore) {
+  private record HeartbeatStats(long atNanos, int heartbeats, long lagMillis, long lagBefore) {
     static final HeartbeatStats NEVER = new HeartbeatStats(0, 0, UNKNOWN_LAG, UNKNOWN_LAG);
 
     HeartbeatStats and(long now, long lag) {
-      return beats < WINDOW
-          ? new HeartbeatStats(now, beats + 1, Math.min(lag, lagMillis), lagBefore)
+      return heartbeats < WINDOW
+          ? new HeartbeatStats(now, heartbeats + 1, Math.min(lag, lagMillis), lagBefore)
           : new HeartbeatStats(now, 1, lag, lagMillis);
     }
 
     Optional<Duration> clockAhead() {
       long lag = Math.min(lagMillis, lagBefore);
-      return lag == UNKNOWN_LAG || (beats < SAMPLES_MIN && lagBefore == UNKNOWN_LAG)
+      return lag == UNKNOWN_LAG || (heartbeats < SAMPLES_MIN && lagBefore == UNKNOWN_LAG)
           ? Optional.empty()
           : Optional.of(Duration.ofMillis(-lag));
     }
@@ -63,9 +63,9 @@ public final class HeardBeats implements CommitListener {
   }
 
   /** Records a heartbeat. {@code sentAtMillis} is by the node's clock; 0 if unknown. */
-  void heard(NodeId node, long sentAtMillis) {
+  void recordHeartbeat(NodeId node, long sentAtMillis) {
     long lag = sentAtMillis == 0 ? UNKNOWN_LAG : clock.now().toEpochMilli() - sentAtMillis;
-    heard.compute(
+    statsByNode.compute(
         node,
         (id, known) -> (known == null ? HeartbeatStats.NEVER : known).and(clock.nanoTime(), lag));
   }
@@ -77,7 +77,7 @@ public final class HeardBeats implements CommitListener {
   public Map<NodeId, Beat> all() {
     Map<NodeId, Beat> all = new TreeMap<>();
     Map<NodeId, List<String>> copies = clones.copies();
-    heard.forEach(
+    statsByNode.forEach(
         (node, last) ->
             all.put(
                 node,
@@ -87,7 +87,7 @@ public final class HeardBeats implements CommitListener {
 
   /** Returns the time since the last heartbeat of {@code node}, if there was one. */
   public Optional<Duration> silence(NodeId node) {
-    return Optional.ofNullable(heard.get(node)).map(this::ago);
+    return Optional.ofNullable(statsByNode.get(node)).map(this::ago);
   }
 
   private Duration ago(HeartbeatStats last) {
@@ -99,7 +99,7 @@ public final class HeardBeats implements CommitListener {
     for (Delta delta : deltas) {
       for (Delta.Changed<Node> node : delta.nodes()) {
         if (node.after().isEmpty()) {
-          heard.remove(node.latest().id());
+          statsByNode.remove(node.latest().id());
         }
       }
     }
@@ -107,6 +107,6 @@ public final class HeardBeats implements CommitListener {
 
   @Override
   public void leading(boolean leads) {
-    heard.clear();
+    statsByNode.clear();
   }
 }

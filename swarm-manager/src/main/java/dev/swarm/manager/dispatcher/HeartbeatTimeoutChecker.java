@@ -35,13 +35,13 @@ final class HeartbeatTimeoutChecker {
   /**
    * Checks all sessions once.
    *
-   * @param hears whether this manager is connected to the given manager
+   * @param isConnectedTo whether this manager is connected to the given manager
    * @return the nodes whose heartbeats have timed out, which the caller must still confirm
    */
   static List<NodeId> findTimedOut(
       Collection<AgentSession> sessions,
       PauseDetector.ElapsedTime elapsedTime,
-      Predicate<NodeId> hears,
+      Predicate<NodeId> isConnectedTo,
       Function<NodeId, Optional<Duration>> sinceReply) {
     List<NodeId> down = new ArrayList<>();
     long countedNanos = elapsedTime.counted().toNanos();
@@ -59,11 +59,11 @@ final class HeartbeatTimeoutChecker {
         // No heartbeat is due. This is true of nearly all sessions, so it allocates nothing.
         continue;
       }
-      Duration silence = Duration.ofNanos(ageNanos);
-      if (hasLostRelay(session, hears)) {
+      Duration heartbeatAge = Duration.ofNanos(ageNanos);
+      if (hasLostRelay(session, isConnectedTo)) {
         session.markRelayLost();
       }
-      if (silence.compareTo(limit(session)) > 0) {
+      if (heartbeatAge.compareTo(limit(session)) > 0) {
         down.add(session.node);
       }
     }
@@ -73,7 +73,7 @@ final class HeartbeatTimeoutChecker {
   /** A manager's replies stop counting for an agent that has missed two heartbeats of its own. */
   private static long sinceRaftReply(
       AgentSession session, long nowNanos, Function<NodeId, Optional<Duration>> sinceReply) {
-    return session.besideManager
+    return session.viaLocalManager
             && Duration.ofNanos(session.sinceHeartbeat(nowNanos) / 2)
                     .compareTo(HeartbeatTiming.SMALL_CLUSTER_PERIOD_MAX)
                 <= 0
@@ -116,10 +116,10 @@ final class HeartbeatTimeoutChecker {
   }
 
   /** Returns whether the agent's calls are forwarded by a remote manager that is unreachable. */
-  private static boolean hasLostRelay(AgentSession session, Predicate<NodeId> hears) {
+  private static boolean hasLostRelay(AgentSession session, Predicate<NodeId> isConnectedTo) {
     return !session.relay.equals(NodeId.NONE)
         && !session.relay.equals(session.node)
-        && !hears.test(session.relay);
+        && !isConnectedTo.test(session.relay);
   }
 
   /**

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineTimeout) {
   /** The maximum heartbeat rate of all agents together, unless a configured period overrides it. */
-  static final int BEATS_A_SECOND_MAX = 400;
+  static final int HEARTBEATS_PER_SECOND_MAX = 400;
 
   private static final Duration PERIOD_MIN = Duration.ofMillis(300);
   private static final Duration PARTITION_DELAY = Duration.ofMillis(2300);
@@ -93,15 +93,15 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
    * {@code override} sets the period.
    */
   static HeartbeatTiming of(int nodes, Duration override) {
-    Duration byBudget = Duration.ofMillis(Math.ceilDiv(1000L * nodes, BEATS_A_SECOND_MAX));
+    Duration byBudget = Duration.ofMillis(Math.ceilDiv(1000L * nodes, HEARTBEATS_PER_SECOND_MAX));
     Duration period =
         !override.isZero() ? override : byBudget.compareTo(PERIOD_MIN) < 0 ? PERIOD_MIN : byBudget;
     // Tolerate one lost heartbeat of a long period. For short periods the partition margin covers
     // it.
-    Duration lostBeat = ifLong(period);
+    Duration lostHeartbeat = ifLong(period);
     return new HeartbeatTiming(
         period,
-        period.plus(lostBeat).plus(PARTITION_DELAY).plus(SLACK),
-        period.plus(lostBeat).plus(PARTITION_DELAY_DOCKER_ENGINE).plus(SLACK_DOCKER_ENGINE));
+        period.plus(lostHeartbeat).plus(PARTITION_DELAY).plus(SLACK),
+        period.plus(lostHeartbeat).plus(PARTITION_DELAY_DOCKER_ENGINE).plus(SLACK_DOCKER_ENGINE));
   }
 }

@@ -90,17 +90,17 @@ final class NetworkUpdateCache {
    * Returns the messages that update a node's overlay networks. If nothing changed, returns one
    * empty update that carries {@code index}.
    *
-   * @param told the states last sent to the node
+   * @param lastSent the states last sent to the node
    * @param now the current states of only the networks that the node is attached to
    */
   List<NodeUpdate> of(
       long index,
       Set<String> networks,
-      Map<String, NetworkState> told,
+      Map<String, NetworkState> lastSent,
       Map<String, NetworkState> now) {
     List<TransitionMessages> news = new ArrayList<>();
     for (String network : networks) {
-      NetworkState from = told.get(network);
+      NetworkState from = lastSent.get(network);
       NetworkState to = now.get(network);
       if (from == null && to != null) {
         // A node reads a recent state and the changes since then as one whole state.

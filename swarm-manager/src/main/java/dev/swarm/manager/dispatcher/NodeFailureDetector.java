@@ -299,26 +299,26 @@ final class NodeFailureDetector {
   }
 
   /**
-   * Marks the nodes in {@code silent} Down if they still have no heartbeat once this manager has
-   * processed the messages already received. Heartbeats may wait in sockets and queues behind other
-   * nodes' TLS handshakes.
+   * Marks the nodes in {@code unresponsive} Down if they still have no heartbeat once this manager
+   * has processed the messages already received. Heartbeats may wait in sockets and queues behind
+   * other nodes' TLS handshakes.
    */
-  private void confirmTimeouts(List<NodeId> silent) {
-    Map<AgentSession, Long> beats = new LinkedHashMap<>();
-    for (NodeId id : silent) {
+  private void confirmTimeouts(List<NodeId> unresponsive) {
+    Map<AgentSession, Long> heartbeats = new LinkedHashMap<>();
+    for (NodeId id : unresponsive) {
       AgentSession session = sessions.get(id);
       if (session != null && confirming.add(id)) {
-        beats.put(session, session.beatsSeen());
+        heartbeats.put(session, session.heartbeatsSeen());
       }
     }
-    if (beats.isEmpty()) {
+    if (heartbeats.isEmpty()) {
       return;
     }
-    afterBacklogDrained(() -> markDownIfNoHeartbeat(beats));
+    afterBacklogDrained(() -> markDownIfNoHeartbeat(heartbeats));
   }
 
-  private void afterBacklogDrained(Runnable sentence) {
-    Runnable verdict = once(() -> events.schedule(HANDED_ON_WITHIN, sentence));
+  private void afterBacklogDrained(Runnable action) {
+    Runnable verdict = once(() -> events.schedule(HANDED_ON_WITHIN, action));
     events.schedule(CATCH_UP_WITHIN, verdict);
     backlog.caughtUp().whenComplete((done, failure) -> verdict.run());
   }
@@ -332,26 +332,26 @@ final class NodeFailureDetector {
     };
   }
 
-  private void markDownIfNoHeartbeat(Map<AgentSession, Long> beats) {
-    List<NodeId> silent = new ArrayList<>();
-    beats.forEach(
-        (session, heard) -> {
+  private void markDownIfNoHeartbeat(Map<AgentSession, Long> heartbeats) {
+    List<NodeId> unresponsive = new ArrayList<>();
+    heartbeats.forEach(
+        (session, heartbeatCount) -> {
           confirming.remove(session.node);
           // A node whose registration waits for a commit is alive.
           if (sessions.get(session.node) == session
-              && session.beats() == heard
+              && session.heartbeats() == heartbeatCount
               && !registering.contains(session.node)) {
-            silent.add(session.node);
+            unresponsive.add(session.node);
           }
         });
     if (massReturn) {
       // An agent abandons a session that the busy leader answers late, and queues for a new one.
-      for (NodeId id : silent) {
+      for (NodeId id : unresponsive) {
         sessions.drop(id, "node must disconnect");
         expect(id, REGISTER_WITHIN);
       }
-    } else if (watching && !silent.isEmpty()) {
-      declareDown(silent, "heartbeat failure");
+    } else if (watching && !unresponsive.isEmpty()) {
+      declareDown(unresponsive, "heartbeat failure");
     }
   }
 
@@ -409,9 +409,9 @@ final class NodeFailureDetector {
 
   // Their sessions are closed, so no later check would mark these nodes Down.
   private void declareDownAgain(List<NodeId> nodes, String why) {
-    List<NodeId> silent = nodes.stream().filter(id -> !sessions.contains(id)).toList();
-    if (watching && !silent.isEmpty()) {
-      declareDown(silent, why);
+    List<NodeId> unresponsive = nodes.stream().filter(id -> !sessions.contains(id)).toList();
+    if (watching && !unresponsive.isEmpty()) {
+      declareDown(unresponsive, why);
     }
   }
 

@@ -112,12 +112,13 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
    *
    * @param now the state of the changed networks after the node applies these messages
    */
-  void sendNetworks(long index, SortedMap<String, NetworkState> now, Collection<NodeUpdate> news) {
+  void sendNetworks(
+      long index, SortedMap<String, NetworkState> now, Collection<NodeUpdate> updates) {
     sentNetworks.keySet().removeAll(stale);
     sentNetworks.putAll(now);
     stale.clear();
     sentIndex = index;
-    waiting.addAll(news);
+    waiting.addAll(updates);
     drain();
   }
 

@@ -34,14 +34,14 @@ final class RegistrationRateLimiter {
   /**
    * Returns whether a registration is within the limit, and counts it if so.
    *
-   * @param goesOn whether the node resumes an open session
+   * @param resumesSession whether the node resumes an open session
    */
-  boolean permits(NodeId node, boolean goesOn, long nowNanos) {
+  boolean permits(NodeId node, boolean resumesSession, long nowNanos) {
     ArrayDeque<Long> times = recent.get(node, id -> new ArrayDeque<>());
     while (!times.isEmpty() && nowNanos - times.peek() > WINDOW.toNanos()) {
       times.poll();
     }
-    if (times.size() >= (goesOn ? CONTINUATIONS_MAX : REGISTRATIONS_MAX)) {
+    if (times.size() >= (resumesSession ? CONTINUATIONS_MAX : REGISTRATIONS_MAX)) {
       return false;
     }
     times.add(nowNanos);

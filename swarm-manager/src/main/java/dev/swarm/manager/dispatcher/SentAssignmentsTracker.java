@@ -161,11 +161,11 @@ final class SentAssignmentsTracker {
       List<AssignmentChange> changes) {
     SentTask before = tasks.get(task.id());
     // The status comes from the agent, so only a new task or desired state needs sending.
-    boolean news = before == null || before.desired() != task.desired();
+    boolean changed = before == null || before.desired() != task.desired();
     boolean uses = needsDependencies(task);
     List<String> secretIds = uses ? secretsOf(task) : List.of();
     List<String> configIds = uses ? configsOf(task) : List.of();
-    if (news) {
+    if (changed) {
       docker.swarmkit.v1.Task wire =
           withDefaults(snapshot, ToWire.task(task, snapshot.networks()::find));
       wire = ContainerOptionFallback.forNode(wire, snapshot.nodes().get(task.node()));

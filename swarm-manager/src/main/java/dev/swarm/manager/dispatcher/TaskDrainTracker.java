@@ -87,7 +87,7 @@ final class TaskDrainTracker {
     List<String> networks =
         task.holdsAddresses()
             ? task.networks().stream()
-                .filter(place -> !place.addresses().isEmpty())
+                .filter(attachment -> !attachment.addresses().isEmpty())
                 .map(Attachment::network)
                 .toList()
             : List.of();
@@ -150,13 +150,14 @@ final class TaskDrainTracker {
   }
 
   private void notifyDrained(List<DrainingTask> free) {
-    Map<NodeId, Withdrawn.Builder> news = new TreeMap<>();
+    Map<NodeId, Withdrawn.Builder> withdrawals = new TreeMap<>();
     for (DrainingTask one : free) {
       leaving.remove(one.task());
-      news.computeIfAbsent(one.node(), key -> Withdrawn.newBuilder())
+      withdrawals
+          .computeIfAbsent(one.node(), key -> Withdrawn.newBuilder())
           .addTaskIds(one.task().value());
     }
-    news.forEach(
+    withdrawals.forEach(
         (node, withdrawn) -> {
           NodeUpdateStream feed = feeds.get(node);
           if (feed != null) {

@@ -29,7 +29,9 @@ final class TaskReportConverter {
         task.getSlot(),
         task.getRuns(),
         task.getNetworksList().stream()
-            .map(place -> new Attachment(place.getNetworkId(), place.getAddressesList()))
+            .map(
+                attachment ->
+                    new Attachment(attachment.getNetworkId(), attachment.getAddressesList()))
             .toList());
   }
 }

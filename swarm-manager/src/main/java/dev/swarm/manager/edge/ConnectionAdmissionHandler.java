@@ -34,7 +34,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
   private final Predicate<UserCertificate> validUsers;
   private String address = "";
   private ConnectionLimiter.@Nullable ConnectionPermit permit;
-  private PeerKind kind = PeerKind.STRANGER;
+  private PeerKind kind = PeerKind.UNAUTHENTICATED;
   private boolean held = true;
   private boolean readWaits;
 
@@ -63,9 +63,9 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
           var unused = ctx.close();
         }
         case ConnectionLimiter.Admission.Admitted(
-                ConnectionLimiter.ConnectionPermit mine,
+                ConnectionLimiter.ConnectionPermit ownPermit,
                 long waitNanos) -> {
-          permit = mine;
+          permit = ownPermit;
           begin(ctx, waitNanos);
         }
       }
@@ -104,7 +104,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
   }
 
   private void closeIfUnauthenticated(ChannelHandlerContext ctx) {
-    if (kind == PeerKind.STRANGER) {
+    if (kind == PeerKind.UNAUTHENTICATED) {
       var unused = ctx.close();
     }
   }

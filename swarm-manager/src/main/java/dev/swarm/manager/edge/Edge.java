@@ -111,7 +111,7 @@ public final class Edge {
         .channelFactory(this::newPort)
         .addStreamTracerFactory(budgets)
         .intercept(new JoinRefundInterceptor(connectionLimiter::refundJoin))
-        .maxConcurrentCallsPerConnection(PeerKind.MANAGER.allowance.callsAtOnce())
+        .maxConcurrentCallsPerConnection(PeerKind.MANAGER.allowance.concurrentCalls())
         .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS)
         .maxInboundMetadataSize(HEADER_BYTES_MAX)
         .maxConnectionIdle(IDLE_MINUTES_MAX, TimeUnit.MINUTES)

@@ -72,7 +72,7 @@ final class Http2FrameLimitHandler extends ChannelInboundHandlerAdapter {
         new Http2ConnectionAdapter() {
           @Override
           public void onStreamActive(Http2Stream stream) {
-            if (open.remote().numActiveStreams() > kind.allowance.callsAtOnce()) {
+            if (open.remote().numActiveStreams() > kind.allowance.concurrentCalls()) {
               end(ctx, "opened too many concurrent gRPC calls");
             }
           }

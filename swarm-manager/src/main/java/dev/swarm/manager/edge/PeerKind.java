@@ -13,7 +13,7 @@ enum PeerKind {
    * An unauthenticated client, such as a joining node, which needs three or four short calls within
    * a minute.
    */
-  STRANGER(new TrafficLimits(16, 100, 20, 10, 30, 1000, 64 << 10)),
+  UNAUTHENTICATED(new TrafficLimits(16, 100, 20, 10, 30, 1000, 64 << 10)),
 
   /**
    * A worker, with a few streams, heartbeats, status reports and possibly large logs; or a user.
@@ -24,14 +24,20 @@ enum PeerKind {
   MANAGER(new TrafficLimits(200_000, 6_000_000, 600_000, 1000, 60_000, 60_000_000, Long.MAX_VALUE));
 
   /**
-   * The traffic limits of one connection: {@code callsAtOnce} open streams, and the other counts
-   * per minute.
+   * The traffic limits of one connection: {@code concurrentCalls} open streams, and the other
+   * counts per minute.
    *
    * @param frames all frames except non-empty DATA frames
    * @param bytes decrypted bytes
    */
   record TrafficLimits(
-      int callsAtOnce, int calls, int resets, int settings, int pings, int frames, long bytes) {}
+      int concurrentCalls,
+      int calls,
+      int resets,
+      int settings,
+      int pings,
+      int frames,
+      long bytes) {}
 
   final TrafficLimits allowance;
 
@@ -40,6 +46,7 @@ enum PeerKind {
   }
 
   static PeerKind of(Optional<PeerIdentity> peer) {
-    return peer.map(known -> known.role() == NodeRole.MANAGER ? MANAGER : WORKER).orElse(STRANGER);
+    return peer.map(known -> known.role() == NodeRole.MANAGER ? MANAGER : WORKER)
+        .orElse(UNAUTHENTICATED);
   }
 }

@@ -30,7 +30,7 @@ public final class ReceivedMessages {
 
   private final RemoteLog log;
   private final InboundMemoryLimiter budgets;
-  private final LineBudget faults =
+  private final LineBudget internalErrorLog =
       LineBudget.real(
           (method, more) ->
               LOG.error(
@@ -87,7 +87,7 @@ public final class ReceivedMessages {
     try {
       return new ValidatingListener<>(call, handler.startCall(call, headers), bounds, arriving);
     } catch (RuntimeException e) {
-      fault(call, e);
+      handleInternalError(call, e);
       return new ServerCall.Listener<>() {};
     }
   }
@@ -100,10 +100,11 @@ public final class ReceivedMessages {
                 + " one message before sending the next"));
   }
 
-  private void fault(AbortableCall<?, ?> call, RuntimeException fault) {
+  private void handleInternalError(AbortableCall<?, ?> call, RuntimeException failure) {
     String method = call.getMethodDescriptor().getFullMethodName();
-    if (faults.admits(method)) {
-      LOG.error("internal error while handling a call to {} from {}", method, address(call), fault);
+    if (internalErrorLog.admits(method)) {
+      LOG.error(
+          "internal error while handling a call to {} from {}", method, address(call), failure);
     }
     call.abort(
         Status.INTERNAL.withDescription(
@@ -262,7 +263,7 @@ public final class ReceivedMessages {
       try {
         handling.run();
       } catch (RuntimeException e) {
-        fault(call, e);
+        handleInternalError(call, e);
         over = true;
         service.onCancel();
       }

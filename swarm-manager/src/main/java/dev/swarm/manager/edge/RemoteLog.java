@@ -13,12 +13,12 @@ public final class RemoteLog {
   private final LineBudget budget = LineBudget.real(RemoteLog::summary);
 
   /**
-   * Logs a rate-limited warning about a client. {@code deed} is a phrase such as "sent too many
+   * Logs a rate-limited warning about a client. {@code action} is a phrase such as "sent too many
    * calls".
    */
-  public void note(String address, String deed) {
+  public void note(String address, String action) {
     if (budget.admits(address)) {
-      LOG.warn("client {} {}", address, deed);
+      LOG.warn("client {} {}", address, action);
     }
   }
 

@@ -11,9 +11,9 @@ final class TokenBucket {
   private final long waitNanosMax;
   private long next;
 
-  TokenBucket(int perSecond, int atOnce, Duration waitMax, long nowNanos) {
+  TokenBucket(int perSecond, int burst, Duration waitMax, long nowNanos) {
     intervalNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
-    restNanos = intervalNanos * (atOnce - 1);
+    restNanos = intervalNanos * (burst - 1);
     waitNanosMax = waitMax.toNanos();
     next = nowNanos - restNanos;
   }

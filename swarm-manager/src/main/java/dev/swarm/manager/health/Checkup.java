@@ -62,7 +62,7 @@ public final class Checkup {
   private final Clock clock;
   private final Executor blocking;
   private final Promises promises = new Promises();
-  private @Nullable CompletableFuture<Diagnosis> underWay;
+  private @Nullable CompletableFuture<Diagnosis> inProgress;
   private volatile Optional<Diagnosis> last = Optional.empty();
 
   /**
@@ -100,10 +100,10 @@ public final class Checkup {
 
   /** Like {@link #report}, with the details of the problems. */
   public synchronized CompletionStage<Diagnosis> diagnose() {
-    CompletableFuture<Diagnosis> running = underWay;
+    CompletableFuture<Diagnosis> running = inProgress;
     if (running == null || running.isDone()) {
       running = begin();
-      underWay = running;
+      inProgress = running;
     }
     return promises.follow(running);
   }
@@ -132,7 +132,7 @@ public final class Checkup {
   }
 
   private Diagnosis examine() {
-    CompletableFuture<Optional<ListBeatsResponse>> heard =
+    CompletableFuture<Optional<ListBeatsResponse>> leaderResponse =
         CompletableFuture.supplyAsync(this::askLeader, blocking);
     List<CompletableFuture<ManagerHealth>> asked =
         log.peers().stream()
@@ -144,7 +144,7 @@ public final class Checkup {
             .map(CompletableFuture::join)
             .sorted(Comparator.comparing(ManagerHealth::name).thenComparing(ManagerHealth::id))
             .toList();
-    Optional<ListBeatsResponse> said = heard.join();
+    Optional<ListBeatsResponse> response = leaderResponse.join();
     Snapshot now = state.get();
     Diagnosis report =
         HealthRules.diagnose(
@@ -152,9 +152,9 @@ public final class Checkup {
                 clock.now().truncatedTo(ChronoUnit.MILLIS),
                 now,
                 managers,
-                NodeHealth.of(now, said.map(Checkup::beats).orElse(Map.of())),
-                said.<List<String>>map(ListBeatsResponse::getSetAsideList).orElse(List.of()),
-                said.isPresent()),
+                NodeHealth.of(now, response.map(Checkup::heartbeats).orElse(Map.of())),
+                response.<List<String>>map(ListBeatsResponse::getSetAsideList).orElse(List.of()),
+                response.isPresent()),
             now,
             copies,
             last);
@@ -168,32 +168,32 @@ public final class Checkup {
           ClusterCheckupGrpc.newBlockingStub(leader)
               .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
               .listBeats(ListBeatsRequest.getDefaultInstance()));
-    } catch (StatusRuntimeException nobody) {
+    } catch (StatusRuntimeException unreachable) {
       return Optional.empty(); // The managers' own check results give the reason.
     }
   }
 
-  private static Map<NodeId, Beat> beats(ListBeatsResponse said) {
-    Map<NodeId, Beat> beats = new HashMap<>();
-    for (NodeBeat beat : said.getBeatsList()) {
+  private static Map<NodeId, Beat> heartbeats(ListBeatsResponse response) {
+    Map<NodeId, Beat> heartbeats = new HashMap<>();
+    for (NodeBeat heartbeat : response.getBeatsList()) {
       Optional<Duration> ahead =
-          beat.getTellsTime()
-              ? Optional.of(Duration.ofMillis(beat.getClockAheadMillis()))
+          heartbeat.getTellsTime()
+              ? Optional.of(Duration.ofMillis(heartbeat.getClockAheadMillis()))
               : Optional.empty();
-      beats.put(
-          new NodeId(beat.getNodeId()),
-          new Beat(Duration.ofMillis(beat.getAgoMillis()), ahead, beat.getCopiesList()));
+      heartbeats.put(
+          new NodeId(heartbeat.getNodeId()),
+          new Beat(Duration.ofMillis(heartbeat.getAgoMillis()), ahead, heartbeat.getCopiesList()));
     }
-    return beats;
+    return heartbeats;
   }
 
   private ManagerHealth ask(Peer peer) {
     if (peer.id().equals(self)) {
-      return found(peer, Optional.of(answer(own.check().toCompletableFuture().join())), "");
+      return healthOf(peer, Optional.of(answer(own.check().toCompletableFuture().join())), "");
     }
     ManagedChannel channel = dial.apply(peer);
     try {
-      return found(
+      return healthOf(
           peer,
           Optional.of(
               answer(
@@ -205,32 +205,32 @@ public final class Checkup {
       String why = HealthCheckErrorClassifier.of(e);
       ManagerHealth.Trial refused = new ManagerHealth.Trial(Duration.ZERO, why);
       return HealthCheckErrorClassifier.isUnreachable(e)
-          ? found(peer, Optional.empty(), why)
-          : found(peer, Optional.of(new Answer(refused, refused, Disk.NONE)), "");
+          ? healthOf(peer, Optional.empty(), why)
+          : healthOf(peer, Optional.of(new Answer(refused, refused, Disk.NONE)), "");
     } finally {
       channel.shutdownNow();
     }
   }
 
-  private ManagerHealth found(Peer peer, Optional<Answer> answer, String silence) {
+  private ManagerHealth healthOf(Peer peer, Optional<Answer> answer, String noAnswerReason) {
     return new ManagerHealth(
         peer.id(),
         state.get().nodes().find(new NodeId(peer.id())).map(Node::name).orElse(peer.id()),
         peer.address(),
         peer.id().equals(log.leadership().leaderId()),
         answer,
-        silence);
+        noAnswerReason);
   }
 
-  private static Answer answer(CheckManagerResponse said) {
+  private static Answer answer(CheckManagerResponse response) {
     return new Answer(
-        trial(said.getRead()),
-        trial(said.getCommit()),
-        new Disk(said.getDiskFreeBytes(), said.getDiskSizeBytes(), said.getLogBytes()));
+        trial(response.getRead()),
+        trial(response.getCommit()),
+        new Disk(response.getDiskFreeBytes(), response.getDiskSizeBytes(), response.getLogBytes()));
   }
 
-  private static ManagerHealth.Trial trial(Trial said) {
+  private static ManagerHealth.Trial trial(Trial wire) {
     return new ManagerHealth.Trial(
-        Duration.of(said.getTookMicros(), ChronoUnit.MICROS), said.getFailure());
+        Duration.of(wire.getTookMicros(), ChronoUnit.MICROS), wire.getFailure());
   }
 }

@@ -36,26 +36,26 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
       EntryCodec.encode(FeatureLevel.FIRST, 0, Instant.EPOCH, List.of());
 
   private final ReplicatedLog log;
-  private final Supplier<Map<NodeId, Beat>> beats;
-  private final Supplier<CompletionStage<Map<NodeId, Duration>>> silences;
-  private final Supplier<List<String>> setAside;
+  private final Supplier<Map<NodeId, Beat>> heartbeats;
+  private final Supplier<CompletionStage<Map<NodeId, Duration>>> heartbeatAges;
+  private final Supplier<List<String>> quarantined;
 
   /**
    * Creates the service.
    *
-   * @param silences each node's time since its last heartbeat, which other managers fetch in case
-   *     they become the leader
-   * @param setAside describes the objects that cannot be reconciled because of an internal error
+   * @param heartbeatAges each node's time since its last heartbeat, which other managers fetch in
+   *     case they become the leader
+   * @param quarantined describes the objects that cannot be reconciled because of an internal error
    */
   public ClusterCheckupService(
       ReplicatedLog log,
-      Supplier<Map<NodeId, Beat>> beats,
-      Supplier<CompletionStage<Map<NodeId, Duration>>> silences,
-      Supplier<List<String>> setAside) {
+      Supplier<Map<NodeId, Beat>> heartbeats,
+      Supplier<CompletionStage<Map<NodeId, Duration>>> heartbeatAges,
+      Supplier<List<String>> quarantined) {
     this.log = log;
-    this.beats = beats;
-    this.silences = silences;
-    this.setAside = setAside;
+    this.heartbeats = heartbeats;
+    this.heartbeatAges = heartbeatAges;
+    this.quarantined = quarantined;
   }
 
   @Override
@@ -86,8 +86,9 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
 
   @Override
   public void listBeats(ListBeatsRequest request, StreamObserver<ListBeatsResponse> observer) {
-    ListBeatsResponse.Builder all = ListBeatsResponse.newBuilder().addAllSetAside(setAside.get());
-    beats.get().forEach((node, beat) -> all.addBeats(wire(node, beat)));
+    ListBeatsResponse.Builder all =
+        ListBeatsResponse.newBuilder().addAllSetAside(quarantined.get());
+    heartbeats.get().forEach((node, heartbeat) -> all.addBeats(wire(node, heartbeat)));
     observer.onNext(all.build());
     observer.onCompleted();
   }
@@ -95,24 +96,25 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
   @Override
   public void listSilences(
       ListSilencesRequest request, StreamObserver<ListSilencesResponse> observer) {
-    Replies.answer(silences.get().thenApply(ClusterCheckupService::wire), observer);
+    Replies.answer(heartbeatAges.get().thenApply(ClusterCheckupService::wire), observer);
   }
 
-  private static ListSilencesResponse wire(Map<NodeId, Duration> silences) {
+  private static ListSilencesResponse wire(Map<NodeId, Duration> heartbeatAges) {
     ListSilencesResponse.Builder all = ListSilencesResponse.newBuilder();
-    silences.forEach(
-        (node, silence) ->
-            all.addNodesBuilder().setNodeId(node.value()).setMillis((int) silence.toMillis()));
+    heartbeatAges.forEach(
+        (node, age) ->
+            all.addNodesBuilder().setNodeId(node.value()).setMillis((int) age.toMillis()));
     return all.build();
   }
 
-  private static NodeBeat wire(NodeId node, Beat beat) {
+  private static NodeBeat wire(NodeId node, Beat heartbeat) {
     NodeBeat.Builder wire =
         NodeBeat.newBuilder()
             .setNodeId(node.value())
-            .setAgoMillis(beat.ago().toMillis())
-            .addAllCopies(beat.copies());
-    beat.clockAhead()
+            .setAgoMillis(heartbeat.ago().toMillis())
+            .addAllCopies(heartbeat.copies());
+    heartbeat
+        .clockAhead()
         .ifPresent(ahead -> wire.setTellsTime(true).setClockAheadMillis(ahead.toMillis()));
     return wire.build();
   }

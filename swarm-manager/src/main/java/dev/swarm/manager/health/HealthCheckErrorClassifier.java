@@ -19,8 +19,10 @@ final class HealthCheckErrorClassifier {
           "the manager's version does not support health checks; upgrade that manager";
       default -> {
         Throwable cause = status.getCause();
-        String said = status.getDescription();
-        yield cause != null ? Reason.of(cause) : said == null ? status.getCode().name() : said;
+        String description = status.getDescription();
+        yield cause != null
+            ? Reason.of(cause)
+            : description == null ? status.getCode().name() : description;
       }
     };
   }

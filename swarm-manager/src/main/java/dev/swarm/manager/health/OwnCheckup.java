@@ -86,9 +86,9 @@ public final class OwnCheckup {
     if (before.answer().isCompletedExceptionally() || !before.under().equals(now)) {
       return false;
     }
-    CheckManagerResponse said = before.answer().join();
+    CheckManagerResponse response = before.answer().join();
     boolean worked =
-        said.getRead().getFailure().isEmpty() && said.getCommit().getFailure().isEmpty();
+        response.getRead().getFailure().isEmpty() && response.getCommit().getFailure().isEmpty();
     Duration age = Duration.ofNanos(clock.nanoTime() - before.atNanos());
     return age.compareTo(worked ? EVERY : AFTER_FAILURE) < 0;
   }

@@ -118,9 +118,9 @@ final class ClusterStateMachine implements StateMachine {
     for (CommitListener listener : listeners) {
       try {
         listener.committed(next, deltas);
-      } catch (RuntimeException | Error fault) {
+      } catch (RuntimeException | Error failure) {
         faults.contain(
-            "cannot report a committed Raft entry to listener " + listener.getClass(), fault);
+            "cannot report a committed Raft entry to listener " + listener.getClass(), failure);
         restored(listener, next);
       }
     }
@@ -129,9 +129,9 @@ final class ClusterStateMachine implements StateMachine {
   private void restored(CommitListener listener, Snapshot next) {
     try {
       listener.restored(next);
-    } catch (RuntimeException | Error fault) {
+    } catch (RuntimeException | Error failure) {
       faults.contain(
-          "cannot report a restored Raft snapshot to listener " + listener.getClass(), fault);
+          "cannot report a restored Raft snapshot to listener " + listener.getClass(), failure);
     }
   }
 
@@ -177,11 +177,11 @@ final class ClusterStateMachine implements StateMachine {
     for (CommitListener listener : listeners) {
       try {
         listener.current();
-      } catch (RuntimeException | Error fault) {
+      } catch (RuntimeException | Error failure) {
         faults.contain(
             "cannot report that this manager has caught up with the Raft log to listener "
                 + listener.getClass(),
-            fault);
+            failure);
       }
     }
   }
@@ -199,8 +199,8 @@ final class ClusterStateMachine implements StateMachine {
         if (changed) {
           listener.leading(leadership.self());
         }
-      } catch (RuntimeException | Error fault) {
-        faults.contain("cannot report a leader change to listener " + listener.getClass(), fault);
+      } catch (RuntimeException | Error failure) {
+        faults.contain("cannot report a leader change to listener " + listener.getClass(), failure);
       }
     }
   }

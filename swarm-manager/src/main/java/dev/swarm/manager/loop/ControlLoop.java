@@ -73,7 +73,7 @@ public final class ControlLoop implements Requests {
   private final Promises promises = new Promises(); // shared with callers
   private final KeyQueue keys;
   private final Rules rules;
-  private volatile List<Key> setAside = List.of(); // read by any thread
+  private volatile List<Key> quarantined = List.of(); // read by any thread
   private boolean leading;
   private ClusterStateMachine.@Nullable Proposal inFlight;
   private boolean rewinding;
@@ -215,7 +215,7 @@ public final class ControlLoop implements Requests {
   /** Describes the objects, such as services, whose reconciliation keeps throwing. Thread-safe. */
   public List<String> setAside() {
     Snapshot now = snapshot();
-    return setAside.stream().map(key -> key.describe(now)).toList();
+    return quarantined.stream().map(key -> key.describe(now)).toList();
   }
 
   /** Fails all pending and future calls with {@code why}. Call when the event loop stops. */
@@ -229,7 +229,7 @@ public final class ControlLoop implements Requests {
     }
     leading = leads;
     keys.clear();
-    setAside = List.of();
+    quarantined = List.of();
     inFlight = null; // its waiting callers still get the outcome
     rewinding = false;
     replica.expect(null);
@@ -250,10 +250,10 @@ public final class ControlLoop implements Requests {
     if (leading) {
       try {
         deltas.forEach(delta -> keys.wake(snapshot, delta));
-      } catch (RuntimeException | Error fault) {
+      } catch (RuntimeException | Error failure) {
         faults.contain(
             "cannot process the changes of a Raft entry; rechecking all services, tasks and nodes",
-            fault);
+            failure);
         keys.wakeAll(snapshot);
       }
       wakeUp();
@@ -319,19 +319,19 @@ public final class ControlLoop implements Requests {
       intake.decide(controlLoopIteration, REPORTS_BYTES);
       requests.decide(controlLoopIteration, REQUESTS_UNTIL_BYTES);
       keys.reconcile(controlLoopIteration.draft(), KEYS_UNTIL_BYTES);
-      setAside = keys.failing();
+      quarantined = keys.failing();
       if (controlLoopIteration.draft().isEmpty()) {
         replyWithoutCommit(controlLoopIteration);
         scheduleNextIteration(now);
       } else {
         propose(controlLoopIteration);
       }
-    } catch (RuntimeException | Error fault) {
-      controlLoopIteration.failed(new Decision.FaultException(fault));
+    } catch (RuntimeException | Error failure) {
+      controlLoopIteration.failed(new Decision.FaultException(failure));
       faults.contain(
           "an iteration of the manager's control loop failed; discarding that iteration's changes"
               + " and rechecking all services, tasks and nodes",
-          fault);
+          failure);
       reconcileAll();
     }
   }
@@ -380,8 +380,8 @@ public final class ControlLoop implements Requests {
     try {
       // An entry that throws would stop every manager.
       var unused = TimeRewind.apply(state, to);
-    } catch (RuntimeException | Error fault) {
-      faults.contain("cannot move the swarm's stored times back to the leader's clock", fault);
+    } catch (RuntimeException | Error failure) {
+      faults.contain("cannot move the swarm's stored times back to the leader's clock", failure);
       return;
     }
     LOG.warn("the last Raft entry is dated {}: moving the stored times back to {}", state.at(), to);
@@ -399,9 +399,9 @@ public final class ControlLoop implements Requests {
   private CompletionStage<Void> confirmed() {
     try {
       return log.confirm();
-    } catch (RuntimeException fault) {
-      faults.contain("this manager cannot confirm that it is still the Raft leader", fault);
-      return CompletableFuture.failedFuture(fault);
+    } catch (RuntimeException failure) {
+      faults.contain("this manager cannot confirm that it is still the Raft leader", failure);
+      return CompletableFuture.failedFuture(failure);
     }
   }
 
@@ -409,9 +409,9 @@ public final class ControlLoop implements Requests {
   private CompletionStage<Void> committed(byte[] entry) {
     try {
       return log.propose(entry);
-    } catch (RuntimeException fault) {
-      faults.contain("cannot propose an entry to the Raft log", fault);
-      return CompletableFuture.failedFuture(fault);
+    } catch (RuntimeException failure) {
+      faults.contain("cannot propose an entry to the Raft log", failure);
+      return CompletableFuture.failedFuture(failure);
     }
   }
 

@@ -53,9 +53,9 @@ final class ControlLoopIteration {
   private <R> void reply(CompletableFuture<R> reply, Supplier<R> answer) {
     try {
       reply.complete(answer.get());
-    } catch (RuntimeException | Error fault) {
-      reply.completeExceptionally(fault);
-      faults.contain("the leader cannot build the response to an API request", fault);
+    } catch (RuntimeException | Error failure) {
+      reply.completeExceptionally(failure);
+      faults.contain("the leader cannot build the response to an API request", failure);
     }
   }
 

@@ -23,8 +23,8 @@ public final class Faults {
    * Returns whether the error leaves the JVM unreliable. A stack overflow does not: it comes from a
    * deeply nested message, and the stack has unwound.
    */
-  public static boolean endsTheManager(Throwable fault) {
-    return switch (fault) {
+  public static boolean endsTheManager(Throwable failure) {
+    return switch (failure) {
       case StackOverflowError e -> false;
       case AssertionError e -> false;
       case Error e -> true;
@@ -38,15 +38,16 @@ public final class Faults {
    *
    * @param where describes the failed operation
    */
-  public void contain(String where, Throwable fault) {
-    if (endsTheManager(fault)) {
-      throw (Error) fault;
+  public void contain(String where, Throwable failure) {
+    if (endsTheManager(failure)) {
+      throw (Error) failure;
     }
-    long times = count(fault);
+    long times = count(failure);
     if (times == 1) {
-      LOG.error("{}: internal error, please report it; the manager continues to run", where, fault);
+      LOG.error(
+          "{}: internal error, please report it; the manager continues to run", where, failure);
     } else if (Long.bitCount(times) == 1) {
-      LOG.error("{} (occurred {} times): {}", where, times, fault.toString());
+      LOG.error("{} (occurred {} times): {}", where, times, failure.toString());
     }
   }
 
@@ -55,10 +56,10 @@ public final class Faults {
     return total;
   }
 
-  private synchronized long count(Throwable fault) {
+  private synchronized long count(Throwable failure) {
     total++;
-    StackTraceElement[] stack = fault.getStackTrace();
-    String kind = fault.getClass().getName() + (stack.length == 0 ? "" : stack[0]);
+    StackTraceElement[] stack = failure.getStackTrace();
+    String kind = failure.getClass().getName() + (stack.length == 0 ? "" : stack[0]);
     long times = seen.merge(kind, 1L, Long::sum);
     if (seen.size() > KINDS_MAX) {
       seen.remove(seen.keySet().iterator().next());

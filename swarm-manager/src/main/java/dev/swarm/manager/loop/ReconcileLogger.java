@@ -52,12 +52,12 @@ final class ReconcileLogger implements KeyEvents {
   }
 
   @Override
-  public void failed(Key key, Throwable fault) {
+  public void failed(Key key, Throwable failure) {
     faults.contain(
         key.describe(snapshot.get())
             + " could not be reconciled and is quarantined; the leader retries with exponential"
             + " backoff and when the object changes",
-        fault);
+        failure);
   }
 
   @Override

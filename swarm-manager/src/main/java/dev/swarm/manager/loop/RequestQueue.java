@@ -96,10 +96,10 @@ final class RequestQueue {
                 pendingRequest.reply, new RejectedException(rejected.rejection()));
         case Verdict.Accepted<R> accepted -> accept(pendingRequest, accepted, controlLoopIteration);
       }
-    } catch (RuntimeException | Error fault) {
+    } catch (RuntimeException | Error failure) {
       // The draft is unchanged, so the internal error fails only this request.
-      pendingRequest.reply.completeExceptionally(new Decision.FaultException(fault));
-      faults.contain("the leader cannot process an API request", fault);
+      pendingRequest.reply.completeExceptionally(new Decision.FaultException(failure));
+      faults.contain("the leader cannot process an API request", failure);
     }
   }
 

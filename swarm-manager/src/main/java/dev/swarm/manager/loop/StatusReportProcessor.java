@@ -33,8 +33,8 @@ final class StatusReportProcessor {
     List<StatusReportQueue.Report> taken = statusReportQueue.take(bytesMax);
     try {
       add(taken, controlLoopIteration);
-    } catch (RuntimeException | Error fault) {
-      faults.contain("cannot apply the task status updates that nodes sent", fault);
+    } catch (RuntimeException | Error failure) {
+      faults.contain("cannot apply the task status updates that nodes sent", failure);
       taken.forEach(report -> addAlone(report, controlLoopIteration));
     }
   }
@@ -43,9 +43,9 @@ final class StatusReportProcessor {
       StatusReportQueue.Report report, ControlLoopIteration controlLoopIteration) {
     try {
       add(List.of(report), controlLoopIteration);
-    } catch (RuntimeException | Error fault) {
-      StatusReportQueue.fail(report, new Decision.FaultException(fault));
-      faults.contain("the status report of task " + report.task() + " was dropped", fault);
+    } catch (RuntimeException | Error failure) {
+      StatusReportQueue.fail(report, new Decision.FaultException(failure));
+      faults.contain("the status report of task " + report.task() + " was dropped", failure);
     }
   }
 

@@ -29,11 +29,14 @@ public final class LeaderMaintenanceFacts implements MaintenanceFacts {
 
   /** Creates the facts. {@code dial} opens a channel to a manager, which this class shuts down. */
   public LeaderMaintenanceFacts(
-      ReplicatedLog log, Function<Peer, ManagedChannel> dial, Checkup checkup, HeardBeats beats) {
+      ReplicatedLog log,
+      Function<Peer, ManagedChannel> dial,
+      Checkup checkup,
+      HeardBeats heartbeatCounts) {
     this.log = log;
     this.dial = dial;
     this.checkup = checkup;
-    this.heartbeats = beats;
+    this.heartbeats = heartbeatCounts;
   }
 
   @Override

@@ -79,7 +79,7 @@ public final class ManagerJoin {
    * for about 20 s.
    */
   public Prepared prepare() throws IOException {
-    PrepareManagerResponse told =
+    PrepareManagerResponse response =
         ask(
             PREPARED_WITHIN,
             stub ->
@@ -88,7 +88,8 @@ public final class ManagerJoin {
                         PrepareManagerRequest.newBuilder()
                             .setFeatureLevel(FeatureLevel.known())
                             .build()));
-    return new Prepared(DataKeys.decode(told.getDataKeys().toByteArray()), told.getOutside());
+    return new Prepared(
+        DataKeys.decode(response.getDataKeys().toByteArray()), response.getOutside());
   }
 
   /**
@@ -154,7 +155,7 @@ public final class ManagerJoin {
     }
   }
 
-  private <T> T ask(Duration patience, ManagerCall<T> managerCall) throws IOException {
+  private <T> T ask(Duration timeout, ManagerCall<T> managerCall) throws IOException {
     long startNanos = clock.nanoTime();
     while (true) {
       List<String> failures = new ArrayList<>();
@@ -174,7 +175,7 @@ public final class ManagerJoin {
           channel.shutdownNow();
         }
       }
-      if (clock.nanoTime() - startNanos >= patience.toNanos()) {
+      if (clock.nanoTime() - startNanos >= timeout.toNanos()) {
         throw new IOException(
             failures.isEmpty()
                 ? "this node does not know the address of any other manager"

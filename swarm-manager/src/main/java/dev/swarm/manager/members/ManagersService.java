@@ -116,8 +116,8 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
 
   private void enter(Peer peer, StreamObserver<EnterManagerResponse> observer) {
     if (!log.peers().contains(peer)) {
-      Optional<String> silent = probe(peer);
-      if (silent.isPresent()) {
+      Optional<String> probeError = probe(peer);
+      if (probeError.isPresent()) {
         observer.onError(
             Status.FAILED_PRECONDITION
                 .withDescription(
@@ -125,7 +125,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
                         + " address "
                         + peer.address()
                         + ": "
-                        + silent.get())
+                        + probeError.get())
                 .asRuntimeException());
         return;
       }

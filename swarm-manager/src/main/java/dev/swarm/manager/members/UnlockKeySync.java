@@ -67,7 +67,7 @@ public final class UnlockKeySync implements CommitListener {
                 events.execute(
                     () -> {
                       want(cluster);
-                      resealIfNeeded();
+                      reencryptIfNeeded();
                     }));
   }
 
@@ -91,7 +91,7 @@ public final class UnlockKeySync implements CommitListener {
           want(cluster);
           current = true;
           try {
-            reseal();
+            reencrypt();
             written.complete(null);
           } catch (IOException | RuntimeException e) {
             retryLater(e);
@@ -106,22 +106,22 @@ public final class UnlockKeySync implements CommitListener {
     events.execute(
         () -> {
           current = true;
-          resealIfNeeded();
+          reencryptIfNeeded();
         });
   }
 
-  private void resealIfNeeded() {
+  private void reencryptIfNeeded() {
     if (!current) {
       return;
     }
     try {
-      reseal();
+      reencrypt();
     } catch (IOException | RuntimeException e) {
       retryLater(e);
     }
   }
 
-  private void reseal() throws IOException {
+  private void reencrypt() throws IOException {
     if (wanted.equals(inForce) && !halfDone) {
       return;
     }
@@ -139,6 +139,6 @@ public final class UnlockKeySync implements CommitListener {
     LOG.error(
         "cannot encrypt this manager's keys on disk with the new unlock key, retrying", failure);
     retry.cancel();
-    retry = events.schedule(RETRY, this::resealIfNeeded);
+    retry = events.schedule(RETRY, this::reencryptIfNeeded);
   }
 }

@@ -26,23 +26,25 @@ import java.util.function.Function;
 public final class Failovers implements CommitListener {
   private final Measures measures;
   private final Clock clock;
-  private final Function<NodeId, Optional<Duration>> silence;
-  private final Map<NodeId, Long> lastHeardNanos = new HashMap<>();
+  private final Function<NodeId, Optional<Duration>> heartbeatAge;
+  private final Map<NodeId, Long> lastHeartbeatNanos = new HashMap<>();
   private boolean leads;
 
   /**
-   * Creates the recorder. {@code silence} returns the time since a node's last heartbeat, if any.
+   * Creates the recorder. {@code heartbeatAge} returns the time since a node's last heartbeat, if
+   * any.
    */
-  public Failovers(Measures measures, Clock clock, Function<NodeId, Optional<Duration>> silence) {
+  public Failovers(
+      Measures measures, Clock clock, Function<NodeId, Optional<Duration>> heartbeatAge) {
     this.measures = measures;
     this.clock = clock;
-    this.silence = silence;
+    this.heartbeatAge = heartbeatAge;
   }
 
   @Override
   public void leading(boolean now) {
     leads = now;
-    lastHeardNanos.clear();
+    lastHeartbeatNanos.clear();
   }
 
   @Override
@@ -58,14 +60,14 @@ public final class Failovers implements CommitListener {
   private void nodeChanged(Changed<Node> node) {
     NodeId id = node.latest().id();
     if (node.after().filter(Node::isDown).isEmpty()) {
-      lastHeardNanos.remove(id);
+      lastHeartbeatNanos.remove(id);
     } else if (node.before().filter(Node::isDown).isEmpty()) {
-      silence
+      heartbeatAge
           .apply(id)
           .ifPresent(
-              silent -> {
-                measures.took(Work.DETECTION, silent.toNanos());
-                lastHeardNanos.put(id, clock.nanoTime() - silent.toNanos());
+              age -> {
+                measures.took(Work.DETECTION, age.toNanos());
+                lastHeartbeatNanos.put(id, clock.nanoTime() - age.toNanos());
               });
     }
   }
@@ -86,9 +88,9 @@ public final class Failovers implements CommitListener {
           case Cause.MassFailure(NodeId node, var since) -> node;
           default -> NodeId.NONE;
         };
-    Long heard = lastHeardNanos.get(lost);
-    if (heard != null) {
-      measures.took(Work.REPLACEMENT, clock.nanoTime() - heard);
+    Long lastHeartbeat = lastHeartbeatNanos.get(lost);
+    if (lastHeartbeat != null) {
+      measures.took(Work.REPLACEMENT, clock.nanoTime() - lastHeartbeat);
     }
   }
 }

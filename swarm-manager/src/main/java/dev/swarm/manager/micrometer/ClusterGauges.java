@@ -202,7 +202,7 @@ public final class ClusterGauges implements MeterBinder {
             report.facts().managers().stream()
                 .filter(ManagerHealth::serves)
                 .flatMap(one -> one.answer().stream())
-                .map(said -> seconds(said.commit().took()))
+                .map(response -> seconds(response.commit().took()))
                 .max(Double::compare));
     health(
         registry,
@@ -221,7 +221,7 @@ public final class ClusterGauges implements MeterBinder {
         report ->
             report.facts().nodes().stream()
                 .flatMap(node -> node.beat().stream())
-                .flatMap(beat -> beat.clockAhead().stream())
+                .flatMap(heartbeat -> heartbeat.clockAhead().stream())
                 .map(ahead -> seconds(ahead.abs()))
                 .max(Double::compare));
     health(
@@ -306,7 +306,7 @@ public final class ClusterGauges implements MeterBinder {
       MeterRegistry registry,
       String name,
       String description,
-      Function<HealthReport, Optional<? extends Number>> figure) {
+      Function<HealthReport, Optional<? extends Number>> metric) {
     gauge(
         registry,
         "swarm.health." + name,
@@ -315,7 +315,7 @@ public final class ClusterGauges implements MeterBinder {
             manager
                 .get()
                 .flatMap(Manager::lastHealth)
-                .<Number>flatMap(report -> figure.apply(report).map(number -> number))
+                .<Number>flatMap(report -> metric.apply(report).map(number -> number))
                 .orElse(Double.NaN));
   }
 }

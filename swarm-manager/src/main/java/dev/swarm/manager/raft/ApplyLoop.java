@@ -20,14 +20,14 @@ final class ApplyLoop implements AutoCloseable {
   }
 
   private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
-  private final Semaphore room = new Semaphore(WAITING_KIB_MAX);
+  private final Semaphore capacity = new Semaphore(WAITING_KIB_MAX);
   private final Thread thread;
-  private final Consumer<Throwable> faults;
+  private final Consumer<Throwable> errorHandler;
   private volatile boolean stopping;
 
-  /** Creates a loop that passes task exceptions to {@code faults} and continues. */
-  ApplyLoop(String peerId, Consumer<Throwable> faults) {
-    this.faults = faults;
+  /** Creates a loop that passes task exceptions to {@code errorHandler} and continues. */
+  ApplyLoop(String peerId, Consumer<Throwable> errorHandler) {
+    this.errorHandler = errorHandler;
     thread = Thread.ofPlatform().name("raft-apply-" + peerId).daemon().unstarted(this::loop);
     thread.start();
   }
@@ -41,13 +41,13 @@ final class ApplyLoop implements AutoCloseable {
   void submit(int bytes, Runnable task) {
     int kib = Math.min(WAITING_KIB_MAX, 1 + bytes / 1024);
     // An interrupt must not lose an entry, and the loop always frees space eventually.
-    room.acquireUninterruptibly(kib);
+    capacity.acquireUninterruptibly(kib);
     queue.add(
         () -> {
           try {
             task.run();
           } finally {
-            room.release(kib);
+            capacity.release(kib);
           }
         });
   }
@@ -103,7 +103,7 @@ final class ApplyLoop implements AutoCloseable {
       } catch (InterruptedException e) {
         // Only a faulty state machine interrupts this thread; only close() may stop it.
       } catch (RuntimeException | Error e) {
-        faults.accept(e);
+        errorHandler.accept(e);
       }
     }
   }

@@ -46,11 +46,11 @@ final class CatchUpTracker {
   }
 
   private void checkReached() {
-    boolean there;
+    boolean caughtUp;
     synchronized (this) {
-      there = targetTerm != NOTHING && appliedTerm >= targetTerm && appliedIndex >= targetIndex;
+      caughtUp = targetTerm != NOTHING && appliedTerm >= targetTerm && appliedIndex >= targetIndex;
     }
-    if (there) {
+    if (caughtUp) {
       reached.complete(null);
     }
   }

@@ -100,40 +100,41 @@ final class EarlyElectionTrigger {
       }
       if (connectedAt.elapsedTimeMs() >= CONNECT_EVERY.toMillis()) {
         connectedAt = Timestamp.currentTime();
-        successors(now).forEach(peer -> transport.connect(peer.toString()));
+        candidates(now).forEach(peer -> transport.connect(peer.toString()));
       }
-      FollowerInfoProto heard = info.getRoleInfoProto().getFollowerInfo();
-      long silentMillis = heard.getLeaderInfo().getLastRpcElapsedTimeMs();
-      boolean missed = heard.getOutstandingOp() == 0 && silentMillis >= leaderTimeout.toMillis();
+      FollowerInfoProto followerInfo = info.getRoleInfoProto().getFollowerInfo();
+      long millisSinceLastRpc = followerInfo.getLeaderInfo().getLastRpcElapsedTimeMs();
+      boolean missed =
+          followerInfo.getOutstandingOp() == 0 && millisSinceLastRpc >= leaderTimeout.toMillis();
       if (missed
           && leadsSince.elapsedTimeMs() >= ledForMin.toMillis()
           && askedAt.elapsedTimeMs() >= TURN.toMillis()) {
-        holdPreVote(now, silentMillis);
+        holdPreVote(now, millisSinceLastRpc);
       }
-      return silentMillis;
+      return millisSinceLastRpc;
     } catch (RuntimeException e) {
       LOG.debug("cannot check whether the leader is unresponsive", e);
       return leaderTimeout.toMillis();
     }
   }
 
-  private void holdPreVote(RaftPeerId lost, long silentMillis) {
-    List<RaftPeerId> successors = successors(lost);
-    int turn = successors.indexOf(server.getId());
+  private void holdPreVote(RaftPeerId lost, long millisSinceLastRpc) {
+    List<RaftPeerId> candidates = candidates(lost);
+    int turn = candidates.indexOf(server.getId());
     TermIndex last = division.getRaftLog().getLastEntryTermIndex();
     // Back off, or pre-votes on a slow link could cross in every round.
     Duration spacing = TURN.plus(leaderTimeout.multipliedBy(withdrawals.get()));
-    boolean isDue = silentMillis >= leaderTimeout.plus(spacing.multipliedBy(turn)).toMillis();
+    boolean isDue = millisSinceLastRpc >= leaderTimeout.plus(spacing.multipliedBy(turn)).toMillis();
     boolean changing = !division.getRaftConf().getPreviousPeers().isEmpty();
     if (turn < 0 || last == null || last.getTerm() != term || !isDue || changing) {
       return;
     }
     Timestamp asked = Timestamp.currentTime();
     askedAt = asked;
-    int needed = (successors.size() + 1) / 2;
+    int needed = (candidates.size() + 1) / 2;
     AtomicInteger agreed = new AtomicInteger();
     AtomicBoolean begun = new AtomicBoolean();
-    for (RaftPeerId peer : successors) {
+    for (RaftPeerId peer : candidates) {
       if (!peer.equals(server.getId())) {
         var unused =
             transport
@@ -154,14 +155,14 @@ final class EarlyElectionTrigger {
    * Returns whether the election timer has not been reset since this follower's pre-vote. Granting
    * a pre-vote resets it, so two followers whose pre-votes cross cannot both become candidates.
    */
-  private boolean heardNothingSince(Timestamp asked) {
+  private boolean receivedNothingSince(Timestamp asked) {
     long expectedMillis = leaderTimeout.toMillis() + asked.elapsedTimeMs();
-    FollowerInfoProto heard = division.getInfo().getRoleInfoProto().getFollowerInfo();
-    return heard.getLeaderInfo().getLastRpcElapsedTimeMs() >= expectedMillis;
+    FollowerInfoProto followerInfo = division.getInfo().getRoleInfoProto().getFollowerInfo();
+    return followerInfo.getLeaderInfo().getLastRpcElapsedTimeMs() >= expectedMillis;
   }
 
   /** Returns the followers in the order in which they may start an election. */
-  private List<RaftPeerId> successors(RaftPeerId leader) {
+  private List<RaftPeerId> candidates(RaftPeerId leader) {
     return division.getRaftConf().getCurrentPeers().stream()
         .map(RaftPeer::getId)
         .filter(peer -> !peer.equals(leader))
@@ -180,7 +181,7 @@ final class EarlyElectionTrigger {
 
   /** Starts an election by simulating a leadership transfer from the failed leader. */
   private void startElection(RaftPeerId lost, TermIndex last, Timestamp asked) {
-    if (!heardNothingSince(asked)) {
+    if (!receivedNothingSince(asked)) {
       withdrawals.incrementAndGet();
       return;
     }

@@ -52,11 +52,11 @@ final class FollowerReplicator extends LogAppenderBase {
   private final AtomicLong callIds = new AtomicLong();
   private final Queue<Runnable> replies = new ConcurrentLinkedQueue<>();
   private final Semaphore signals = new Semaphore(0);
-  private volatile boolean entriesUnderWay;
+  private volatile boolean entriesInFlight;
   private volatile boolean filling;
   private final AtomicBoolean heartbeatWanted = new AtomicBoolean(true);
-  private boolean snapshotUnderWay;
-  private int heartbeatsUnderWay;
+  private boolean snapshotInFlight;
+  private int heartbeatsInFlight;
   private int failures;
   private long snapshotPauseMillis = SNAPSHOT_PAUSE_MILLIS_MIN;
   private long lastCommitSent = RaftLog.INVALID_LOG_INDEX;
@@ -88,10 +88,10 @@ final class FollowerReplicator extends LogAppenderBase {
       for (Runnable reply = replies.poll(); reply != null; reply = replies.poll()) {
         reply.run();
       }
-      if (heartbeatDueMillis() <= 0 && heartbeatsUnderWay < HEARTBEATS_MAX) {
+      if (heartbeatDueMillis() <= 0 && heartbeatsInFlight < HEARTBEATS_MAX) {
         sendHeartbeat();
       }
-      if (!entriesUnderWay && !snapshotUnderWay && pauseLeftMillis() == 0) {
+      if (!entriesInFlight && !snapshotInFlight && pauseLeftMillis() == 0) {
         sendMissingEntries();
       }
       getLeaderState().checkHealth(getFollower());
@@ -117,9 +117,9 @@ final class FollowerReplicator extends LogAppenderBase {
   }
 
   private long waitMillis() {
-    long heartbeat = heartbeatsUnderWay < HEARTBEATS_MAX ? heartbeatDueMillis() : 100;
+    long heartbeat = heartbeatsInFlight < HEARTBEATS_MAX ? heartbeatDueMillis() : 100;
     long pause = pauseLeftMillis();
-    boolean wantsEntries = hasAppendEntries() && !entriesUnderWay && !snapshotUnderWay;
+    boolean wantsEntries = hasAppendEntries() && !entriesInFlight && !snapshotInFlight;
     return Math.max(1, wantsEntries && pause > 0 ? Math.min(pause, heartbeat) : heartbeat);
   }
 
@@ -150,7 +150,7 @@ final class FollowerReplicator extends LogAppenderBase {
     if (!hasAppendEntries()) {
       lastCommitSent = request.getLeaderCommit();
     }
-    heartbeatsUnderWay++;
+    heartbeatsInFlight++;
     getFollower().updateLastRpcSendTime(true);
     Timestamp sent = Timestamp.currentTime();
     onReply(
@@ -170,7 +170,7 @@ final class FollowerReplicator extends LogAppenderBase {
             heartbeatWanted.get()
                 || reply.getResult() != AppendResult.SUCCESS
                 || reply.getFollowerCommit() > getFollower().getCommitIndex(),
-        () -> heartbeatsUnderWay--,
+        () -> heartbeatsInFlight--,
         reply -> handleHeartbeat(reply, sent),
         failure ->
             LOG.debug("{}: Raft heartbeat to the follower failed: {}", this, failure.toString()));
@@ -189,13 +189,13 @@ final class FollowerReplicator extends LogAppenderBase {
     if (request == null || request.getEntriesCount() == 0) {
       return;
     }
-    entriesUnderWay = true;
+    entriesInFlight = true;
     getFollower().updateLastRpcSendTime(false);
     Timestamp sent = Timestamp.currentTime();
     onReply(
         transport.append(request),
         appendEntriesReplyProto -> true,
-        () -> entriesUnderWay = false,
+        () -> entriesInFlight = false,
         reply -> handleEntries(request, reply, sent),
         this::failed);
   }
@@ -222,12 +222,12 @@ final class FollowerReplicator extends LogAppenderBase {
   }
 
   private void sendSnapshotNotice(TermIndex firstAvailable) {
-    snapshotUnderWay = true;
+    snapshotInFlight = true;
     getFollower().updateLastRpcSendTime(false);
     onReply(
         transport.install(newInstallSnapshotNotificationRequest(firstAvailable)),
         installSnapshotReplyProto -> true,
-        () -> snapshotUnderWay = false,
+        () -> snapshotInFlight = false,
         this::handleSnapshotNotice,
         this::failed);
   }
@@ -239,7 +239,7 @@ final class FollowerReplicator extends LogAppenderBase {
           getLeaderState().onFollowerCommitIndex(getFollower(), reply.getFollowerCommit());
       case NOT_LEADER -> onFollowerTerm(reply.getTerm());
       case INCONSISTENCY -> {
-        if (!entriesUnderWay) {
+        if (!entriesInFlight) {
           rewind(RaftLog.INVALID_LOG_INDEX, reply.getNextIndex());
         }
       }
@@ -379,7 +379,7 @@ final class FollowerReplicator extends LogAppenderBase {
 
   @Override
   public boolean hasPendingDataRequests() {
-    return entriesUnderWay;
+    return entriesInFlight;
   }
 
   @Override

@@ -9,17 +9,17 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  */
 final class ProposedEntryMessage implements Message {
   private final byte[] plaintext;
-  private final ByteString sealed;
+  private final ByteString encrypted;
   private volatile boolean appended;
 
-  ProposedEntryMessage(byte[] plaintext, ByteString sealed) {
+  ProposedEntryMessage(byte[] plaintext, ByteString encrypted) {
     this.plaintext = plaintext;
-    this.sealed = sealed;
+    this.encrypted = encrypted;
   }
 
   @Override
   public ByteString getContent() {
-    return sealed;
+    return encrypted;
   }
 
   /** Returns the entry before encryption, so that the leader need not decrypt its own entry. */

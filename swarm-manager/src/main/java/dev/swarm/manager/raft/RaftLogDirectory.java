@@ -148,13 +148,13 @@ final class RaftLogDirectory implements AutoCloseable {
    */
   private static void dropDamaged(Path directory, RaftLogFileInspector files, long covered)
       throws IOException {
-    Path aside = directory.resolve(DROPPED);
-    Optional<RaftLogFileInspector.LostEntries> lost = files.setAsideDamaged(aside, covered);
+    Path quarantine = directory.resolve(DROPPED);
+    Optional<RaftLogFileInspector.LostEntries> lost = files.quarantineDamaged(quarantine, covered);
     if (lost.isPresent()) {
       String what =
           "entries %d to %d of the Raft log could not be read when this manager forced a new cluster: the changes in those entries are lost. The unreadable files are in %s; delete that directory when you no longer need the files"
-              .formatted(lost.get().first(), lost.get().last(), aside);
-      DurableFiles.replace(aside.resolve(WHAT), what.getBytes(StandardCharsets.UTF_8));
+              .formatted(lost.get().first(), lost.get().last(), quarantine);
+      DurableFiles.replace(quarantine.resolve(WHAT), what.getBytes(StandardCharsets.UTF_8));
       LOG.warn(what);
     }
   }

@@ -104,18 +104,18 @@ final class RaftLogFileInspector {
 
   /**
    * Keeps the readable prefix of the log, and moves all segments from the first damage or gap
-   * onward to {@code aside}. Used for force-new-cluster, when no other copy exists.
+   * onward to {@code quarantine}. Used for force-new-cluster, when no other copy exists.
    *
    * @param covered the last entry that a snapshot covers; -1 without one
    * @return the entries that are now in neither the log nor the snapshot
    */
-  Optional<LostEntries> setAsideDamaged(Path aside, long covered) throws IOException {
+  Optional<LostEntries> quarantineDamaged(Path quarantine, long covered) throws IOException {
     List<Segment> all = segments();
     long next = all.isEmpty() ? 0 : Math.min(all.getFirst().start(), covered + 1);
     for (int i = 0; i < all.size(); i++) {
       Segment segment = all.get(i);
       if (segment.start() != next) {
-        return setAside(all.subList(i, all.size()), aside, next, covered);
+        return quarantineSegments(all.subList(i, all.size()), quarantine, next, covered);
       }
       try {
         next =
@@ -125,9 +125,10 @@ final class RaftLogFileInspector {
       } catch (IOException damaged) {
         ReadablePrefix readablePrefix = LogSegmentVerifier.readable(segment.file());
         long first = readablePrefix.last().index() < 0 ? next : readablePrefix.last().index() + 1;
-        Optional<LostEntries> lost = setAside(all.subList(i, all.size()), aside, first, covered);
+        Optional<LostEntries> lost =
+            quarantineSegments(all.subList(i, all.size()), quarantine, first, covered);
         if (readablePrefix.last().index() >= 0) {
-          byte[] whole = Files.readAllBytes(aside.resolve(segment.file().getFileName()));
+          byte[] whole = Files.readAllBytes(quarantine.resolve(segment.file().getFileName()));
           DurableFiles.replace(
               current.resolve("log_inprogress_" + segment.start()),
               Arrays.copyOf(whole, readablePrefix.bytes()));
@@ -138,9 +139,9 @@ final class RaftLogFileInspector {
     return Optional.empty();
   }
 
-  private Optional<LostEntries> setAside(List<Segment> files, Path aside, long first, long covered)
-      throws IOException {
-    DurableFiles.createDirectory(aside);
+  private Optional<LostEntries> quarantineSegments(
+      List<Segment> files, Path quarantine, long first, long covered) throws IOException {
+    DurableFiles.createDirectory(quarantine);
     long last = first;
     for (Segment segment : files.reversed()) {
       last =
@@ -148,10 +149,10 @@ final class RaftLogFileInspector {
               last, Math.max(segment.end(), LogSegmentVerifier.readable(segment.file()).newest()));
       Files.move(
           segment.file(),
-          aside.resolve(segment.file().getFileName()),
+          quarantine.resolve(segment.file().getFileName()),
           StandardCopyOption.REPLACE_EXISTING);
     }
-    DurableFiles.force(aside);
+    DurableFiles.force(quarantine);
     DurableFiles.force(current);
     return last <= covered
         ? Optional.empty()

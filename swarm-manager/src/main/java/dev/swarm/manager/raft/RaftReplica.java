@@ -185,10 +185,10 @@ final class RaftReplica {
 
   /** Unwraps a startup failure, which Ratis wraps several times. */
   private static IOException explain(Exception failure, RaftLogStatusTracker state) {
-    Throwable ours = state.failure().getNow(failure);
-    if (ours instanceof UnsealException unseal) {
-      unseal.addSuppressed(failure);
-      return unseal;
+    Throwable cause = state.failure().getNow(failure);
+    if (cause instanceof UnsealException decryptionFailure) {
+      decryptionFailure.addSuppressed(failure);
+      return decryptionFailure;
     }
     Throwable root = failure;
     while (root.getCause() != null) {
@@ -215,9 +215,9 @@ final class RaftReplica {
     if (!leadership.self()) {
       return CompletableFuture.failedFuture(new NotLeaderException(leadership.leaderId()));
     }
-    byte[] sealed = sealer.seal(entry, RatisStateMachineAdapter.ENTRY);
+    byte[] encrypted = sealer.seal(entry, RatisStateMachineAdapter.ENTRY);
     var proposedEntryMessage =
-        new ProposedEntryMessage(entry, UnsafeByteOperations.unsafeWrap(sealed));
+        new ProposedEntryMessage(entry, UnsafeByteOperations.unsafeWrap(encrypted));
     CompletableFuture<Void> result =
         ratisRequestTracker.propose(proposedEntryMessage, options.proposeTimeout());
     return result.whenComplete(

@@ -71,7 +71,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         observer,
         raft -> {
           RequestVoteRequestProto vote = RequestVoteRequestProto.parseFrom(payload(request));
-          requireAddressee(vote.getServerRequest());
+          requireRecipient(vote.getServerRequest());
           Optional<RequestVoteReplyProto> rejection = preVotes.rejection(vote);
           return done(rejection.isPresent() ? rejection.get() : raft.requestVote(vote));
         });
@@ -84,7 +84,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         observer,
         raft -> {
           var start = StartLeaderElectionRequestProto.parseFrom(payload(request));
-          requireAddressee(start.getServerRequest());
+          requireRecipient(start.getServerRequest());
           return done(raft.startLeaderElection(start));
         });
   }
@@ -142,7 +142,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   private CompletableFuture<AppendEntriesReplyProto> append(RaftServer raft, RaftMessage request)
       throws IOException {
     AppendEntriesRequestProto append = AppendEntriesRequestProto.parseFrom(payload(request));
-    requireAddressee(append.getServerRequest());
+    requireRecipient(append.getServerRequest());
     return raft.appendEntriesAsync(append)
         .whenComplete(
             (reply, failure) -> {
@@ -172,13 +172,13 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         observer,
         raft -> {
           var install = InstallSnapshotRequestProto.parseFrom(payload(request));
-          requireAddressee(install.getServerRequest());
+          requireRecipient(install.getServerRequest());
           return done(snapshotNotices.deliver(raft, install));
         });
   }
 
   /** If this manager got another's address, the leader would count its replies twice. */
-  private void requireAddressee(RaftRpcRequestProto request) throws IOException {
+  private void requireRecipient(RaftRpcRequestProto request) throws IOException {
     if (!request.getReplyId().toStringUtf8().equals(options.self().id())) {
       throw new IOException("this address now belongs to manager " + options.self().id());
     }

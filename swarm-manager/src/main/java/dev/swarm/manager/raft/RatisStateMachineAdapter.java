@@ -235,16 +235,16 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
     }
     long term = entry.getTerm();
     long index = entry.getIndex();
-    ByteString sealed = entry.getStateMachineLogEntry().getLogData();
+    ByteString encrypted = entry.getStateMachineLogEntry().getLogData();
     try {
       machine.committed(
           proposed.isPresent()
               ? proposed.get()
-              : sealer.open(sealed.toByteArray(), ENTRY, "log entry " + index));
+              : sealer.open(encrypted.toByteArray(), ENTRY, "log entry " + index));
       setLastAppliedTermIndex(TermIndex.valueOf(term, index));
       catchUpTracker.applied(term, index);
-      retained.applied(index, sealed.size(), keeper.bytesBetweenSnapshots());
-      keeper.applied(term, index, sealed.size(), machine, this);
+      retained.applied(index, encrypted.size(), keeper.bytesBetweenSnapshots());
+      keeper.applied(term, index, encrypted.size(), machine, this);
       done.complete(Message.EMPTY);
     } catch (IOException | RuntimeException | Error e) {
       // The entry is committed but not applied here, so continuing would diverge.

@@ -25,7 +25,7 @@ final class RatisTimers {
       ((JvmPauseMonitor) field(server, "pauseMonitor").get(server)).stop();
       Object state = field(division, "state").get(division);
       Object updater = ((Supplier<?>) field(state, "stateMachineUpdater").get(state)).get();
-      field(updater, "awaitForSignal").set(updater, new LastingSignal());
+      field(updater, "awaitForSignal").set(updater, new LatchedSignal());
     } catch (ReflectiveOperationException | RuntimeException e) {
       LOG.debug("cannot stop the Raft library's idle timers", e);
     }
@@ -38,12 +38,12 @@ final class RatisTimers {
   }
 
   /** Ratis polls because its own signal is lost if sent just before the thread waits. */
-  private static final class LastingSignal extends AwaitForSignal {
+  private static final class LatchedSignal extends AwaitForSignal {
     private static final int WAIT_SECONDS_MAX = 3;
 
     private final Semaphore signals = new Semaphore(1);
 
-    LastingSignal() {
+    LatchedSignal() {
       super("commit");
     }
 

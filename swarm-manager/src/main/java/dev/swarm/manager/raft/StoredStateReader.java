@@ -51,10 +51,11 @@ public final class StoredStateReader {
   /** Skips an entry that is out of sequence, as the state machine does. */
   private static Snapshot apply(Snapshot state, LogEntryProto entry, Sealer sealer)
       throws IOException {
-    byte[] sealed = entry.getStateMachineLogEntry().getLogData().toByteArray();
+    byte[] encrypted = entry.getStateMachineLogEntry().getLogData().toByteArray();
     EntryCodec.Decoded decoded =
         EntryCodec.decode(
-            sealer.open(sealed, RatisStateMachineAdapter.ENTRY, "log entry " + entry.getIndex()));
+            sealer.open(
+                encrypted, RatisStateMachineAdapter.ENTRY, "log entry " + entry.getIndex()));
     if (decoded.sequence() != state.index() + 1) {
       return state;
     }

@@ -98,11 +98,11 @@ final class ClientLogSubscription {
     selector.getNodeIdsList().forEach(id -> nodes.add(new NodeId(id)));
     selector.getTaskIdsList().stream()
         .flatMap(id -> snapshot.tasks().find(new TaskId(id)).stream())
-        .forEach(task -> place(task).ifPresent(nodes::add));
+        .forEach(task -> nodeOf(task).ifPresent(nodes::add));
     selector.getServiceIdsList().stream()
         .flatMap(id -> tasksOf(snapshot, new ServiceId(id)))
         .filter(task -> isFollowing() || !task.state().isBefore(TaskState.STARTING))
-        .forEach(task -> place(task).ifPresent(nodes::add));
+        .forEach(task -> nodeOf(task).ifPresent(nodes::add));
     return nodes;
   }
 
@@ -116,7 +116,7 @@ final class ClientLogSubscription {
    * Returns the task's node. A runnable task without one is remembered for the "incomplete log
    * stream" warning.
    */
-  Optional<NodeId> place(Task task) {
+  Optional<NodeId> nodeOf(Task task) {
     if (!task.node().isNone()) {
       unscheduled.remove(task.id());
       return Optional.of(task.node());

@@ -141,8 +141,8 @@ public final class LogBroker implements CommitListener, AutoCloseable {
   @Override
   public void close() {
     stop("this manager is stopping");
-    CompletableFuture<Void> told = new CompletableFuture<>();
-    loop.execute(() -> told.complete(null));
-    told.completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+    CompletableFuture<Void> notified = new CompletableFuture<>();
+    loop.execute(() -> notified.complete(null));
+    notified.completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
   }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * {@link #ready} has at most one message in flight; a flooding sender is rejected. Thread-safe.
  */
 public final class Publication implements AgentLink.LogPublication {
-  private static final int UNDER_WAY_MAX = 64;
+  private static final int IN_FLIGHT_MAX = 64;
   private static final Rejection OVER =
       Rejection.notFound("the service log subscription has ended");
 
@@ -24,7 +24,7 @@ public final class Publication implements AgentLink.LogPublication {
   private final SubscriptionRegistry registry;
   private final NodeId node;
   private volatile Runnable changed;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private volatile boolean paused;
   private volatile boolean ended;
   private volatile Optional<Rejection> refusal = Optional.empty();
@@ -42,7 +42,7 @@ public final class Publication implements AgentLink.LogPublication {
 
   @Override
   public boolean ready() {
-    return !ended && !paused && underWay.get() == 0;
+    return !ended && !paused && inFlight.get() == 0;
   }
 
   @Override
@@ -55,7 +55,7 @@ public final class Publication implements AgentLink.LogPublication {
     if (ended) {
       return;
     }
-    if (underWay.incrementAndGet() > UNDER_WAY_MAX) {
+    if (inFlight.incrementAndGet() > IN_FLIGHT_MAX) {
       loop.execute(
           () ->
               refuse(
@@ -110,33 +110,33 @@ public final class Publication implements AgentLink.LogPublication {
     if (!id.equals(claimed)) {
       return refuse(Rejection.invalid("different subscription IDs in the same session"));
     }
-    NodeLogRequest mine = part.get();
-    if (!registry.isCurrent(id, mine)) {
+    NodeLogRequest nodeRequest = part.get();
+    if (!registry.isCurrent(id, nodeRequest)) {
       return refuse(OVER);
     }
     if (message.getClose()) {
       finish(Optional.empty());
       return false;
     }
-    return take(mine, message);
+    return take(nodeRequest, message);
   }
 
-  private boolean take(NodeLogRequest mine, PublishLogsMessage message) {
+  private boolean take(NodeLogRequest nodeRequest, PublishLogsMessage message) {
     for (LogMessage line : message.getMessagesList()) {
       if (!line.getContext().getNodeId().equals(node.value())) {
-        registry.done(mine, Optional.of("node " + node + " published logs of another node"));
+        registry.done(nodeRequest, Optional.of("node " + node + " published logs of another node"));
         return refuse(
             new Rejection(Kind.PERMISSION_DENIED, "a node cannot publish logs of another node"));
       }
     }
     SubscribeLogsMessage.Builder fresh = SubscribeLogsMessage.newBuilder();
     for (LogMessage line : message.getMessagesList()) {
-      if (mine.cursor.advance(line)) {
+      if (nodeRequest.cursor.advance(line)) {
         fresh.addMessages(line);
       }
     }
-    ClientLogSubscription clientLogSubscription = mine.subscription;
-    if (fresh.getMessagesCount() > 0 && !clientLogSubscription.offer(mine, fresh.build())) {
+    ClientLogSubscription clientLogSubscription = nodeRequest.subscription;
+    if (fresh.getMessagesCount() > 0 && !clientLogSubscription.offer(nodeRequest, fresh.build())) {
       registry.close(clientLogSubscription);
       clientLogSubscription.abort(
           "the log stream was closed because the client reads too slowly and node "
@@ -153,7 +153,7 @@ public final class Publication implements AgentLink.LogPublication {
 
   private void taken(boolean pause) {
     paused = pause;
-    if (underWay.decrementAndGet() == 0 && !pause && !ended) {
+    if (inFlight.decrementAndGet() == 0 && !pause && !ended) {
       changed.run();
     }
   }
@@ -162,7 +162,7 @@ public final class Publication implements AgentLink.LogPublication {
   void wake() {
     if (paused) {
       paused = false;
-      if (!ended && underWay.get() == 0) {
+      if (!ended && inFlight.get() == 0) {
         changed.run();
       }
     }

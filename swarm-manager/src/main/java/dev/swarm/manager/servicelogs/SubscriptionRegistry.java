@@ -185,7 +185,7 @@ final class SubscriptionRegistry {
         if (changed.after().isEmpty()) {
           clientLogSubscription.forget(task);
         } else {
-          clientLogSubscription.place(task).ifPresent(node -> join(clientLogSubscription, node));
+          clientLogSubscription.nodeOf(task).ifPresent(node -> join(clientLogSubscription, node));
         }
       }
     }

@@ -151,14 +151,14 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
     for (Delta delta : deltas) {
       for (Changed<Node> changed : delta.nodes()) {
         Set<RevocableStream<?, ?>> affected = streams.get(changed.latest().id().value());
-        if (affected != null && rightsMayDiffer(changed)) {
+        if (affected != null && permissionsMayDiffer(changed)) {
           executor.execute(() -> affected.forEach(this::reauthorize));
         }
       }
     }
   }
 
-  private static boolean rightsMayDiffer(Changed<Node> changed) {
+  private static boolean permissionsMayDiffer(Changed<Node> changed) {
     if (changed.before().isEmpty() || changed.after().isEmpty()) {
       return true;
     }
@@ -202,7 +202,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
   private final class RevocableStream<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final CallerCredentials presented;
     private boolean closed; // guarded by this
-    private boolean cutOff; // guarded by this
+    private boolean revoked; // guarded by this
 
     RevocableStream(ServerCall<Q, R> call, CallerCredentials presented) {
       super(call);
@@ -233,14 +233,14 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
       return new SimpleForwardingServerCallListener<>(service) {
         @Override
         public void onMessage(Q message) {
-          if (!isCutOff()) {
+          if (!isRevoked()) {
             super.onMessage(message);
           }
         }
 
         @Override
         public void onHalfClose() {
-          if (!isCutOff()) {
+          if (!isRevoked()) {
             super.onHalfClose();
           }
         }
@@ -254,7 +254,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
         @Override
         public void onComplete() {
           untrack(RevocableStream.this);
-          if (isCutOff()) {
+          if (isRevoked()) {
             // The service did not close the stream, so notify it with a cancellation.
             super.onCancel();
           } else {
@@ -268,26 +268,26 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
       synchronized (this) {
         if (!closed) {
           closed = true;
-          cutOff = true;
+          revoked = true;
           super.close(why, new Metadata());
         }
       }
     }
 
-    private synchronized boolean isCutOff() {
-      return cutOff;
+    private synchronized boolean isRevoked() {
+      return revoked;
     }
 
     @Override
     public synchronized void sendHeaders(Metadata headers) {
-      if (!cutOff) {
+      if (!revoked) {
         super.sendHeaders(headers);
       }
     }
 
     @Override
     public synchronized void sendMessage(R message) {
-      if (!cutOff) {
+      if (!revoked) {
         super.sendMessage(message);
       }
     }
@@ -302,12 +302,12 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
 
     @Override
     public boolean isReady() {
-      return !isCutOff() && super.isReady();
+      return !isRevoked() && super.isReady();
     }
 
     @Override
     public boolean isCancelled() {
-      return isCutOff() || super.isCancelled();
+      return isRevoked() || super.isCancelled();
     }
   }
 }

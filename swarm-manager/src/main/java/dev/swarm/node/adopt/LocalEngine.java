@@ -158,12 +158,12 @@ final class LocalEngine {
     }
   }
 
-  private Path directory(String setting, String otherwise) {
+  private Path directory(String setting, String fallback) {
     return Optional.ofNullable(lastSeen.get(setting))
         .or(() -> configured(setting))
         .filter(path -> path.startsWith("/") && path.indexOf(0) < 0)
         .map(Path::of)
-        .orElse(root.resolve(otherwise));
+        .orElse(root.resolve(fallback));
   }
 
   private Optional<String> configured(String setting) {

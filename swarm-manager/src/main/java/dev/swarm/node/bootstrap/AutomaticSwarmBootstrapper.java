@@ -135,17 +135,17 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
       }
       case INITIALIZING -> {}
       case JOINING -> {
-        if (isLooking() && memory.isCandidate() && joiningSteps > JOINING_STEPS_MAX) {
+        if (isDiscovering() && memory.isCandidate() && joiningSteps > JOINING_STEPS_MAX) {
           node.leave(); // the managers may have other addresses by now
         }
       }
       case REFUSED -> {
-        if (isLooking()) {
+        if (isDiscovering()) {
           node.leave();
         }
       }
       case OUTSIDE -> {
-        if (isLooking()) {
+        if (isDiscovering()) {
           discoverPeers();
         } else {
           memory.setCandidate(false); // the node has left its swarm
@@ -154,7 +154,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     }
   }
 
-  private boolean isLooking() {
+  private boolean isDiscovering() {
     return !memory.isSettled() || memory.isRemoved();
   }
 
@@ -223,7 +223,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     memory.settle();
   }
 
-  private void runElection(PeerResponses looked) throws IOException {
+  private void runElection(PeerResponses responses) throws IOException {
     Try attempt = memory.begin(options.expect(), preemptingBallot);
     Question asked;
     do {
@@ -231,13 +231,13 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
       attempt = ask(attempt).result();
     } while (!attempt.question().equals(asked));
     switch (attempt.state()) {
-      case Try.State.Chosen(String founder) when founder.equals(memory.machine()) -> {
+      case Try.State.Chosen(String bootstrapNode) when bootstrapNode.equals(memory.machine()) -> {
         logOnce("initializing a new swarm: " + options.expect() + " peers agreed");
-        node.init(PeerAnswers.ownAddress(looked.answers(), memory.machine()));
+        node.init(PeerAnswers.ownAddress(responses.answers(), memory.machine()));
         memory.settle();
       }
-      case Try.State.Chosen(String founder) ->
-          logOnce("waiting for " + looked.hostOf(founder) + " to initialize the swarm");
+      case Try.State.Chosen(String bootstrapNode) ->
+          logOnce("waiting for " + responses.hostOf(bootstrapNode) + " to initialize the swarm");
       case Try.State.Overtaken(Ballot by) -> preemptingBallot = by;
       case Try.State.Asking() -> {}
       case Try.State.Complete() -> {}
@@ -275,9 +275,9 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
         PeerAnswers.ask(options, BootstrapCodec.of(question), blocking);
     Try result = attempt;
     for (Map.Entry<HostPort, BootstrapAnswer> each : answers.entrySet()) {
-      Try.Heard heard =
+      Try.Heard reply =
           new Try.Heard(each.getValue().getMachine(), BootstrapCodec.of(each.getValue()));
-      result = result.on(question, each.getKey().toString(), heard);
+      result = result.on(question, each.getKey().toString(), reply);
     }
     return new PeerResponses(result, answers);
   }

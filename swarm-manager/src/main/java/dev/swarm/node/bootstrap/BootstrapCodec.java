@@ -26,8 +26,8 @@ final class BootstrapCodec {
     return switch (question) {
       case Question.Look() -> wire.setLook(BootstrapNothing.getDefaultInstance()).build();
       case Question.Prepare(Ballot ballot) -> wire.setPrepare(of(ballot)).build();
-      case Question.Accept(Ballot ballot, String founder) ->
-          wire.setAccept(vote(ballot, founder)).build();
+      case Question.Accept(Ballot ballot, String bootstrapNode) ->
+          wire.setAccept(vote(ballot, bootstrapNode)).build();
     };
   }
 
@@ -97,8 +97,8 @@ final class BootstrapCodec {
     return new Ballot(wire.getRound(), wire.getMachine());
   }
 
-  private static BootstrapVote vote(Ballot ballot, String founder) {
-    return BootstrapVote.newBuilder().setBallot(of(ballot)).setFounder(founder).build();
+  private static BootstrapVote vote(Ballot ballot, String bootstrapNode) {
+    return BootstrapVote.newBuilder().setBallot(of(ballot)).setFounder(bootstrapNode).build();
   }
 
   private static BootstrapVote vote(Optional<Memory.Accepted> accepted) {

@@ -67,8 +67,8 @@ final class BootstrapElectionStore {
     return step.answer();
   }
 
-  synchronized Try begin(int needed, Ballot heard) throws IOException {
-    Try.Begun begun = Try.begin(machine, needed, memory, heard);
+  synchronized Try begin(int needed, Ballot highestSeen) throws IOException {
+    Try.Begun begun = Try.begin(machine, needed, memory, highestSeen);
     remember(begun.memory());
     return begun.first();
   }

@@ -64,10 +64,10 @@ public final class BootstrapMessageCipher {
       Cipher cipher = Cipher.getInstance(CIPHER);
       cipher.init(Cipher.ENCRYPT_MODE, key); // generates a random nonce
       cipher.updateAAD(context);
-      byte[] sealed = cipher.doFinal(message);
+      byte[] encrypted = cipher.doFinal(message);
       out.write(cipher.getIV());
-      out.writeInt(sealed.length);
-      out.write(sealed);
+      out.writeInt(encrypted.length);
+      out.write(encrypted);
       out.flush();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-GCM is not available in this JVM", e);
@@ -85,12 +85,12 @@ public final class BootstrapMessageCipher {
     if (length < 0 || length > MESSAGE_BYTES_MAX) {
       throw new IOException("the data received from the peer is not a valid bootstrap message");
     }
-    byte[] sealed = in.readNBytes(length);
+    byte[] encrypted = in.readNBytes(length);
     try {
       Cipher cipher = Cipher.getInstance(CIPHER);
       cipher.init(Cipher.DECRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, nonce));
       cipher.updateAAD(context);
-      return cipher.doFinal(sealed);
+      return cipher.doFinal(encrypted);
     } catch (GeneralSecurityException e) {
       throw new IOException("the peer uses a different bootstrap secret", e);
     }

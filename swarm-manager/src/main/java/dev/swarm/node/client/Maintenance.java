@@ -104,7 +104,7 @@ public final class Maintenance {
 
   private MaintenanceStatus drive(MaintenanceStatus first, HostMaintainer maintainer) {
     // The managers may be unavailable for as long as one of them takes to reboot.
-    RetryingManagerConnection patient =
+    RetryingManagerConnection longTimeoutConnection =
         connection.withTimeout(Durations.toJava(first.getOptions().getTimeout()));
     var request = AdvanceMaintenanceRequest.newBuilder().setClientId(first.getClientId());
     @Nullable Exception failure = null;
@@ -113,7 +113,7 @@ public final class Maintenance {
       MaintenanceStatus.Entry current = status.getCurrent();
       if (current.getPhase() == Phase.COMMAND
           && !request.getReport().getNodeId().equals(current.getId())) {
-        Node node = new Nodes(patient).byId(current.getId());
+        Node node = new Nodes(longTimeoutConnection).byId(current.getId());
         CommandReport.Builder report =
             CommandReport.newBuilder()
                 .setNodeId(node.getId())
@@ -128,9 +128,9 @@ public final class Maintenance {
         }
         request.setReport(report);
       }
-      status = call(patient, stub -> stub.advanceMaintenance(request.build()));
+      status = call(longTimeoutConnection, stub -> stub.advanceMaintenance(request.build()));
       if (status.getState() == State.RUNNING && status.getCurrent().equals(current)) {
-        RetryingManagerConnection.sleep(POLL_INTERVAL, patient.deadline());
+        RetryingManagerConnection.sleep(POLL_INTERVAL, longTimeoutConnection.deadline());
       }
     }
     if (status.getState() != State.COMPLETED) {

@@ -80,7 +80,7 @@ public final class ReconcileLoop implements AutoCloseable {
             () ->
                 new ThreadEventLoop(
                     "swarm-reconcile-timer",
-                    fault -> LOG.error("cannot start a reconciler", fault)));
+                    failure -> LOG.error("cannot start a reconciler", failure)));
     closeTimers = clock.isEmpty() && timers instanceof ThreadEventLoop own ? own::close : () -> {};
   }
 

@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ControlServiceTest {
   private final SynchronousRequests requests = new SynchronousRequests();
   private final HealthService health = new HealthService();
-  private volatile List<String> setAside = List.of();
+  private volatile List<String> quarantined = List.of();
   private final Server server = start();
   private final ManagedChannel channel =
       InProcessChannelBuilder.forName("control-" + hashCode()).directExecutor().build();
@@ -101,7 +101,7 @@ class ControlServiceTest {
                       node -> Optional.empty(),
                       new ClusterKeys(new SystemClock(), new SecureRandom()),
                       Voters.ALONE,
-                      () -> setAside,
+                      () -> quarantined,
                       Runnable::run)))
           .addService(health)
           .build()
@@ -153,9 +153,10 @@ class ControlServiceTest {
 
   @Test
   void listClustersReportsObjectsSkippedAfterInternalErrors() {
-    setAside = List.of("slot 3 of service web");
+    quarantined = List.of("slot 3 of service web");
     assertEquals(
-        setAside, control.listClusters(ListClustersRequest.getDefaultInstance()).getSetAsideList());
+        quarantined,
+        control.listClusters(ListClustersRequest.getDefaultInstance()).getSetAsideList());
   }
 
   @ParameterizedTest

@@ -47,14 +47,14 @@ class BackupFileProperties {
   private static final byte[] FILE = file(STATE, KEY);
 
   private static Snapshot state() {
-    ClusterBootstrap founding =
+    ClusterBootstrap bootstrap =
         ClusterBootstrap.create(
             ClusterBootstrap.defaultSpec(),
             NodeSpec.Availability.ACTIVE,
             new RandomIds(RANDOM),
             RANDOM,
             NOW);
-    List<Change> changes = new ArrayList<>(founding.changes());
+    List<Change> changes = new ArrayList<>(bootstrap.changes());
     for (int i = 0; i < 200; i++) {
       SecretSpec.Builder spec = SecretSpec.newBuilder().setData(ByteString.copyFromUtf8(SECRET));
       byte[] noise = new byte[600]; // so that the state fills more than a frame

@@ -121,8 +121,8 @@ class CertificateIssuanceTest {
         NOW);
   }
 
-  private static JoinTokens tokens(ClusterBootstrap founding) {
-    return founding.cluster().object().getRootCa().getJoinTokens();
+  private static JoinTokens tokens(ClusterBootstrap bootstrap) {
+    return bootstrap.cluster().object().getRootCa().getJoinTokens();
   }
 
   private static IssueNodeCertificateRequest.Builder asking(byte[] csr, String token) {
@@ -437,21 +437,21 @@ class CertificateIssuanceTest {
   @Test
   void renewalIgnoresDesiredRole() throws CredentialException {
     NodeId id = joined();
-    wish(id, NodeRole.MANAGER);
+    setDesiredRole(id, NodeRole.MANAGER);
     renew(id, csr).value();
     assertEquals(NodeRole.WORKER, identity(id, keys).role());
     assertEquals(NodeRole.WORKER, node(id).role());
     assertEquals(NodeRole.MANAGER, node(id).spec().getDesiredRole());
 
     requests.commit(List.of(new Change.PutNode(node(id).withRole(NodeRole.MANAGER))));
-    wish(id, NodeRole.WORKER);
+    setDesiredRole(id, NodeRole.WORKER);
     renew(id, csr).value();
     assertEquals(NodeRole.MANAGER, identity(id, keys).role());
     assertEquals(NodeRole.MANAGER, node(id).role());
     assertEquals(NodeRole.WORKER, node(id).spec().getDesiredRole());
   }
 
-  private void wish(NodeId id, NodeRole role) {
+  private void setDesiredRole(NodeId id, NodeRole role) {
     NodeSpec spec = node(id).spec().toBuilder().setDesiredRole(role).build();
     requests.commit(List.of(new Change.PutNode(node(id).withSpec(spec))));
   }

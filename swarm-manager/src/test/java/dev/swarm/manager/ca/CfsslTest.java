@@ -237,11 +237,11 @@ class CfsslTest {
         () ->
             other.requireAnswer(
                 chain, new PeerIdentity("cluster1", NodeRole.WORKER, "x"), authority.root(), now));
-    CertificateAuthority stranger = CertificateAuthority.create(now, RANDOM);
+    CertificateAuthority foreignCa = CertificateAuthority.create(now, RANDOM);
     assertThrows(
         CredentialException.class,
         () ->
             request.requireAnswer(
-                chain, new PeerIdentity("cluster1", NodeRole.WORKER, "x"), stranger.root(), now));
+                chain, new PeerIdentity("cluster1", NodeRole.WORKER, "x"), foreignCa.root(), now));
   }
 }

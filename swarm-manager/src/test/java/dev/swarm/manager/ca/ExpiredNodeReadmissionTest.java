@@ -57,7 +57,7 @@ class ExpiredNodeReadmissionTest {
       new NodeCaService(
           new CertificateIssuer(requests, this::id, clock, RANDOM, Optional.empty()),
           new TokenGuesses(clock));
-  private final ClusterBootstrap founding =
+  private final ClusterBootstrap bootstrap =
       ClusterBootstrap.create(
           ClusterBootstrap.defaultSpec(),
           NodeSpec.Availability.ACTIVE,
@@ -67,7 +67,7 @@ class ExpiredNodeReadmissionTest {
 
   ExpiredNodeReadmissionTest() {
     requests.commit(
-        List.of(new Change.PutCluster(founding.cluster()), new Change.PutNode(founding.node())));
+        List.of(new Change.PutCluster(bootstrap.cluster()), new Change.PutNode(bootstrap.node())));
   }
 
   private String id() {
@@ -90,7 +90,7 @@ class ExpiredNodeReadmissionTest {
   }
 
   private NodeId away() {
-    String worker = founding.cluster().object().getRootCa().getJoinTokens().getWorker();
+    String worker = bootstrap.cluster().object().getRootCa().getJoinTokens().getWorker();
     NodeId id = new NodeId(ask(worker, "").value().getNodeId());
     requests.commit(
         List.of(
@@ -150,7 +150,7 @@ class ExpiredNodeReadmissionTest {
     refused(token, other);
     refused(token, new NodeId("nobody"));
     ask(token, "").refusal(Status.Code.INVALID_ARGUMENT);
-    refused(founding.cluster().object().getRootCa().getJoinTokens().getManager(), id);
+    refused(bootstrap.cluster().object().getRootCa().getJoinTokens().getManager(), id);
   }
 
   @Test

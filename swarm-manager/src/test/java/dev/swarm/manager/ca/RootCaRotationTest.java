@@ -46,14 +46,14 @@ class RootCaRotationTest {
   private final ClusterKeys secrets = new ClusterKeys(new FixedClock(), RANDOM);
   private final CertificateIssuer issuer =
       new CertificateIssuer(requests, this::id, new FixedClock(), RANDOM, Optional.empty());
-  private final ClusterBootstrap founding =
+  private final ClusterBootstrap bootstrap =
       ClusterBootstrap.create(
           ClusterBootstrap.defaultSpec(), NodeSpec.Availability.ACTIVE, this::id, RANDOM, NOW);
-  private final NodeId manager = founding.node().id();
+  private final NodeId manager = bootstrap.node().id();
 
   RootCaRotationTest() {
     requests.commit(
-        List.of(new Change.PutCluster(founding.cluster()), new Change.PutNode(founding.node())));
+        List.of(new Change.PutCluster(bootstrap.cluster()), new Change.PutNode(bootstrap.node())));
   }
 
   private record FixedClock() implements Clock {

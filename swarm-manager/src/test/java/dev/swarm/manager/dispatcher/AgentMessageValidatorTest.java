@@ -112,7 +112,7 @@ class AgentMessageValidatorTest {
   void taskWithMissingFieldFailsValidation(String hole) {
     Task.Builder task = task();
     holeIn(tasksWithAHole(), hole).accept(task);
-    assertSays(AgentMessageValidator.problem(task.build()));
+    assertMentions(AgentMessageValidator.problem(task.build()));
   }
 
   @ParameterizedTest
@@ -120,7 +120,7 @@ class AgentMessageValidatorTest {
   void sessionMessageWithMissingFieldFailsValidation(String hole) {
     SessionMessage.Builder message = session();
     holeIn(sessionsWithAHole(), hole).accept(message);
-    assertSays(AgentMessageValidator.problem(message.build()));
+    assertMentions(AgentMessageValidator.problem(message.build()));
   }
 
   static Iterable<String> taskHoles() {
@@ -135,7 +135,7 @@ class AgentMessageValidatorTest {
     return Optional.ofNullable(holes.get(hole)).orElseThrow();
   }
 
-  private static void assertSays(Optional<String> problem) {
+  private static void assertMentions(Optional<String> problem) {
     assertTrue(problem.isPresent());
     assertFalse(problem.get().isBlank());
   }

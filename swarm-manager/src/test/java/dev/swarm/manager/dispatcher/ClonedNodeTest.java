@@ -52,11 +52,11 @@ class ClonedNodeTest {
       request.getDescriptionBuilder().setHostname("w1");
       stream = manager.dispatcher.session(node, address, request.build(), this);
       manager.time.pass(SOON);
-      beat();
+      heartbeat();
       return error.isEmpty();
     }
 
-    void beat() {
+    void heartbeat() {
       var unused =
           manager.dispatcher.heartbeat(
               node, HeartbeatRequest.newBuilder().setSessionId(session).build());
@@ -84,7 +84,7 @@ class ClonedNodeTest {
     for (int i = 0; i < rounds; i++) {
       assertFalse(copy.register());
       manager.time.pass(PERIOD);
-      original.beat();
+      original.heartbeat();
     }
     assertEquals("", original.error);
   }
@@ -113,7 +113,7 @@ class ClonedNodeTest {
 
     for (int i = 0; i < 200; i++) {
       manager.time.pass(PERIOD);
-      original.beat();
+      original.heartbeat();
     }
     assertFalse(problems().contains("copy"), problems());
   }

@@ -162,7 +162,7 @@ class DispatcherTest {
     return stream;
   }
 
-  private CompletionStage<HeartbeatResponse> beat(NodeId node, String session) {
+  private CompletionStage<HeartbeatResponse> heartbeat(NodeId node, String session) {
     return dispatcher.heartbeat(node, HeartbeatRequest.newBuilder().setSessionId(session).build());
   }
 
@@ -213,7 +213,7 @@ class DispatcherTest {
     SessionMessage first = session.messages.getFirst();
     assertEquals(Optional.empty(), AgentMessageValidator.problem(first));
     assertEquals(NODE.value(), first.getNode().getId());
-    Duration period = Durations.toJava(result(beat(NODE, sessionId(session))).getPeriod());
+    Duration period = Durations.toJava(result(heartbeat(NODE, sessionId(session))).getPeriod());
     assertEquals(Duration.ofMillis(300), period);
   }
 
@@ -263,7 +263,7 @@ class DispatcherTest {
         old.closed);
     assertNotEquals(sessionId(old), sessionId(fresh));
     for (String invalid : List.of("", "made-up", sessionId(old))) {
-      assertEquals(Rejection.Kind.INVALID, rejection(beat(NODE, invalid)).kind());
+      assertEquals(Rejection.Kind.INVALID, rejection(heartbeat(NODE, invalid)).kind());
       assertEquals(
           Rejection.invalid("session invalid"),
           rejection(report(NODE, invalid, "mine", TaskState.RUNNING)));
@@ -359,7 +359,7 @@ class DispatcherTest {
     assertEquals("node must disconnect", session.closed);
     assertEquals("node must disconnect", stream.closed);
     assertFalse(isReady(NODE));
-    assertEquals(Rejection.Kind.INVALID, rejection(beat(NODE, sessionId(session))).kind());
+    assertEquals(Rejection.Kind.INVALID, rejection(heartbeat(NODE, sessionId(session))).kind());
   }
 
   @Test
@@ -369,7 +369,7 @@ class DispatcherTest {
     caughtUp = reading;
     time.pass(TIMEOUT.plusSeconds(1));
     assertTrue(isReady(NODE), "it is not known yet what waits in the sockets");
-    result(beat(NODE, session));
+    result(heartbeat(NODE, session));
     reading.complete(null);
     time.pass(SOON);
     assertTrue(isReady(NODE));
@@ -394,7 +394,7 @@ class DispatcherTest {
       time.pass(TIMEOUT.minusMillis(200));
     }
     assertTrue(isReady(NODE));
-    result(beat(NODE, session));
+    result(heartbeat(NODE, session));
     assertTrue(isReady(NODE));
   }
 
@@ -592,12 +592,12 @@ class DispatcherTest {
   }
 
   private Duration periodGiven(NodeId node, String session) {
-    return Durations.toJava(result(beat(node, session)).getPeriod());
+    return Durations.toJava(result(heartbeat(node, session)).getPeriod());
   }
 
   private void sendHeartbeats(NodeId node, String session, Duration length) {
     for (long millis = 0; millis < length.toMillis(); millis += 300) {
-      result(beat(node, session));
+      result(heartbeat(node, session));
       time.pass(Duration.ofMillis(250));
     }
   }
@@ -624,7 +624,7 @@ class DispatcherTest {
 
   @Test
   void longerHeartbeatPeriodDoesNotApplyToAlreadyFailedNode() {
-    result(beat(NODE, registerNative(NODE)));
+    result(heartbeat(NODE, registerNative(NODE)));
     setPeriod(LONG_PERIOD);
     assertDownAfter(NODE, NATIVE_TIMEOUT);
   }
@@ -632,7 +632,7 @@ class DispatcherTest {
   @Test
   void newLeaderWaitsLongerForANodeThatStillUsesAnOldLongHeartbeatPeriod() {
     setPeriod(LONG_PERIOD);
-    result(beat(NODE, registerNative(NODE)));
+    result(heartbeat(NODE, registerNative(NODE)));
     setPeriod(Duration.ofSeconds(2));
     setPeriod(Defaults.HEARTBEAT_PERIOD);
     succeed(SOON);
@@ -666,7 +666,7 @@ class DispatcherTest {
 
   private void sendLateHeartbeat(String session) {
     time.pass(Duration.ofMillis(2200));
-    result(beat(NODE, session));
+    result(heartbeat(NODE, session));
     time.pass(HeartbeatTimeoutChecker.CHECK_INTERVAL);
   }
 
@@ -718,7 +718,7 @@ class DispatcherTest {
     String session = sessionId(register(NODE));
     assertTrue(isReady(NODE));
     for (int i = 0; i < 60; i++) {
-      result(beat(NODE, session));
+      result(heartbeat(NODE, session));
       time.pass(Duration.ofSeconds(1));
     }
     assertTrue(isReady(NODE), "its break is over");

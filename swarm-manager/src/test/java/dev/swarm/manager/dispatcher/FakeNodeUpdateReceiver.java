@@ -31,7 +31,7 @@ import java.util.TreeSet;
  */
 final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
   final NodeId node;
-  private final DispatcherFixture world;
+  private final DispatcherFixture fixture;
   private final String addr;
   private UpdateReader reader = new UpdateReader();
   private Optional<FakeAgent> agent = Optional.empty();
@@ -53,8 +53,8 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
         public void cancel() {}
       };
 
-  FakeNodeUpdateReceiver(DispatcherFixture world, NodeId node, String addr) {
-    this.world = world;
+  FakeNodeUpdateReceiver(DispatcherFixture fixture, NodeId node, String addr) {
+    this.fixture = fixture;
     this.node = node;
     this.addr = addr;
   }
@@ -77,7 +77,7 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
   FakeNodeUpdateReceiver connect() {
     SessionRequest.Builder request = SessionRequest.newBuilder().setDescription(description());
     Cancellable unused =
-        world.dispatcher.session(
+        fixture.dispatcher.session(
             node,
             addr,
             request.build(),
@@ -90,7 +90,7 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
               @Override
               public void closed(String cause) {}
             });
-    world.time.pass(DispatcherFixture.SOON);
+    fixture.time.pass(DispatcherFixture.SOON);
     follow();
     return this;
   }
@@ -103,22 +103,22 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
     closed = "";
     view = NetworkView.EMPTY;
     stream =
-        world.dispatcher.follow(
+        fixture.dispatcher.follow(
             node, FollowRequest.newBuilder().setSessionId(session).build(), this);
-    world.time.pass(DispatcherFixture.SOON);
+    fixture.time.pass(DispatcherFixture.SOON);
   }
 
   void busy(boolean now) {
     busy = now;
     if (!busy) {
       stream.resume();
-      world.time.pass(DispatcherFixture.SOON);
+      fixture.time.pass(DispatcherFixture.SOON);
     }
   }
 
   void stop() {
     stream.cancel();
-    world.time.pass(DispatcherFixture.SOON);
+    fixture.time.pass(DispatcherFixture.SOON);
   }
 
   @Override
@@ -151,9 +151,9 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
           && task.getDesiredState().getNumber() <= TaskState.RUNNING.number()) {
         task.getNetworksList()
             .forEach(
-                place ->
+                attachment ->
                     assertTrue(
-                        endpoints(place.getNetwork().getId()).stream()
+                        endpoints(attachment.getNetwork().getId()).stream()
                             .anyMatch(at -> at.task().value().equals(task.getId())),
                         () -> task.getId() + " is not on " + view));
       }
@@ -169,7 +169,7 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
   private void apply(ViewChange change) {
     assertTrue(change.index() >= view.index(), "it went back");
     view = view.apply(change);
-    assertIs(world.view(node, change.index()));
+    assertIs(fixture.view(node, change.index()));
     if (follows) {
       apply(change.index());
     }
@@ -177,7 +177,7 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
 
   void apply(long index) {
     var unused =
-        world.dispatcher.applied(
+        fixture.dispatcher.applied(
             node, AppliedRequest.newBuilder().setSessionId(session).setIndex(index).build());
   }
 
@@ -188,7 +188,7 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
   }
 
   void assertUpToDate() {
-    assertIs(world.view(node, world.snapshot().index()));
+    assertIs(fixture.view(node, fixture.snapshot().index()));
   }
 
   Set<String> tasks() {

@@ -19,12 +19,12 @@ class HeartbeatTimeoutCheckerTest {
   private static final HeartbeatTiming PLAN = HeartbeatTiming.of(1, Duration.ZERO);
   private static final NodeId NODE = new NodeId("n");
   private static final NodeId RELAY = new NodeId("follower");
-  private static final long LOOK_MILLIS = HeartbeatTimeoutChecker.CHECK_INTERVAL.toMillis();
+  private static final long CHECK_MILLIS = HeartbeatTimeoutChecker.CHECK_INTERVAL.toMillis();
   private static final long TIMEOUT_MILLIS = PLAN.timeout().toMillis();
-  private static final long STOCK_MILLIS = PLAN.dockerEngineTimeout().toMillis();
+  private static final long DOCKER_ENGINE_MILLIS = PLAN.dockerEngineTimeout().toMillis();
 
   /** The longest gap between checks that is not a pause. */
-  private static final long IN_TIME_MILLIS = LOOK_MILLIS + PauseDetector.LATE.toMillis();
+  private static final long IN_TIME_MILLIS = CHECK_MILLIS + PauseDetector.LATE.toMillis();
 
   private static final long REGISTER_MILLIS = HeartbeatTimeoutChecker.REGISTER_WITHIN.toMillis();
 
@@ -32,10 +32,10 @@ class HeartbeatTimeoutCheckerTest {
   private long suspendedMillis;
   private long raftRepliesUntil = Long.MAX_VALUE;
 
-  private boolean relayIsHeard = true;
+  private boolean relayConnected = true;
   private PauseDetector pauses = pauses();
-  private final AgentSession ours = session(true);
-  private final AgentSession stock = session(false);
+  private final AgentSession nativeSession = session(true);
+  private final AgentSession dockerSession = session(false);
 
   private long nanos() {
     return Duration.ofMillis(nowMillis).toNanos();
@@ -70,12 +70,12 @@ class HeartbeatTimeoutCheckerTest {
     return !HeartbeatTimeoutChecker.findTimedOut(
             List.of(session),
             pauses.measure(HeartbeatTimeoutChecker.CHECK_INTERVAL, nanos(), time()),
-            id -> relayIsHeard,
+            id -> relayConnected,
             id -> Optional.of(Duration.ofMillis(Math.max(0, nowMillis - raftRepliesUntil))))
         .isEmpty();
   }
 
-  private void heard(AgentSession session) {
+  private void receiveHeartbeat(AgentSession session) {
     session.recordHeartbeat(PLAN, nanos());
     assertEquals(false, downAfter(session, 0));
   }
@@ -86,7 +86,7 @@ class HeartbeatTimeoutCheckerTest {
    */
   private long lives(AgentSession session) {
     long from = nowMillis;
-    while (!downAfter(session, LOOK_MILLIS)) {
+    while (!downAfter(session, CHECK_MILLIS)) {
       assertTrue(nowMillis - from < 60_000, "it never dies");
     }
     return nowMillis - from;
@@ -94,87 +94,89 @@ class HeartbeatTimeoutCheckerTest {
 
   @Example
   void nodeWithoutHeartbeatsIsDownAfterTimeout() {
-    assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
-    heard(stock);
-    assertEquals(STOCK_MILLIS + LOOK_MILLIS, lives(stock));
+    assertEquals(TIMEOUT_MILLIS + CHECK_MILLIS, lives(nativeSession));
+    receiveHeartbeat(dockerSession);
+    assertEquals(DOCKER_ENGINE_MILLIS + CHECK_MILLIS, lives(dockerSession));
   }
 
   @Example
   void nodeTimeoutIsExtendedIfTheManagerForwardingItsHeartbeatsIsUnresponsive() {
-    relayIsHeard = false;
-    assertEquals(REGISTER_MILLIS + TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
-    assertEquals(REGISTER_MILLIS + STOCK_MILLIS + LOOK_MILLIS, lives(stock));
-    assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(session(true, NodeId.NONE)));
-    assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(session(true, NODE)), "the relay's own");
+    relayConnected = false;
+    assertEquals(REGISTER_MILLIS + TIMEOUT_MILLIS + CHECK_MILLIS, lives(nativeSession));
+    assertEquals(REGISTER_MILLIS + DOCKER_ENGINE_MILLIS + CHECK_MILLIS, lives(dockerSession));
+    assertEquals(TIMEOUT_MILLIS + CHECK_MILLIS, lives(session(true, NodeId.NONE)));
+    assertEquals(TIMEOUT_MILLIS + CHECK_MILLIS, lives(session(true, NODE)), "the relay's own");
 
-    relayIsHeard = true;
-    heard(ours);
-    assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
+    relayConnected = true;
+    receiveHeartbeat(nativeSession);
+    assertEquals(TIMEOUT_MILLIS + CHECK_MILLIS, lives(nativeSession));
   }
 
   @Example
   void eachHeartbeatResetsTimeout() {
     for (int i = 0; i < 10; i++) {
-      for (long silent = 0; silent < TIMEOUT_MILLIS; silent += LOOK_MILLIS) {
-        assertEquals(false, downAfter(ours, LOOK_MILLIS));
+      for (long silent = 0; silent < TIMEOUT_MILLIS; silent += CHECK_MILLIS) {
+        assertEquals(false, downAfter(nativeSession, CHECK_MILLIS));
       }
-      ours.recordHeartbeat(PLAN, nanos());
+      nativeSession.recordHeartbeat(PLAN, nanos());
     }
   }
 
   @Example
   void failedManagerIsDownATimeoutAfterItsLastRaftReply() {
-    ours.besideManager = true;
+    nativeSession.viaLocalManager = true;
     raftRepliesUntil = nowMillis + 1500;
-    assertEquals(1500 + 200 + TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
+    assertEquals(1500 + 200 + TIMEOUT_MILLIS + CHECK_MILLIS, lives(nativeSession));
   }
 
   @Example
   void raftRepliesDoNotHideAHungAgent() {
-    ours.besideManager = true;
-    assertEquals(2 * ours.period().toMillis() + TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
+    nativeSession.viaLocalManager = true;
+    assertEquals(
+        2 * nativeSession.period().toMillis() + TIMEOUT_MILLIS + CHECK_MILLIS,
+        lives(nativeSession));
   }
 
   @Example
   void managerPauseResetsAllTimeouts() {
-    assertEquals(false, downAfter(ours, IN_TIME_MILLIS + 1));
-    assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
-    heard(stock);
-    assertEquals(false, downAfter(stock, IN_TIME_MILLIS + 1));
-    assertEquals(STOCK_MILLIS + LOOK_MILLIS, lives(stock));
+    assertEquals(false, downAfter(nativeSession, IN_TIME_MILLIS + 1));
+    assertEquals(TIMEOUT_MILLIS + CHECK_MILLIS, lives(nativeSession));
+    receiveHeartbeat(dockerSession);
+    assertEquals(false, downAfter(dockerSession, IN_TIME_MILLIS + 1));
+    assertEquals(DOCKER_ENGINE_MILLIS + CHECK_MILLIS, lives(dockerSession));
   }
 
   @Example
   void longManagerPauseGivesAgentsTimeToRegisterAgain() {
-    assertEquals(false, downAfter(ours, 600_000));
-    assertEquals(REGISTER_MILLIS + LOOK_MILLIS, lives(ours));
-    heard(stock);
-    assertEquals(false, downAfter(stock, 600_000));
-    assertEquals(REGISTER_MILLIS + LOOK_MILLIS, lives(stock));
+    assertEquals(false, downAfter(nativeSession, 600_000));
+    assertEquals(REGISTER_MILLIS + CHECK_MILLIS, lives(nativeSession));
+    receiveHeartbeat(dockerSession);
+    assertEquals(false, downAfter(dockerSession, 600_000));
+    assertEquals(REGISTER_MILLIS + CHECK_MILLIS, lives(dockerSession));
   }
 
   @Example
   void systemSuspendIsDetectedByWallClock() {
-    assertEquals(false, downAfter(ours, TIMEOUT_MILLIS));
+    assertEquals(false, downAfter(nativeSession, TIMEOUT_MILLIS));
     suspendedMillis = 3_600_000;
-    assertEquals(false, downAfter(ours, LOOK_MILLIS));
-    assertEquals(REGISTER_MILLIS + LOOK_MILLIS, lives(ours));
+    assertEquals(false, downAfter(nativeSession, CHECK_MILLIS));
+    assertEquals(REGISTER_MILLIS + CHECK_MILLIS, lives(nativeSession));
   }
 
   @Example
   void backwardClockJumpDoesNotAffectTimeout() {
     suspendedMillis = -3_600_000;
-    assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
+    assertEquals(TIMEOUT_MILLIS + CHECK_MILLIS, lives(nativeSession));
   }
 
   /** Every check is late, but not late enough to be a pause. */
   @Example
   void lateCheckCountsAtMostTwoCheckIntervalsTowardHeartbeatTimeout() {
-    long looks = 0;
-    while (!downAfter(ours, IN_TIME_MILLIS)) {
-      looks++;
+    long checks = 0;
+    while (!downAfter(nativeSession, IN_TIME_MILLIS)) {
+      checks++;
     }
-    assertEquals(TIMEOUT_MILLIS / (2 * LOOK_MILLIS), looks);
+    assertEquals(TIMEOUT_MILLIS / (2 * CHECK_MILLIS), checks);
   }
 
   /**
@@ -183,39 +185,39 @@ class HeartbeatTimeoutCheckerTest {
   @Property
   void timeoutExcludesTimeInWhichManagerWasPaused(@ForAll @Size(max = 60) List<Step> steps) {
     pauses = pauses();
-    ours.recordHeartbeat(PLAN, nanos());
-    downAfter(ours, 0);
+    nativeSession.recordHeartbeat(PLAN, nanos());
+    downAfter(nativeSession, 0);
     long silentMillis = 0;
     for (Step step : steps) {
-      if (step.beats) {
-        ours.recordHeartbeat(PLAN, nanos() + Duration.ofMillis(step.gapMillis).toNanos());
+      if (step.heartbeats) {
+        nativeSession.recordHeartbeat(PLAN, nanos() + Duration.ofMillis(step.gapMillis).toNanos());
       }
-      boolean down = downAfter(ours, step.gapMillis);
+      boolean down = downAfter(nativeSession, step.gapMillis);
       if (step.gapMillis > TIMEOUT_MILLIS) {
         silentMillis = TIMEOUT_MILLIS - REGISTER_MILLIS;
-      } else if (step.beats || step.gapMillis > IN_TIME_MILLIS) {
+      } else if (step.heartbeats || step.gapMillis > IN_TIME_MILLIS) {
         silentMillis = 0;
       } else {
-        silentMillis += Math.min(step.gapMillis, 2 * LOOK_MILLIS);
+        silentMillis += Math.min(step.gapMillis, 2 * CHECK_MILLIS);
       }
       assertEquals(silentMillis > TIMEOUT_MILLIS, down);
     }
   }
 
   enum Step {
-    LOOK(LOOK_MILLIS, false),
-    BEAT(LOOK_MILLIS, true),
+    LOOK(CHECK_MILLIS, false),
+    BEAT(CHECK_MILLIS, true),
     SLOW(IN_TIME_MILLIS, false),
-    SLOWER(LOOK_MILLIS + 50, false),
+    SLOWER(CHECK_MILLIS + 50, false),
     PAUSE(IN_TIME_MILLIS + 1, false),
     LONG_PAUSE(30_000, false);
 
     private final long gapMillis;
-    private final boolean beats;
+    private final boolean heartbeats;
 
-    Step(long gapMillis, boolean beats) {
+    Step(long gapMillis, boolean heartbeats) {
       this.gapMillis = gapMillis;
-      this.beats = beats;
+      this.heartbeats = heartbeats;
     }
   }
 }

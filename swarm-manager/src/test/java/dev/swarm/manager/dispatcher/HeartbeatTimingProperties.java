@@ -27,7 +27,7 @@ class HeartbeatTimingProperties {
   @Property
   void totalHeartbeatRateStaysWithinLimit(@ForAll @IntRange(max = NODES_MAX) int nodes) {
     long beatsMilli = nodes * 1000L;
-    long budget = HeartbeatTiming.BEATS_A_SECOND_MAX * adapted(nodes).period().toMillis();
+    long budget = HeartbeatTiming.HEARTBEATS_PER_SECOND_MAX * adapted(nodes).period().toMillis();
     assertTrue(beatsMilli <= budget, () -> nodes + " nodes: " + adapted(nodes));
   }
 
@@ -67,7 +67,8 @@ class HeartbeatTimingProperties {
     Duration period = adapted(nodes).period();
     assertTrue(period.toMillis() >= 300, period::toString);
     Duration shorter = period.minusMillis(1);
-    boolean tooOften = nodes * 1000L > HeartbeatTiming.BEATS_A_SECOND_MAX * shorter.toMillis();
+    boolean tooOften =
+        nodes * 1000L > HeartbeatTiming.HEARTBEATS_PER_SECOND_MAX * shorter.toMillis();
     assertTrue(shorter.toMillis() < 300 || tooOften, period::toString);
   }
 
@@ -104,9 +105,9 @@ class HeartbeatTimingProperties {
   void timeoutCoversShortPartitionAndOneLostHeartbeat(
       @ForAll @IntRange(min = 1, max = 600_000) int millis) {
     HeartbeatTiming plan = asked(millis);
-    long beats = millis > 1000 ? 2L * millis : millis;
-    assertTrue(plan.timeout().toMillis() > beats + CUT_MILLIS);
-    assertTrue(plan.dockerEngineTimeout().toMillis() > beats + CUT_STOCK_MILLIS);
+    long heartbeats = millis > 1000 ? 2L * millis : millis;
+    assertTrue(plan.timeout().toMillis() > heartbeats + CUT_MILLIS);
+    assertTrue(plan.dockerEngineTimeout().toMillis() > heartbeats + CUT_STOCK_MILLIS);
     assertTrue(plan.dockerEngineTimeout().compareTo(plan.timeout()) > 0);
   }
 

@@ -224,7 +224,7 @@ class MaliciousStatusReportTest {
                 .filter(task -> !task.isRunnable() && !task.state().isTerminal())
                 .toList();
         result(report(stopping, MaliciousStatusReportTest::shutDown));
-        beat();
+        heartbeat();
         time.pass(Duration.ofSeconds(2));
       }
       Instant now = time.now().plus(Reported.SKEW_MAX);
@@ -256,7 +256,7 @@ class MaliciousStatusReportTest {
           report(
               tasks().stream().filter(t -> !t.isRunnable() && !t.state().isTerminal()).toList(),
               MaliciousStatusReportTest::shutDown));
-      beat();
+      heartbeat();
       time.pass(Duration.ofSeconds(2));
     }
     assertEquals(Optional.of(UpdateState.COMPLETED), updateState());
@@ -270,9 +270,10 @@ class MaliciousStatusReportTest {
         .findFirst();
   }
 
-  private void beat() {
-    HeartbeatRequest beat = HeartbeatRequest.newBuilder().setSessionId(sessions.getLast()).build();
-    result(dispatcher.heartbeat(NODE, beat));
+  private void heartbeat() {
+    HeartbeatRequest heartbeat =
+        HeartbeatRequest.newBuilder().setSessionId(sessions.getLast()).build();
+    result(dispatcher.heartbeat(NODE, heartbeat));
   }
 
   private static void running(TaskStatus.Builder status, long seconds, int nanos) {

@@ -24,17 +24,17 @@ class NodeUpdatesProperties {
 
   @Property(tries = 60)
   void allNodesConvergeToLatestNetworkState(@ForAll @Size(max = 40) List<Integer> numbers) {
-    DispatcherFixture world = new DispatcherFixture();
+    DispatcherFixture fixture = new DispatcherFixture();
     List<FakeNodeUpdateReceiver> followers = new ArrayList<>();
     for (int i = 0; i < NODES; i++) {
       followers.add(
-          new FakeNodeUpdateReceiver(world, world.node("node" + i), "192.0.2." + (i + 1))
+          new FakeNodeUpdateReceiver(fixture, fixture.node("node" + i), "192.0.2." + (i + 1))
               .connect());
     }
-    world.network("a");
-    world.network("b");
+    fixture.network("a");
+    fixture.network("b");
     for (int number : numbers) {
-      move(world, followers, new Random(number));
+      move(fixture, followers, new Random(number));
     }
     for (FakeNodeUpdateReceiver follower : followers) {
       follower.busy(false);
@@ -44,19 +44,19 @@ class NodeUpdatesProperties {
   }
 
   private static void move(
-      DispatcherFixture world, List<FakeNodeUpdateReceiver> followers, Random dice) {
+      DispatcherFixture fixture, List<FakeNodeUpdateReceiver> followers, Random dice) {
     FakeNodeUpdateReceiver follower = followers.get(dice.nextInt(NODES));
     switch (dice.nextInt(8)) {
       case 0, 1 -> {
         List<String> networks = new ArrayList<>(List.of("a", "b"));
         networks.removeIf(unused -> dice.nextInt(3) == 0);
-        world.service(
+        fixture.service(
             "s" + dice.nextInt(3),
             dice.nextInt(6),
             dice.nextInt(3) * 8000,
             networks.toArray(String[]::new));
       }
-      case 2, 3, 4 -> report(world, dice);
+      case 2, 3, 4 -> report(fixture, dice);
       case 5 -> follower.busy(!follower.busy);
       case 6 -> {
         if (!follower.busy) {
@@ -64,8 +64,8 @@ class NodeUpdatesProperties {
         }
       }
       default -> {
-        Node node = world.snapshot().nodes().find(follower.node).orElseThrow();
-        world.commit(
+        Node node = fixture.snapshot().nodes().find(follower.node).orElseThrow();
+        fixture.commit(
             new Change.PutNode(
                 node.withSpec(
                     node.spec().toBuilder()
@@ -76,15 +76,15 @@ class NodeUpdatesProperties {
     }
   }
 
-  private static void report(DispatcherFixture world, Random dice) {
+  private static void report(DispatcherFixture fixture, Random dice) {
     List<Task> tasks =
-        world.snapshot().tasks().stream()
+        fixture.snapshot().tasks().stream()
             .filter(task -> task.isDispatched() && !task.state().isTerminal())
             .sorted(Comparator.comparing(Task::id))
             .toList();
     if (!tasks.isEmpty()) {
       Task task = tasks.get(dice.nextInt(tasks.size()));
-      world.report(
+      fixture.report(
           task.id(),
           !task.isRunnable()
               ? TaskState.SHUTDOWN

@@ -24,19 +24,19 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 class NodeUpdatesTest {
-  private final DispatcherFixture world = new DispatcherFixture();
+  private final DispatcherFixture fixture = new DispatcherFixture();
   private final FakeNodeUpdateReceiver a = follower("a", "192.0.2.1");
   private final FakeNodeUpdateReceiver b = follower("b", "192.0.2.2");
 
   private FakeNodeUpdateReceiver follower(String id, String addr) {
-    NodeId node = world.node(id);
-    return new FakeNodeUpdateReceiver(world, node, addr).connect();
+    NodeId node = fixture.node(id);
+    return new FakeNodeUpdateReceiver(fixture, node, addr).connect();
   }
 
   private ServiceId runningWeb() {
-    world.network("back");
-    ServiceId web = world.service("web", 2, 8080, "back");
-    world.tasks(web).forEach(task -> world.report(task.id(), TaskState.RUNNING));
+    fixture.network("back");
+    ServiceId web = fixture.service("web", 2, 8080, "back");
+    fixture.tasks(web).forEach(task -> fixture.report(task.id(), TaskState.RUNNING));
     return web;
   }
 
@@ -47,10 +47,10 @@ class NodeUpdatesTest {
   @Test
   void everyNodeReceivesIngressPortsAndEndpointsOfItsNetworks() {
     FakeNodeUpdateReceiver idle = follower("idle", "192.0.2.3");
-    world.network("back");
-    ServiceId web = world.service("web", 2, 8080, "back");
+    fixture.network("back");
+    ServiceId web = fixture.service("web", 2, 8080, "back");
     Set<String> on = Set.of("back", "ingress");
-    for (Task task : world.tasks(web)) {
+    for (Task task : fixture.tasks(web)) {
       FakeNodeUpdateReceiver at =
           List.of(a, b, idle).stream()
               .filter(f -> f.node.equals(task.node()))
@@ -74,16 +74,16 @@ class NodeUpdatesTest {
   @Test
   void taskMayStopOnlyAfterAllNodesAcknowledgeItsEndpointIsDraining() {
     ServiceId web = runningWeb();
-    Task leaving = world.tasks(web).getFirst();
+    Task leaving = fixture.tasks(web).getFirst();
     FakeNodeUpdateReceiver its = leaving.node().equals(a.node) ? a : b;
     FakeNodeUpdateReceiver other = its == a ? b : a;
     other.follows = false;
-    world.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
+    fixture.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
     assertTrue(endpoint(its, leaving.id()).draining());
     assertTrue(endpoint(other, leaving.id()).draining());
     assertEquals(Set.of(), its.withdrawn, "one still sends to it");
     other.apply(other.view.index());
-    world.time.pass(DispatcherFixture.SOON);
+    fixture.time.pass(DispatcherFixture.SOON);
     assertEquals(Set.of(leaving.id().value()), its.withdrawn);
     assertEquals(Set.of(), other.withdrawn);
   }
@@ -91,24 +91,24 @@ class NodeUpdatesTest {
   @Test
   void hungNodeDelaysTaskShutdownOnlyUntilTimeout() {
     ServiceId web = runningWeb();
-    Task leaving = world.tasks(web).getFirst();
+    Task leaving = fixture.tasks(web).getFirst();
     FakeNodeUpdateReceiver its = leaving.node().equals(a.node) ? a : b;
     FakeNodeUpdateReceiver other = its == a ? b : a;
     other.follows = false;
     other.busy(true);
-    world.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
+    fixture.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
     assertEquals(Set.of(), its.withdrawn);
-    world.time.pass(TaskDrainTracker.DRAIN_TIMEOUT);
+    fixture.time.pass(TaskDrainTracker.DRAIN_TIMEOUT);
     assertEquals(Set.of(leaving.id().value()), its.withdrawn);
   }
 
   @Test
   void nodeNotSubscribedToNetworkUpdatesDoesNotDelayTaskShutdown() {
     ServiceId web = runningWeb();
-    Task leaving = world.tasks(web).getFirst();
+    Task leaving = fixture.tasks(web).getFirst();
     FakeNodeUpdateReceiver its = leaving.node().equals(a.node) ? a : b;
     (its == a ? b : a).stop();
-    world.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
+    fixture.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
     assertEquals(Set.of(leaving.id().value()), its.withdrawn);
   }
 
@@ -119,9 +119,9 @@ class NodeUpdatesTest {
     idle.busy(true);
     int before = idle.messages.size();
     for (int port = 8081; port < 8090; port++) {
-      world.service("web", 2, port, "back");
+      fixture.service("web", 2, port, "back");
     }
-    world.tasks(web).forEach(task -> world.report(task.id(), TaskState.FAILED));
+    fixture.tasks(web).forEach(task -> fixture.report(task.id(), TaskState.FAILED));
     a.assertUpToDate();
     idle.busy(false);
     assertEquals(before + 1, idle.messages.size());
@@ -133,7 +133,7 @@ class NodeUpdatesTest {
     runningWeb();
     int ofA = a.messages.size();
     int ofB = b.messages.size();
-    world.service("other", 0, 9000);
+    fixture.service("other", 0, 9000);
     List<NodeUpdate> news = a.messages.subList(ofA, a.messages.size());
     assertEquals(1, news.size());
     assertSame(news.getFirst(), b.messages.get(ofB));
@@ -142,11 +142,11 @@ class NodeUpdatesTest {
   @Test
   void endpointOnDownNodeStopsServingAndIsRemovedWithTheTask() {
     ServiceId web = runningWeb();
-    Task task = world.tasks(web).getFirst();
+    Task task = fixture.tasks(web).getFirst();
     FakeNodeUpdateReceiver its = task.node().equals(a.node) ? a : b;
     FakeNodeUpdateReceiver other = its == a ? b : a;
-    var node = world.snapshot().nodes().find(task.node()).orElseThrow();
-    world.commit(
+    var node = fixture.snapshot().nodes().find(task.node()).orElseThrow();
+    fixture.commit(
         new Change.PutNode(
             node.withStatus(
                 new dev.swarm.core.model.Node.Status(
@@ -155,7 +155,7 @@ class NodeUpdatesTest {
                     node.status().addr(),
                     node.status().since()))));
     assertTrue(other.endpoints("back").stream().anyMatch(e -> e.task().equals(task.id())));
-    world.commit(
+    fixture.commit(
         new Change.PutNode(
             node.withStatus(
                 new dev.swarm.core.model.Node.Status(
@@ -165,7 +165,7 @@ class NodeUpdatesTest {
                     node.status().since()))));
     assertTrue(
         other.endpoints("back").stream().anyMatch(e -> e.task().equals(task.id()) && !e.serves()));
-    world.commit(Change.AdvanceTask.desire(task.id(), TaskState.SHUTDOWN));
+    fixture.commit(Change.AdvanceTask.desire(task.id(), TaskState.SHUTDOWN));
     assertTrue(other.endpoints("back").stream().noneMatch(e -> e.task().equals(task.id())));
   }
 
@@ -174,15 +174,15 @@ class NodeUpdatesTest {
     runningWeb();
     for (long index : new long[] {-1, a.view.index() + 1, Long.MIN_VALUE}) {
       var answer =
-          world.dispatcher.applied(
+          fixture.dispatcher.applied(
               a.node, AppliedRequest.newBuilder().setSessionId(a.session).setIndex(index).build());
-      world.time.pass(Duration.ofMillis(1));
+      fixture.time.pass(Duration.ofMillis(1));
       assertThrows(CompletionException.class, () -> answer.toCompletableFuture().getNow(null));
     }
     var other =
-        world.dispatcher.applied(
+        fixture.dispatcher.applied(
             a.node, AppliedRequest.newBuilder().setSessionId(b.session).build());
-    world.time.pass(Duration.ofMillis(1));
+    fixture.time.pass(Duration.ofMillis(1));
     assertThrows(CompletionException.class, () -> other.toCompletableFuture().getNow(null));
   }
 

@@ -150,8 +150,8 @@ class SessionMessageTest {
     return Snapshot.EMPTY.apply(1, NOW, changes).snapshot();
   }
 
-  private void node(String id, String addr, boolean stock) {
-    node(id, addr, stock ? "overlay" : "none");
+  private void node(String id, String addr, boolean dockerEngine) {
+    node(id, addr, dockerEngine ? "overlay" : "none");
   }
 
   private void node(String id, String addr, String networks) {

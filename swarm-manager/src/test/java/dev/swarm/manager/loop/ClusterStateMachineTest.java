@@ -34,7 +34,7 @@ class ClusterStateMachineTest {
 
   @Test
   void listenersGetEveryLeaderChangeAndOwnLeadershipTransitions() {
-    List<String> heard = new ArrayList<>();
+    List<String> received = new ArrayList<>();
     replica.listen(
         new CommitListener() {
           @Override
@@ -42,12 +42,12 @@ class ClusterStateMachineTest {
 
           @Override
           public void leadership(Leadership now) {
-            heard.add(now.leaderId() + " in " + now.term());
+            received.add(now.leaderId() + " in " + now.term());
           }
 
           @Override
           public void leading(boolean leads) {
-            heard.add(leads ? "begins" : "ceases");
+            received.add(leads ? "begins" : "ceases");
           }
         });
     replica.leadership(new Leadership("other", 1, false));
@@ -57,7 +57,7 @@ class ClusterStateMachineTest {
     replica.leadership(new Leadership("third", 4, false));
     assertEquals(
         List.of("other in 1", " in 1", "self in 2", "begins", "other in 3", "ceases", "third in 4"),
-        heard);
+        received);
   }
 
   private void commit(long interval, long older) {

@@ -235,11 +235,11 @@ class InternalErrorIsolationTest {
 
   @Test
   void reconciliationThatThrowsIsRetriedWithBackoffWhileRequestsSucceed() {
-    List<Instant> looks = new ArrayList<>();
+    List<Instant> polls = new ArrayList<>();
     boolean[] broken = {true};
     reconcileStep =
         (snapshot, now) -> {
-          looks.add(now);
+          polls.add(now);
           if (broken[0]) {
             throw new ArrayIndexOutOfBoundsException("planted");
           }
@@ -251,14 +251,14 @@ class InternalErrorIsolationTest {
         };
     start();
     succeeds(submit(cluster()));
-    assertEquals(1, looks.size());
+    assertEquals(1, polls.size());
     assertEquals(List.of("gossip encryption keys"), control.setAside());
     succeeds(submit(config("meanwhile", 1)));
     time.pass(Duration.ofHours(1));
-    assertTrue(looks.size() > 10 && looks.size() < 30, "again and again, more seldom: " + looks);
-    int before = looks.size();
+    assertTrue(polls.size() > 10 && polls.size() < 30, "again and again, more seldom: " + polls);
+    int before = polls.size();
     succeeds(submit(cluster()));
-    assertEquals(before + 1, looks.size(), "it changed, so it is looked at at once");
+    assertEquals(before + 1, polls.size(), "it changed, so it is looked at at once");
     broken[0] = false;
     time.pass(Duration.ofMinutes(6));
     assertTrue(exists("by the controller"));
@@ -305,7 +305,7 @@ class InternalErrorIsolationTest {
 
   @Test
   void throwingListenerGetsFullStateAndOthersAreUnaffected() {
-    List<String> heard = new ArrayList<>();
+    List<String> received = new ArrayList<>();
     control.listen(
         new CommitListener() {
           @Override
@@ -315,7 +315,7 @@ class InternalErrorIsolationTest {
 
           @Override
           public void restored(Snapshot snapshot) {
-            heard.add("restored " + snapshot.index());
+            received.add("restored " + snapshot.index());
           }
 
           @Override
@@ -323,10 +323,10 @@ class InternalErrorIsolationTest {
             throw new IllegalStateException("planted");
           }
         });
-    control.listen((snapshot, deltas) -> heard.add("committed " + snapshot.index()));
+    control.listen((snapshot, deltas) -> received.add("committed " + snapshot.index()));
     start();
     succeeds(submit(config("made", 1)));
-    assertEquals(List.of("restored 1", "committed 1"), heard);
+    assertEquals(List.of("restored 1", "committed 1"), received);
   }
 
   @Test

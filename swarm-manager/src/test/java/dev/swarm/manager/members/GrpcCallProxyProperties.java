@@ -44,7 +44,7 @@ class GrpcCallProxyProperties {
     private int sent;
     private boolean ended;
     private int allowed;
-    final List<String> heard = new ArrayList<>();
+    final List<String> received = new ArrayList<>();
 
     CallSide(int toSend, long seed) {
       this.toSend = toSend;
@@ -77,8 +77,8 @@ class GrpcCallProxyProperties {
       allow(count);
     }
 
-    void hear(String word) {
-      heard.add(word);
+    void receive(String word) {
+      received.add(word);
       allowed--;
       if (allowed == 0) {
         allowSome();
@@ -104,7 +104,7 @@ class GrpcCallProxyProperties {
           new ClientCall.Listener<>() {
             @Override
             public void onMessage(String word) {
-              hear(word);
+              receive(word);
             }
 
             @Override
@@ -144,7 +144,7 @@ class GrpcCallProxyProperties {
   private static final class Leader extends CallSide {
     private final ServerCall<String, String> call;
     private boolean said;
-    private boolean heardAll;
+    private boolean receivedAll;
 
     Leader(ServerCall<String, String> call, int toSend, long seed) {
       super(toSend, seed);
@@ -155,7 +155,7 @@ class GrpcCallProxyProperties {
       return new ServerCall.Listener<>() {
         @Override
         public void onMessage(String word) {
-          hear(word);
+          receive(word);
         }
 
         @Override
@@ -165,14 +165,14 @@ class GrpcCallProxyProperties {
 
         @Override
         public void onHalfClose() {
-          heardAll = true;
+          receivedAll = true;
           closeWhenDone();
         }
       };
     }
 
     private void closeWhenDone() {
-      if (said && heardAll) {
+      if (said && receivedAll) {
         call.close(Status.OK.withDescription("well"), new Metadata());
       }
     }
@@ -237,8 +237,8 @@ class GrpcCallProxyProperties {
       Status status = ResponseRecorder.await(caller.closed);
       assertEquals(Status.Code.OK, status.getCode(), status::toString);
       assertEquals("well", status.getDescription());
-      assertEquals(words(there), ResponseRecorder.await(began).heard);
-      assertEquals(words(back), caller.heard);
+      assertEquals(words(there), ResponseRecorder.await(began).received);
+      assertEquals(words(back), caller.received);
     }
   }
 
@@ -260,8 +260,8 @@ class GrpcCallProxyProperties {
       Status status = ResponseRecorder.await(caller.closed);
       assertEquals(Status.Code.OK, status.getCode(), status::toString);
       assertEquals("well", status.getDescription());
-      assertEquals(words(count), ResponseRecorder.await(began).heard);
-      assertEquals(words(count), caller.heard);
+      assertEquals(words(count), ResponseRecorder.await(began).received);
+      assertEquals(words(count), caller.received);
     } finally {
       channel.shutdownNow();
       toLeader.shutdownNow();
@@ -365,7 +365,7 @@ class GrpcCallProxyProperties {
       Status status = ResponseRecorder.await(caller.closed);
       assertEquals(Status.Code.ABORTED, status.getCode());
       assertEquals("enough", status.getDescription());
-      assertEquals(words(said), caller.heard);
+      assertEquals(words(said), caller.received);
     } finally {
       elsewhere.shutdownNow();
     }

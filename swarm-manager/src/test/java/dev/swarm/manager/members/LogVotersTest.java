@@ -43,19 +43,19 @@ class LogVotersTest {
   @Test
   void dockerEngineWorkersAndWorkersOfUnknownTypeCannotBecomeVoters() {
     Node worker = FakeCluster.node("w", NodeRole.WORKER, NodeRole.WORKER);
-    NodeDescription.Builder stock = NodeDescription.newBuilder();
-    stock.getEngineBuilder().addPluginsBuilder().setType("Volume").setName("local");
-    NodeDescription.Builder ours = stock.clone();
-    ours.getEngineBuilder().addPluginsBuilder().setType("Runtime").setName("swarm");
+    NodeDescription.Builder dockerEngine = NodeDescription.newBuilder();
+    dockerEngine.getEngineBuilder().addPluginsBuilder().setType("Volume").setName("local");
+    NodeDescription.Builder nativeNode = dockerEngine.clone();
+    nativeNode.getEngineBuilder().addPluginsBuilder().setType("Runtime").setName("swarm");
     Node manager = FakeCluster.node("m", NodeRole.MANAGER, NodeRole.MANAGER);
 
     assertFalse(voters.couldVote(worker));
-    assertFalse(voters.couldVote(worker.withDescription(stock.build())));
-    assertTrue(voters.couldVote(worker.withDescription(ours.build())));
+    assertFalse(voters.couldVote(worker.withDescription(dockerEngine.build())));
+    assertTrue(voters.couldVote(worker.withDescription(nativeNode.build())));
     assertTrue(voters.couldVote(manager));
 
     var alone = new LogVoters(log, false);
-    assertFalse(alone.couldVote(worker.withDescription(ours.build())));
+    assertFalse(alone.couldVote(worker.withDescription(nativeNode.build())));
     assertFalse(alone.couldVote(manager));
   }
 

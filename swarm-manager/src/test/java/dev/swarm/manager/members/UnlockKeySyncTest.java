@@ -22,7 +22,7 @@ class UnlockKeySyncTest {
 
   private final FakeCluster cluster = new FakeCluster();
   private final FakeClockEventLoop time = new FakeClockEventLoop();
-  private final List<Optional<UnlockKey>> sealed = new ArrayList<>();
+  private final List<Optional<UnlockKey>> encrypted = new ArrayList<>();
   private boolean broken;
 
   private static UnlockKey key(int number) {
@@ -44,7 +44,7 @@ class UnlockKeySyncTest {
             time,
             inForce,
             key -> {
-              sealed.add(key);
+              encrypted.add(key);
               if (broken) {
                 throw new IOException("no space left on device");
               }
@@ -73,14 +73,14 @@ class UnlockKeySyncTest {
     time.run();
     setUnlockKey(1);
     time.run();
-    assertEquals(List.of(), sealed);
+    assertEquals(List.of(), encrypted);
     setUnlockKey(3);
     sync.current();
     time.run();
-    assertEquals(List.of(), sealed);
+    assertEquals(List.of(), encrypted);
     setUnlockKey(4);
     time.run();
-    assertEquals(List.of(Optional.of(key(4))), sealed);
+    assertEquals(List.of(Optional.of(key(4))), encrypted);
   }
 
   @Test
@@ -88,10 +88,10 @@ class UnlockKeySyncTest {
     UnlockKeySync sync = syncBehind(Optional.of(key(3)));
     setUnlockKey(4);
     time.run();
-    assertEquals(List.of(), sealed);
+    assertEquals(List.of(), encrypted);
     sync.current();
     time.run();
-    assertEquals(List.of(Optional.of(key(4))), sealed);
+    assertEquals(List.of(Optional.of(key(4))), encrypted);
   }
 
   @Test
@@ -99,18 +99,18 @@ class UnlockKeySyncTest {
     sync(Optional.empty());
     setUnlockKey(0);
     time.run();
-    assertEquals(List.of(), sealed);
+    assertEquals(List.of(), encrypted);
     setUnlockKey(1);
-    assertEquals(List.of(), sealed, "files are not written on the log's thread");
+    assertEquals(List.of(), encrypted, "files are not written on the log's thread");
     time.run();
     setUnlockKey(1);
     time.run();
-    assertEquals(List.of(Optional.of(key(1))), sealed);
+    assertEquals(List.of(Optional.of(key(1))), encrypted);
     setUnlockKey(2);
     time.run();
     setUnlockKey(0);
     time.run();
-    assertEquals(List.of(Optional.of(key(1)), Optional.of(key(2)), Optional.empty()), sealed);
+    assertEquals(List.of(Optional.of(key(1)), Optional.of(key(2)), Optional.empty()), encrypted);
     assertTrue(time.isIdle());
   }
 
@@ -119,7 +119,7 @@ class UnlockKeySyncTest {
     sync(Optional.of(key(1)));
     setUnlockKey(1);
     time.run();
-    assertEquals(List.of(), sealed);
+    assertEquals(List.of(), encrypted);
   }
 
   @Test
@@ -134,7 +134,7 @@ class UnlockKeySyncTest {
     setUnlockKey(1);
     sync(Optional.empty()).restored(cluster.snapshot());
     time.run();
-    assertEquals(List.of(Optional.of(key(1))), sealed);
+    assertEquals(List.of(Optional.of(key(1))), encrypted);
   }
 
   @Test
@@ -144,15 +144,15 @@ class UnlockKeySyncTest {
     setUnlockKey(1);
     time.run();
     time.pass(RETRY.minusMillis(1));
-    assertEquals(1, sealed.size());
+    assertEquals(1, encrypted.size());
     time.pass(Duration.ofMillis(1));
-    assertEquals(2, sealed.size());
+    assertEquals(2, encrypted.size());
     broken = false;
     time.pass(RETRY);
-    assertEquals(3, sealed.size());
+    assertEquals(3, encrypted.size());
     time.pass(Duration.ofMinutes(1));
-    assertEquals(3, sealed.size());
-    assertEquals(Optional.of(key(1)), sealed.getLast());
+    assertEquals(3, encrypted.size());
+    assertEquals(Optional.of(key(1)), encrypted.getLast());
   }
 
   @Test
@@ -164,7 +164,7 @@ class UnlockKeySyncTest {
     setUnlockKey(2);
     broken = false;
     time.pass(Duration.ofMinutes(1));
-    assertEquals(List.of(Optional.of(key(1)), Optional.of(key(2))), sealed);
+    assertEquals(List.of(Optional.of(key(1)), Optional.of(key(2))), encrypted);
   }
 
   @Test
@@ -176,9 +176,9 @@ class UnlockKeySyncTest {
     broken = false;
     setUnlockKey(1);
     time.run();
-    assertEquals(2, sealed.size());
+    assertEquals(2, encrypted.size());
     time.pass(Duration.ofMinutes(1));
-    assertEquals(2, sealed.size());
+    assertEquals(2, encrypted.size());
   }
 
   /** The failed write may be half done, so the files must be rewritten with the old key. */
@@ -191,6 +191,6 @@ class UnlockKeySyncTest {
     broken = false;
     setUnlockKey(1);
     time.pass(Duration.ofMinutes(1));
-    assertEquals(List.of(Optional.of(key(2)), Optional.of(key(1))), sealed);
+    assertEquals(List.of(Optional.of(key(2)), Optional.of(key(1))), encrypted);
   }
 }

@@ -101,9 +101,9 @@ class RaftReplicationTest {
       others.join("two");
       others.join("three");
       String leader = "";
-      for (int looks = 0; looks < 80; looks++) {
+      for (int polls = 0; polls < 80; polls++) {
         Manager now = others.leader();
-        looks = now.peer().id().equals(leader) ? looks : 0;
+        polls = now.peer().id().equals(leader) ? polls : 0;
         leader = now.peer().id();
         RaftTestCluster.waitALittle(now.stateMachine());
       }

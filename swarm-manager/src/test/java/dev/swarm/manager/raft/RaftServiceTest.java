@@ -67,9 +67,9 @@ class RaftServiceTest {
     return sendNotice(service, "follower");
   }
 
-  private static CompletableFuture<Status.Code> sendNotice(RaftService service, String addressee) {
+  private static CompletableFuture<Status.Code> sendNotice(RaftService service, String recipient) {
     var notice = InstallSnapshotRequestProto.newBuilder();
-    notice.getServerRequestBuilder().setReplyId(RaftPeerId.valueOf(addressee).toByteString());
+    notice.getServerRequestBuilder().setReplyId(RaftPeerId.valueOf(recipient).toByteString());
     var result = new CompletableFuture<Status.Code>();
     service.installSnapshot(
         RaftMessage.newBuilder().setPayload(RaftTransport.bytes(notice.build())).build(),

@@ -158,7 +158,7 @@ class CallerAddressTest {
    * Forwards the current call with forged headers, and returns the headers after the interceptor
    * replaced them.
    */
-  private static Metadata passedOn() {
+  private static Metadata forwardedHeaders() {
     Metadata headers = forwarded("203.0.113.9");
     headers.put(ForwardedCaller.HEADER, "swarm-manager/ours/boss");
     new ForwardedCaller()
@@ -170,12 +170,12 @@ class CallerAddressTest {
   @Test
   void forwardingOverwritesForgedHeadersWithRealCallerAndAddress() throws UnknownHostException {
     List<Metadata> passed = new ArrayList<>();
-    call(from(at(192, 0, 2, 7)), new Metadata(), () -> passed.add(passedOn()));
+    call(from(at(192, 0, 2, 7)), new Metadata(), () -> passed.add(forwardedHeaders()));
     Metadata headers = passed.getFirst();
     assertEquals(List.of("192.0.2.7"), all(headers, CallerAddress.HEADER));
     assertEquals(List.of("anonymous"), all(headers, ForwardedCaller.HEADER));
     assertEquals("192.0.2.7", seen(Attributes.EMPTY, headers));
-    assertEquals("", seen(Attributes.EMPTY, passedOn()));
+    assertEquals("", seen(Attributes.EMPTY, forwardedHeaders()));
   }
 
   private static List<String> all(Metadata headers, Metadata.Key<String> key) {

@@ -281,9 +281,9 @@ class CallerInterceptorTest {
   /** The certificate is read once per connection, the stored node once per call. */
   @Test
   void repeatedCallsOnOneConnectionKeepTheSameCallerAndPermissions() {
-    var beat = DispatcherGrpc.getHeartbeatMethod();
+    var heartbeat = DispatcherGrpc.getHeartbeatMethod();
     SSLSession session = session(CLUSTER, NodeRole.WORKER, "w");
-    assertEquals(reached(beat, session), reached(beat, session));
+    assertEquals(reached(heartbeat, session), reached(heartbeat, session));
     assertEquals(Optional.empty(), reached(ControlGrpc.getListNodesMethod(), session));
   }
 }

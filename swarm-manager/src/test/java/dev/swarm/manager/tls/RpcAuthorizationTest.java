@@ -154,14 +154,14 @@ class RpcAuthorizationTest {
 
   @Test
   void raftCallsFromNonManagersAreDenied() {
-    assertEquals("this call requires a node certificate of this swarm", sentence(RAFT));
+    assertEquals("this call requires a node certificate of this swarm", message(RAFT));
     for (PeerCertificate worker : List.of(DEMOTED, WORKER, NEW_WORKER)) {
       assertEquals(
           "this call is for managers; node " + worker.holder().nodeId() + " is a worker",
-          sentence(RAFT, worker));
+          message(RAFT, worker));
     }
-    assertEquals("node removed is not, or no longer, part of this swarm", sentence(RAFT, REMOVED));
-    assertEquals("the node certificate belongs to another swarm", sentence(RAFT, STRANGER));
+    assertEquals("node removed is not, or no longer, part of this swarm", message(RAFT, REMOVED));
+    assertEquals("the node certificate belongs to another swarm", message(RAFT, STRANGER));
     for (PeerCertificate nobody : List.of(DEMOTED, WORKER, NEW_WORKER, REMOVED, STRANGER)) {
       assertFalse(admitted(RAFT, nobody));
     }
@@ -187,17 +187,17 @@ class RpcAuthorizationTest {
 
   @Test
   void denialMessagesStateTheReason() {
-    assertEquals("this call is for managers; node w is a worker", sentence(CONTROL, WORKER));
-    assertEquals("this call is for managers; node demoted is a worker", sentence(CONTROL, DEMOTED));
+    assertEquals("this call is for managers; node w is a worker", message(CONTROL, WORKER));
+    assertEquals("this call is for managers; node demoted is a worker", message(CONTROL, DEMOTED));
     assertEquals(
-        "node removed is not, or no longer, part of this swarm", sentence(SESSION, REMOVED));
+        "node removed is not, or no longer, part of this swarm", message(SESSION, REMOVED));
     assertEquals(
-        "node unheard of is not, or no longer, part of this swarm", sentence(SESSION, NEW_WORKER));
-    assertEquals("the node certificate belongs to another swarm", sentence(SESSION, STRANGER));
-    assertEquals("this call requires a node certificate of this swarm", sentence(SESSION));
+        "node unheard of is not, or no longer, part of this swarm", message(SESSION, NEW_WORKER));
+    assertEquals("the node certificate belongs to another swarm", message(SESSION, STRANGER));
+    assertEquals("this call requires a node certificate of this swarm", message(SESSION));
   }
 
-  private String sentence(String method, PeerCertificate... peer) {
+  private String message(String method, PeerCertificate... peer) {
     return assertInstanceOf(Verdict.Denied.class, authority.decide(method, by(peer))).sentence();
   }
 

@@ -115,9 +115,9 @@ public final class NodeAddresses {
     return advertise.isEmpty() ? "" : HostPort.manager(advertise).host();
   }
 
-  private static HostPort parse(String text, int otherwise) {
+  private static HostPort parse(String text, int fallback) {
     try {
-      return HostPort.parse(text, otherwise);
+      return HostPort.parse(text, fallback);
     } catch (IllegalArgumentException e) {
       throw new InvalidRequestException("'" + HostPort.excerpt(text) + "' " + e.getMessage());
     }

@@ -35,7 +35,7 @@ public enum NodePhase {
 
   /** Whether a node in this state can change directly to {@code next}. */
   public boolean canChangeTo(NodePhase next) {
-    Set<NodePhase> successors =
+    Set<NodePhase> nextPhases =
         switch (this) {
           case OPENED -> Set.of(INACTIVE, JOINING, MEMBER, LOCKED, EXPIRED, FAILED);
           case INACTIVE -> Set.of(INITIALIZING, JOINING, FAILED);
@@ -45,6 +45,6 @@ public enum NodePhase {
           case JOIN_REFUSED, FAILED -> Set.of(INACTIVE);
           case CLOSED -> Set.of();
         };
-    return next == CLOSED || successors.contains(next);
+    return next == CLOSED || nextPhases.contains(next);
   }
 }

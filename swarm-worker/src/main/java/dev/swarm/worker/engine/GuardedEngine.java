@@ -57,11 +57,11 @@ public final class GuardedEngine implements Engine {
   public void whenOfferChanges(Runnable changed) {
     try {
       engine.whenOfferChanges(changed);
-    } catch (RuntimeException | Error fault) {
+    } catch (RuntimeException | Error failure) {
       LOG.error(
           "cannot subscribe to change notifications from this node's engine; polling the engine for"
               + " the node description instead",
-          fault);
+          failure);
     }
   }
 
@@ -114,9 +114,9 @@ public final class GuardedEngine implements Engine {
                         "the engine did not start streaming the task's logs in time")));
     try {
       engine.logs(task, options, once);
-    } catch (RuntimeException | Error fault) {
-      LOG.error("the engine failed to stream a task's logs", fault);
-      once.onError(fault("stream the task's logs", Reason.of(fault)));
+    } catch (RuntimeException | Error failure) {
+      LOG.error("the engine failed to stream a task's logs", failure);
+      once.onError(internalError("stream the task's logs", Reason.of(failure)));
     }
   }
 
@@ -136,7 +136,7 @@ public final class GuardedEngine implements Engine {
             value -> {
               @Nullable T given = value;
               if (given == null) {
-                throw fault(what, "the Engine implementation returned a null result");
+                throw internalError(what, "the Engine implementation returned a null result");
               }
               return given;
             });
@@ -150,15 +150,16 @@ public final class GuardedEngine implements Engine {
       return CompletableFuture.failedFuture(e);
     } catch (RuntimeException | Error e) {
       LOG.error("internal error: this node's engine could not {}", what, e);
-      return CompletableFuture.failedFuture(fault(what, Reason.of(e)));
+      return CompletableFuture.failedFuture(internalError(what, Reason.of(e)));
     }
     return stage == null
         ? CompletableFuture.failedFuture(
-            fault(what, "the Engine implementation returned null instead of a CompletionStage"))
+            internalError(
+                what, "the Engine implementation returned null instead of a CompletionStage"))
         : stage;
   }
 
-  private static EngineException fault(String what, String how) {
+  private static EngineException internalError(String what, String how) {
     return new EngineException("the engine could not " + what + ": " + how);
   }
 
@@ -169,7 +170,7 @@ public final class GuardedEngine implements Engine {
             limit,
             () ->
                 result.completeExceptionally(
-                    fault(what, "no answer within " + limit.toSeconds() + " s")));
+                    internalError(what, "no answer within " + limit.toSeconds() + " s")));
     stage.whenComplete(
         (value, error) -> {
           timer.cancel();

@@ -46,13 +46,13 @@ final class CertificateEnrollment {
   private final Clock clock;
   private final SecureRandom random;
   private final Pause pause;
-  private final Duration patience;
+  private final Duration timeout;
 
-  CertificateEnrollment(Clock clock, SecureRandom random, Pause pause, Duration patience) {
+  CertificateEnrollment(Clock clock, SecureRandom random, Pause pause, Duration timeout) {
     this.clock = clock;
     this.random = random;
     this.pause = pause;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /**
@@ -73,15 +73,15 @@ final class CertificateEnrollment {
     long startNanos = clock.nanoTime();
     String nodeId =
         issue(
-            canManage ? asManagerProgram(channel) : channel,
+            canManage ? asManagerCapable(channel) : channel,
             order.toBuilder().setCsr(request).setFeatureLevel(FeatureLevel.known()).build());
     Optional<ByteString> chain = Optional.empty();
     while (chain.isEmpty()) {
-      if (clock.nanoTime() - startNanos > patience.toNanos()) {
+      if (clock.nanoTime() - startNanos > timeout.toNanos()) {
         throw new JoinException(
             JoinException.Kind.TIMEOUT,
             "timed out: the manager did not issue a certificate within "
-                + patience.toSeconds()
+                + timeout.toSeconds()
                 + " s");
       }
       chain = poll(channel, nodeId, request);
@@ -117,13 +117,13 @@ final class CertificateEnrollment {
       }
       throw refusal(e);
     }
-    boolean ours = reply.getCertificate().getCsr().equals(request);
+    boolean matchesRequest = reply.getCertificate().getCsr().equals(request);
     IssuanceStatus status = reply.getStatus();
     return switch (status.getState()) {
       case ISSUED, ROTATE ->
-          ours ? Optional.of(reply.getCertificate().getCertificate()) : Optional.empty();
+          matchesRequest ? Optional.of(reply.getCertificate().getCertificate()) : Optional.empty();
       case FAILED -> {
-        if (ours) {
+        if (matchesRequest) {
           throw new JoinException(
               JoinException.Kind.REFUSED,
               "the manager could not issue a certificate: " + status.getErr());
@@ -152,13 +152,13 @@ final class CertificateEnrollment {
     }
   }
 
-  private static Channel asManagerProgram(Channel channel) {
-    Metadata program = new Metadata();
-    program.put(
+  private static Channel asManagerCapable(Channel channel) {
+    Metadata headers = new Metadata();
+    headers.put(
         Metadata.Key.of(ManagerProgram.HEADER, Metadata.ASCII_STRING_MARSHALLER),
         ManagerProgram.LOG_VERSION);
     return ClientInterceptors.intercept(
-        channel, MetadataUtils.newAttachHeadersInterceptor(program));
+        channel, MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
   private static NodeCAGrpc.NodeCABlockingStub stub(Channel channel) {

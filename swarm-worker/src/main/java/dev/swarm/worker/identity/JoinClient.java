@@ -19,14 +19,14 @@ import java.util.concurrent.TimeUnit;
 
 /** Exchanges a join token for a node certificate. Writes nothing to disk. */
 public final class JoinClient {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final DispatcherChannels channels;
   private final CertificateEnrollment certificateEnrollment;
 
   public JoinClient(DispatcherChannels channels, Clock clock, SecureRandom random, Pause pause) {
     this.channels = channels;
-    this.certificateEnrollment = new CertificateEnrollment(clock, random, pause, PATIENCE);
+    this.certificateEnrollment = new CertificateEnrollment(clock, random, pause, TIMEOUT);
   }
 
   /**

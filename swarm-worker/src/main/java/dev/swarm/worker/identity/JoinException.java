@@ -27,18 +27,18 @@ public final class JoinException extends Exception {
   }
 
   private final Kind kind;
-  private final String sentence;
+  private final String message;
 
-  public JoinException(Kind kind, String sentence) {
-    super(sentence);
+  public JoinException(Kind kind, String message) {
+    super(message);
     this.kind = kind;
-    this.sentence = sentence;
+    this.message = message;
   }
 
-  public JoinException(Kind kind, String sentence, Throwable cause) {
-    super(sentence, cause);
+  public JoinException(Kind kind, String message, Throwable cause) {
+    super(message, cause);
     this.kind = kind;
-    this.sentence = sentence;
+    this.message = message;
   }
 
   public Kind kind() {
@@ -47,6 +47,6 @@ public final class JoinException extends Exception {
 
   @Override
   public String getMessage() {
-    return sentence;
+    return message;
   }
 }

@@ -11,14 +11,14 @@ import java.time.Duration;
 
 /** Renews a node's certificate once, with a new key. */
 public final class Renewal {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final DispatcherChannels channels;
   private final CertificateEnrollment certificateEnrollment;
 
   public Renewal(DispatcherChannels channels, Clock clock, SecureRandom random, Pause pause) {
     this.channels = channels;
-    this.certificateEnrollment = new CertificateEnrollment(clock, random, pause, PATIENCE);
+    this.certificateEnrollment = new CertificateEnrollment(clock, random, pause, TIMEOUT);
   }
 
   /**

@@ -125,9 +125,9 @@ final class AddressMonitor {
     State next = state;
     for (IpAddress lost : gone(state)) {
       AddressOrigin origin = state.origins().getOrDefault(lost, new AddressOrigin("", false));
-      Optional<IpAddress> successor = origin.successor(lost, host);
-      if (successor.isPresent() && (literals || origin.follows())) {
-        next = replace(next, lost, successor.get(), origin);
+      Optional<IpAddress> replacement = origin.successor(lost, host);
+      if (replacement.isPresent() && (literals || origin.follows())) {
+        next = replace(next, lost, replacement.get(), origin);
       }
     }
     return next;

@@ -78,11 +78,11 @@ public final class Membership implements AutoCloseable {
   private final ThreadEventLoop loop =
       new ThreadEventLoop(
           "swarm-agent",
-          fault ->
+          failure ->
               LOG.error(
                   "internal error in this node's swarm agent; the agent keeps running; please"
                       + " report this bug",
-                  fault));
+                  failure));
   private final CompletableFuture<Void> registered = new CompletableFuture<>();
   private final Object closing = new Object();
   private final Startup.Kind kind;

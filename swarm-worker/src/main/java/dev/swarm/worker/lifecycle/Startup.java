@@ -13,14 +13,14 @@ import java.util.Optional;
  */
 public record Startup(
     Kind kind, Optional<KeyPassphrase> unlock, ManagerRole.Factory manager, Duration patience) {
-  private static final Duration PATIENCE_MIN = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(30);
 
   public Startup {
-    patience = patience.compareTo(PATIENCE_MIN) < 0 ? PATIENCE_MIN : patience;
+    patience = patience.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : patience;
   }
 
   public Startup(Kind kind, Optional<KeyPassphrase> unlock, ManagerRole.Factory manager) {
-    this(kind, unlock, manager, PATIENCE_MIN);
+    this(kind, unlock, manager, TIMEOUT_MIN);
   }
 
   public enum Kind {

@@ -19,7 +19,7 @@ final class FirewallForwardingConfigurer {
   private final KernelPrograms programs;
   private final IptablesTable table;
   private final FirewalldZoneAssigner zone;
-  private boolean owesDropPolicy;
+  private boolean dropPolicyPending;
   private List<String> lastFailures = List.of();
 
   FirewallForwardingConfigurer(KernelPrograms programs) {
@@ -36,7 +36,7 @@ final class FirewallForwardingConfigurer {
     for (Batch batch : batches) {
       if (batch.namespace().equals(KernelState.HOST) && batch.lines().contains(IP_FORWARD + "=1")) {
         ProcessResult current = programs.run(List.of("sysctl", "-n", IP_FORWARD), "");
-        owesDropPolicy |= current.out().strip().equals("0");
+        dropPolicyPending |= current.out().strip().equals("0");
       }
     }
   }
@@ -69,9 +69,9 @@ final class FirewallForwardingConfigurer {
     }
     table.apply(rules.get().install());
     // The policy would cut off the containers of an engine that does not use iptables.
-    if (owesDropPolicy && rules.get().isEngineActive()) {
+    if (dropPolicyPending && rules.get().isEngineActive()) {
       table.apply(List.of("-P FORWARD DROP"));
-      owesDropPolicy = false;
+      dropPolicyPending = false;
     }
   }
 

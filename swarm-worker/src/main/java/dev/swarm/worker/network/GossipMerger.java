@@ -36,8 +36,8 @@ final class GossipMerger {
   private final EventLoop loop;
   private final Supplier<String> nodeId;
   private final Runnable changed;
-  private final Map<String, HeardNetwork> heard = new HashMap<>();
-  private Set<IpAddress> stock = Set.of();
+  private final Map<String, HeardNetwork> gossiped = new HashMap<>();
+  private Set<IpAddress> dockerEngineNodes = Set.of();
   private Map<String, List<TableRow>> rows = Map.of();
 
   /**
@@ -46,7 +46,7 @@ final class GossipMerger {
    */
   private Optional<Set<TableRow>> alone = Optional.empty();
 
-  private Optional<Cancellable> silence = Optional.empty();
+  private Optional<Cancellable> timeout = Optional.empty();
 
   /** Calls {@code changed} whenever {@link #merge} may have a new result. */
   GossipMerger(Hearsay hearsay, EventLoop loop, Supplier<String> nodeId, Runnable changed) {
@@ -61,8 +61,8 @@ final class GossipMerger {
    * Engine nodes in {@code view}.
    */
   void onManagerUpdate(NetworkView view) {
-    silence.ifPresent(Cancellable::cancel);
-    silence = Optional.empty();
+    timeout.ifPresent(Cancellable::cancel);
+    timeout = Optional.empty();
     alone = Optional.empty();
     Set<IpAddress> hosts =
         view.networks().values().stream()
@@ -72,20 +72,20 @@ final class GossipMerger {
             .collect(Collectors.toSet());
     if (hosts.isEmpty()) {
       rows = Map.of();
-      heard.clear();
+      gossiped.clear();
     }
-    if (!hosts.equals(stock)) {
-      stock = hosts;
-      hearsay.overhearHosts(hosts, news -> loop.execute(() -> hear(news)));
+    if (!hosts.equals(dockerEngineNodes)) {
+      dockerEngineNodes = hosts;
+      hearsay.overhearHosts(hosts, entries -> loop.execute(() -> receive(entries)));
     }
   }
 
   /** Starts a 5 s timer, after which endpoint changes come from gossip instead of the managers. */
   void onManagerLost() {
-    if (silence.isEmpty() && !stock.isEmpty()) {
+    if (timeout.isEmpty() && !dockerEngineNodes.isEmpty()) {
       Set<TableRow> known =
           rows.values().stream().flatMap(List::stream).collect(Collectors.toSet());
-      silence =
+      timeout =
           Optional.of(
               loop.schedule(
                   ALONE_AFTER,
@@ -98,16 +98,16 @@ final class GossipMerger {
 
   /** Ignores all further gossip, so that the node's networks stay as they are. */
   void close() {
-    silence.ifPresent(Cancellable::cancel);
-    stock = Set.of();
+    timeout.ifPresent(Cancellable::cancel);
+    dockerEngineNodes = Set.of();
   }
 
-  private void hear(Map<String, List<TableRow>> news) {
-    if (!stock.isEmpty()) {
-      rows = news;
-      heard
+  private void receive(Map<String, List<TableRow>> entries) {
+    if (!dockerEngineNodes.isEmpty()) {
+      rows = entries;
+      gossiped
           .entrySet()
-          .removeIf(of -> !of.getValue().isOf(news.getOrDefault(of.getKey(), List.of())));
+          .removeIf(of -> !of.getValue().isOf(entries.getOrDefault(of.getKey(), List.of())));
       changed.run();
     }
   }
@@ -115,27 +115,29 @@ final class GossipMerger {
   /**
    * Returns the managers' network state merged with gossip.
    *
-   * @param told the managers' last state
+   * @param fromManagers the managers' last state
    * @param before the previous result, possibly from before a restart
    */
-  NetworkView merge(NetworkView told, NetworkView before) {
-    if (stock.isEmpty()) {
-      return told;
+  NetworkView merge(NetworkView fromManagers, NetworkView before) {
+    if (dockerEngineNodes.isEmpty()) {
+      return fromManagers;
     }
-    SortedMap<String, NetworkState> next = new TreeMap<>(told.networks());
+    SortedMap<String, NetworkState> next = new TreeMap<>(fromManagers.networks());
     next.replaceAll((id, state) -> merge(state, before.networks().getOrDefault(id, state)));
-    return new NetworkView(told.index(), next);
+    return new NetworkView(fromManagers.index(), next);
   }
 
-  private NetworkState merge(NetworkState told, NetworkState before) {
-    String id = told.shape().id();
+  private NetworkState merge(NetworkState fromManagers, NetworkState before) {
+    String id = fromManagers.shape().id();
     List<TableRow> others = rows.get(id);
-    NetworkNode self = told.nodes().get(new NodeId(nodeId.get()));
+    NetworkNode self = fromManagers.nodes().get(new NodeId(nodeId.get()));
     if (others == null || self == null) {
-      return HeardNetwork.unheard(told, before);
+      return HeardNetwork.unheard(fromManagers, before);
     }
     HeardNetwork network =
-        heard.computeIfAbsent(id, key -> new HeardNetwork(told.shape(), self, others));
-    return alone.map(known -> network.instead(told, known)).orElseGet(() -> network.beside(told));
+        gossiped.computeIfAbsent(id, key -> new HeardNetwork(fromManagers.shape(), self, others));
+    return alone
+        .map(known -> network.instead(fromManagers, known))
+        .orElseGet(() -> network.beside(fromManagers));
   }
 }

@@ -33,7 +33,7 @@ public final class GossipedNetworks {
   /**
    * How long a network's first task waits for gossip, so that it can resolve its peers at startup.
    */
-  static final Duration HEARD_WITHIN = Duration.ofSeconds(2);
+  static final Duration GOSSIP_WAIT = Duration.ofSeconds(2);
 
   private final NetworkFollower networks;
   private final Hearsay hearsay;
@@ -82,13 +82,13 @@ public final class GossipedNetworks {
    * @return false if already started
    */
   public boolean begin() {
-    boolean news = !needed;
+    boolean entries = !needed;
     needed = true;
-    if (news) {
+    if (entries) {
       listen();
     }
     changed();
-    return news;
+    return entries;
   }
 
   /** Stops learning remote endpoints by gossip, because the managers now send them. */
@@ -119,11 +119,11 @@ public final class GossipedNetworks {
   }
 
   private void listen() {
-    listens = hearsay.listen(managers, heard -> loop.execute(() -> heard(heard)));
+    listens = hearsay.listen(managers, entries -> loop.execute(() -> receive(entries)));
   }
 
-  private void heard(SortedMap<String, List<TableRow>> news) {
-    rows = news;
+  private void receive(SortedMap<String, List<TableRow>> entries) {
+    rows = entries;
     changed();
   }
 
@@ -142,7 +142,7 @@ public final class GossipedNetworks {
       return;
     }
     NodeId self = new NodeId(node.getId());
-    SortedMap<String, NetworkState> before = networks.told().networks();
+    SortedMap<String, NetworkState> before = networks.managerView().networks();
     SortedMap<String, NetworkState> now =
         new TreeMap<>(
             AssignedNetworks.of(
@@ -152,7 +152,7 @@ public final class GossipedNetworks {
         (id, own) -> {
           List<TableRow> others = rows.get(id);
           return others == null
-              ? unheard(id, own, Optional.ofNullable(before.get(id)))
+              ? withoutGossip(id, own, Optional.ofNullable(before.get(id)))
               : whole(id, own, self, others);
         });
     networks.accept(new NetworkView(0, now));
@@ -168,11 +168,11 @@ public final class GossipedNetworks {
     return whole;
   }
 
-  private NetworkState unheard(String id, NetworkState own, Optional<NetworkState> known) {
+  private NetworkState withoutGossip(String id, NetworkState own, Optional<NetworkState> known) {
     if (known.isEmpty()) {
       awaited.add(id);
       loop.schedule(
-          HEARD_WITHIN,
+          GOSSIP_WAIT,
           () -> {
             awaited.remove(id);
             changed();

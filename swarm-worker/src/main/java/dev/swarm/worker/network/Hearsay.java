@@ -22,30 +22,31 @@ public interface Hearsay {
    * no endpoint locations.
    *
    * @param hosts the managers' addresses, used as seed peers
-   * @param heard receives other nodes' NetworkDB entries, oldest first, for each network whose
+   * @param listener receives other nodes' NetworkDB entries, oldest first, for each network whose
    *     initial sync is done; called after each change, on any thread
    * @return whether gossip is available; if not, this node has no overlay networks
    */
-  boolean listen(Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> heard);
+  boolean listen(Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> listener);
 
   /**
    * Joins the gossip only on networks with Docker Engine nodes. Used if the managers run the Swarm
    * daemon.
    *
-   * @param stock the Docker Engine nodes' addresses; if empty, this node does not gossip
-   * @param heard receives each network's remote entries, as in {@link #listen}
+   * @param dockerEngineNodes the Docker Engine nodes' addresses; if empty, this node does not
+   *     gossip
+   * @param listener receives each network's remote entries, as in {@link #listen}
    */
-  void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> heard);
+  void overhear(Set<Ipv4> dockerEngineNodes, Consumer<SortedMap<String, List<TableRow>>> listener);
 
   /** Like {@link #overhear}, for hosts of both address families. By default ignores IPv6 hosts. */
   default void overhearHosts(
-      Set<IpAddress> hosts, Consumer<SortedMap<String, List<TableRow>>> heard) {
+      Set<IpAddress> hosts, Consumer<SortedMap<String, List<TableRow>>> listener) {
     overhear(
         hosts.stream()
             .filter(Ipv4.class::isInstance)
             .map(Ipv4.class::cast)
             .collect(Collectors.toSet()),
-        heard);
+        listener);
   }
 
   /** Stops gossiping with other nodes, and ends the subscription to their endpoints. */

@@ -23,7 +23,7 @@ final class IngressVethPairMatcher {
     NamespaceDevices.@Nullable VethIndexes outer =
         devices
             .getOrDefault(KernelState.HOST, NamespaceDevices.NONE)
-            .cables()
+            .vethPairs()
             .get(KernelNames.HOST_UPLINK);
     Namespace.Builder host = read.get(KernelState.HOST);
     if (outer == null || host == null) {
@@ -31,7 +31,7 @@ final class IngressVethPairMatcher {
     }
     devices.forEach(
         (name, there) -> {
-          NamespaceDevices.VethIndexes inner = there.cables().get(KernelNames.INNER_UPLINK);
+          NamespaceDevices.VethIndexes inner = there.vethPairs().get(KernelNames.INNER_UPLINK);
           Namespace.Builder in = read.get(name);
           if (inner != null
               && in != null

@@ -24,7 +24,7 @@ public final class KernelWriter {
    * failures are only logged.
    */
   public void apply(List<Batch> batches) throws KernelException {
-    List<CompletableFuture<String>> complaints = new ArrayList<>();
+    List<CompletableFuture<String>> errors = new ArrayList<>();
     boolean together = false;
     List<Batch> cleanups = new ArrayList<>();
     for (Batch batch : batches) {
@@ -34,7 +34,7 @@ public final class KernelWriter {
       }
       together &= batch.rowsOnly();
       if (!together) {
-        complaints.forEach(CompletableFuture::join);
+        errors.forEach(CompletableFuture::join);
       }
       together = batch.rowsOnly();
       int done = programs.runsLocally() ? NetlinkWriter.apply(batch.commands()) : 0;
@@ -42,14 +42,14 @@ public final class KernelWriter {
           done == 0
               ? List.of(batch)
               : Batches.of(batch.commands().subList(done, batch.commands().size()))) {
-        complaints.add(programs.runAsync(() -> runBatch(rest)));
+        errors.add(programs.runAsync(() -> runBatch(rest)));
       }
     }
-    complaints.forEach(CompletableFuture::join);
+    errors.forEach(CompletableFuture::join);
     conntrack.delete(cleanups);
-    for (CompletableFuture<String> complaint : complaints) {
-      if (!complaint.join().isEmpty()) {
-        throw new KernelException(complaint.join());
+    for (CompletableFuture<String> error : errors) {
+      if (!error.join().isEmpty()) {
+        throw new KernelException(error.join());
       }
     }
   }

@@ -14,22 +14,22 @@ import java.util.TreeMap;
 /**
  * The daemon's network devices in one namespace, parsed from {@code ip -j -d address}.
  *
- * @param cables each device's interface index and that of its veth peer, by name
+ * @param vethPairs each device's interface index and that of its veth peer, by name
  */
-record NamespaceDevices(SortedMap<String, VethIndexes> cables) {
+record NamespaceDevices(SortedMap<String, VethIndexes> vethPairs) {
   static final NamespaceDevices NONE = new NamespaceDevices(new TreeMap<>());
 
   record VethIndexes(int number, int other) {}
 
   static NamespaceDevices read(JsonNode answer, Namespace.Builder into) {
-    SortedMap<String, VethIndexes> cables = new TreeMap<>();
+    SortedMap<String, VethIndexes> vethPairs = new TreeMap<>();
     for (JsonNode device : answer) {
       String name = device.path("ifname").asText();
-      if (!isOurs(name)) {
+      if (!isManaged(name)) {
         continue;
       }
       into.links.put(name, link(name, device));
-      cables.put(
+      vethPairs.put(
           name, new VethIndexes(device.path("ifindex").asInt(), device.path("link_index").asInt()));
       for (JsonNode address : device.path("addr_info")) {
         if (address.path("family").asText().equals("inet")) {
@@ -39,10 +39,10 @@ record NamespaceDevices(SortedMap<String, VethIndexes> cables) {
         }
       }
     }
-    return new NamespaceDevices(cables);
+    return new NamespaceDevices(vethPairs);
   }
 
-  private static boolean isOurs(String name) {
+  private static boolean isManaged(String name) {
     return switch (name) {
       case KernelNames.BRIDGE,
           KernelNames.TUNNEL,

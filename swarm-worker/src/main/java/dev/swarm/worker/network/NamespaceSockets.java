@@ -53,11 +53,11 @@ public final class NamespaceSockets {
     CLibrary libc = CLibrary.require("enter a network namespace");
     int back = open(libc, OWN);
     try {
-      int there = open(libc, namespace);
+      int target = open(libc, namespace);
       try {
-        check(libc.call("setns", there, NETWORK), "enter network namespace", namespace);
+        check(libc.call("setns", target, NETWORK), "enter network namespace", namespace);
       } finally {
-        check(libc.call("close", there), "close the network namespace file", namespace);
+        check(libc.call("close", target), "close the network namespace file", namespace);
       }
       try {
         return opening.open();

@@ -42,7 +42,7 @@ public final class NetworkFollower {
   static final Duration WITHDRAWN_WITHIN = Duration.ofSeconds(2);
 
   /** The interval at which a task that waits for its networks reports the reason. */
-  static final Duration SILENT_FOR = Duration.ofSeconds(2);
+  static final Duration WAIT_REPORT_INTERVAL = Duration.ofSeconds(2);
 
   /** How long a task on a Down node keeps its endpoint; see {@link SuspectedTasks}. */
   static final Duration SUSPECTED_FOR = Duration.ofSeconds(30);
@@ -50,7 +50,7 @@ public final class NetworkFollower {
   private final DataPlane plane;
   private final SuspectedTasks suspects;
   private final EventLoop loop;
-  private final Optional<GossipMerger> overheard;
+  private final Optional<GossipMerger> gossipMerger;
   private final Optional<DeadPeerMonitor> peers;
   private final BiConsumer<String, String> explain;
   private final Map<String, WaitingTask> waiting = new TreeMap<>();
@@ -59,7 +59,7 @@ public final class NetworkFollower {
   private UpdateReader reader = new UpdateReader();
   private boolean fresh = true;
   private boolean closed;
-  private NetworkView told;
+  private NetworkView managerView;
   private NetworkView applied;
   private long asked;
   private long done;
@@ -83,15 +83,18 @@ public final class NetworkFollower {
     this.loop = loop;
     this.explain = explain;
     NetworkView saved = plane.wanted();
-    told = Tombstones.removedFrom(saved);
-    suspects = new SuspectedTasks(told);
+    managerView = Tombstones.removedFrom(saved);
+    suspects = new SuspectedTasks(managerView);
     peers =
         plane
             .probe()
-            .map(probe -> new DeadPeerMonitor(probe, loop, nodeId, saved, () -> follow(told)));
+            .map(
+                probe ->
+                    new DeadPeerMonitor(probe, loop, nodeId, saved, () -> follow(managerView)));
     applied = NetworkView.EMPTY;
-    overheard = hearsay.map(others -> new GossipMerger(others, loop, nodeId, () -> follow(told)));
-    follow(told);
+    gossipMerger =
+        hearsay.map(others -> new GossipMerger(others, loop, nodeId, () -> follow(managerView)));
+    follow(managerView);
   }
 
   /**
@@ -113,12 +116,12 @@ public final class NetworkFollower {
 
   public void end() {
     acknowledge = index -> {};
-    overheard.ifPresent(GossipMerger::onManagerLost);
+    gossipMerger.ifPresent(GossipMerger::onManagerLost);
   }
 
   public void close() {
     closed = true;
-    overheard.ifPresent(GossipMerger::close);
+    gossipMerger.ifPresent(GossipMerger::close);
     peers.ifPresent(DeadPeerMonitor::close);
   }
 
@@ -146,14 +149,14 @@ public final class NetworkFollower {
   }
 
   private void accept(ViewChange change) {
-    told = fresh ? anew(change) : told.apply(change);
+    managerView = fresh ? rebuild(change) : managerView.apply(change);
     fresh = false;
-    overheard.ifPresent(gossip -> gossip.onManagerUpdate(told));
-    ended.removeIf(task -> !isKnown(told, task));
-    follow(told);
+    gossipMerger.ifPresent(gossip -> gossip.onManagerUpdate(managerView));
+    ended.removeIf(task -> !isKnown(managerView, task));
+    follow(managerView);
   }
 
-  private NetworkView anew(ViewChange change) {
+  private NetworkView rebuild(ViewChange change) {
     return likeBefore(new NetworkView(0, new TreeMap<>()).apply(change));
   }
 
@@ -165,7 +168,7 @@ public final class NetworkFollower {
     SortedMap<String, NetworkState> next = new TreeMap<>(whole.networks());
     next.replaceAll(
         (id, state) -> {
-          NetworkState known = told.networks().get(id);
+          NetworkState known = managerView.networks().get(id);
           return known == null ? state : known.apply(NetworkChange.between(known, state));
         });
     return new NetworkView(whole.index(), next);
@@ -179,17 +182,17 @@ public final class NetworkFollower {
     return plane;
   }
 
-  NetworkView told() {
-    return told;
+  NetworkView managerView() {
+    return managerView;
   }
 
   /** Replaces the state of all this node's networks with one built from gossip. */
   void accept(NetworkView whole) {
     NetworkView next = likeBefore(whole);
-    if (!next.equals(told)) {
-      told = next;
-      ended.removeIf(task -> !isKnown(told, task));
-      follow(told);
+    if (!next.equals(managerView)) {
+      managerView = next;
+      ended.removeIf(task -> !isKnown(managerView, task));
+      follow(managerView);
     }
   }
 
@@ -201,7 +204,8 @@ public final class NetworkFollower {
     suspects.update(view).ifPresent(this::giveUpLater);
     NetworkView usable = suspects.adjusted();
     NetworkView known =
-        withoutEnded(overheard.map(gossip -> gossip.merge(usable, plane.wanted())).orElse(usable));
+        withoutEnded(
+            gossipMerger.map(gossip -> gossip.merge(usable, plane.wanted())).orElse(usable));
     NetworkView wanted = peers.map(monitor -> monitor.adjust(known)).orElse(known);
     long mine = ++asked;
     var unused =
@@ -221,7 +225,7 @@ public final class NetworkFollower {
         () -> {
           if (!closed) {
             giveUp.run();
-            follow(told);
+            follow(managerView);
           }
         });
   }
@@ -261,7 +265,7 @@ public final class NetworkFollower {
     if (before != null) {
       before.placed().cancel(false);
     }
-    loop.schedule(SILENT_FOR, () -> explain(mine));
+    loop.schedule(WAIT_REPORT_INTERVAL, () -> explain(mine));
     return mine.placed();
   }
 
@@ -278,7 +282,7 @@ public final class NetworkFollower {
                   TaskPhrase.AWAITS_NETWORK.text(network)
                       + (problem.isEmpty() ? "" : ": " + problem));
             });
-    loop.schedule(SILENT_FOR, () -> explain(mine));
+    loop.schedule(WAIT_REPORT_INTERVAL, () -> explain(mine));
   }
 
   /** Cancels a task's wait for its networks. */
@@ -306,7 +310,7 @@ public final class NetworkFollower {
         });
   }
 
-  boolean tellsStock() {
+  boolean gossipsToDockerEngines() {
     return plane.tellsStock();
   }
 
@@ -317,14 +321,14 @@ public final class NetworkFollower {
   public void withdrawn(Collection<String> tasks) {
     for (String task : tasks) {
       CompletableFuture<Void> quiet = stopping.get(task);
-      if (quiet != null && !isKnownToStock(new TaskId(task))) {
+      if (quiet != null && !isKnownToDockerEngines(new TaskId(task))) {
         quiet.complete(null);
       }
     }
   }
 
-  private boolean isKnownToStock(TaskId task) {
-    return told.networks().values().stream()
+  private boolean isKnownToDockerEngines(TaskId task) {
+    return managerView.networks().values().stream()
         .filter(state -> state.endpoints().contains(task))
         .anyMatch(state -> state.nodes().values().stream().anyMatch(NetworkNode::stock));
   }
@@ -332,7 +336,7 @@ public final class NetworkFollower {
   /** Undoes {@link #ended} for a restarted task, returning it to local DNS and load balancing. */
   public void begun(String task) {
     if (ended.remove(new TaskId(task))) {
-      follow(told);
+      follow(managerView);
     }
   }
 
@@ -343,11 +347,11 @@ public final class NetworkFollower {
     stopping.remove(task);
     TaskId id = new TaskId(task);
     boolean serves =
-        told.networks().values().stream()
+        managerView.networks().values().stream()
             .anyMatch(
                 state -> state.endpoints().find(id).filter(NetworkEndpoint::serves).isPresent());
     if (serves && ended.add(id)) {
-      follow(told);
+      follow(managerView);
     }
   }
 }

@@ -164,12 +164,12 @@ public final class NetworkKeeper implements AutoCloseable {
       return;
     }
     DesiredState now = latestDesired.get();
-    boolean look = !known;
+    boolean readKernel = !known;
     try {
-      reconcile(now, look);
+      reconcile(now, readKernel);
       lastFailure = "";
       availability.succeeded();
-      if (look) {
+      if (readKernel) {
         again(AUDIT_EVERY);
       }
     } catch (KernelException e) {
@@ -233,14 +233,14 @@ public final class NetworkKeeper implements AutoCloseable {
     next = loop.schedule(after, this::audit);
   }
 
-  private void reconcile(DesiredState now, boolean look) throws KernelException {
+  private void reconcile(DesiredState now, boolean readKernel) throws KernelException {
     ChangedParts parts =
         inPlace
             .map(was -> ChangedParts.of(was.view(), was.facts(), now.view(), now.facts()))
             .orElse(new ChangedParts(NetworkView.EMPTY, now.view()));
     KernelState have;
     KernelState want;
-    if (look) {
+    if (readKernel) {
       have = kernel.read(now.facts().namespacePrefix());
       want = desired.of(now.view(), now.facts());
     } else {
@@ -249,8 +249,8 @@ public final class NetworkKeeper implements AutoCloseable {
       want = both.of(parts.after(), now.facts());
     }
     List<KernelCommand> commands = new ArrayList<>(KernelDifference.between(have, want));
-    boolean news = inPlace.isEmpty() || now.view() != inPlace.get().view();
-    if (look && !news && !commands.isEmpty()) {
+    boolean changed = inPlace.isEmpty() || now.view() != inPlace.get().view();
+    if (readKernel && !changed && !commands.isEmpty()) {
       LOG.warn(
           "the swarm's network configuration in this node's kernel was modified externally;"
               + " restoring the configuration with {} commands, the first of which is: {}",
@@ -259,12 +259,12 @@ public final class NetworkKeeper implements AutoCloseable {
     }
     commands.addAll(GoneBackends.between(parts.before(), parts.after(), now.facts()));
     commands.addAll(UntranslatedFlows.after(commands, now.view(), now.facts()));
-    kernel.beforeChange(now.view(), now.facts(), look);
+    kernel.beforeChange(now.view(), now.facts(), readKernel);
     if (!commands.isEmpty()) {
       kernel.apply(Batches.of(commands));
     }
-    kernel.afterChange(now.view(), now.facts(), look);
-    if (look || !commands.isEmpty()) {
+    kernel.afterChange(now.view(), now.facts(), readKernel);
+    if (readKernel || !commands.isEmpty()) {
       publishes = want.of(KernelState.HOST).links().containsKey(KernelNames.HOST_UPLINK);
       kernel.settled(publishes);
     }

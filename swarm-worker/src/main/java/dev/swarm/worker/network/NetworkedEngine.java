@@ -29,20 +29,23 @@ public final class NetworkedEngine implements Engine {
   private final Engine engine;
   private final NetworkFollower networks;
   private final EventLoop loop;
-  private final BooleanSupplier managersAreStock;
+  private final BooleanSupplier managersAreDockerEngines;
 
   /**
    * Wraps {@code engine}.
    *
-   * @param managersAreStock whether the managers run Docker Engine, and so expect the plugin name
-   *     "overlay"; called from any thread
+   * @param managersAreDockerEngines whether the managers run Docker Engine, and so expect the
+   *     plugin name "overlay"; called from any thread
    */
   public NetworkedEngine(
-      Engine engine, NetworkFollower networks, EventLoop loop, BooleanSupplier managersAreStock) {
+      Engine engine,
+      NetworkFollower networks,
+      EventLoop loop,
+      BooleanSupplier managersAreDockerEngines) {
     this.engine = engine;
     this.networks = networks;
     this.loop = loop;
-    this.managersAreStock = managersAreStock;
+    this.managersAreDockerEngines = managersAreDockerEngines;
   }
 
   @Override
@@ -56,18 +59,18 @@ public final class NetworkedEngine implements Engine {
   }
 
   private EngineOffer withNetworkPlugins(EngineOffer offer) {
-    boolean carries =
+    boolean supportsOverlays =
         offer.engine().getPluginsList().stream()
             .anyMatch(plugin -> plugin.getName().equals(Node.OVERLAY_AS_TOLD));
-    if (!carries) {
+    if (!supportsOverlays) {
       return offer;
     }
     EngineDescription.Builder engine = offer.engine().toBuilder();
-    if (networks.tellsStock()) {
+    if (networks.gossipsToDockerEngines()) {
       engine
           .addPluginsBuilder()
           .setType(Node.NETWORK_PLUGIN)
-          .setName(managersAreStock.getAsBoolean() ? Node.OVERLAY : Node.GOSSIP);
+          .setName(managersAreDockerEngines.getAsBoolean() ? Node.OVERLAY : Node.GOSSIP);
     }
     if (networks.plane().encryptionUnsupported().isEmpty()) {
       engine.addPluginsBuilder().setType(Node.NETWORK_PLUGIN).setName(Node.OVERLAY_ENCRYPTION);

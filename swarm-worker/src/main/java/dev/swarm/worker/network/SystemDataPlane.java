@@ -45,7 +45,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
    */
   private static final int IN_PLACE_SECONDS_MAX = 30;
 
-  private static final Duration PORTS_LOOKED_AT = Duration.ofSeconds(2);
+  private static final Duration PORT_CHECK_INTERVAL = Duration.ofSeconds(2);
   private static final Duration WRITTEN_WITHIN = Duration.ofSeconds(1);
 
   private final SystemKernel kernel;
@@ -53,7 +53,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private final OverlayEncryption encryption;
   private final NetworkStateFile file;
   private final KernelFeatures features;
-  private final AttachedContainers cables = new AttachedContainers();
+  private final AttachedContainers attachedContainers = new AttachedContainers();
   private final Watcher watcher;
   private final PortReserver holder = new PortReserver();
   private final SortedMap<Ipv4, List<PublishedPort>> locals = new TreeMap<>();
@@ -61,7 +61,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   private Set<PublishedPort> taken = Set.of();
   private Set<String> settings;
-  private boolean toldStock;
+  private boolean wasGossiping;
 
   /**
    * By own and peer address. A lookup lists all interfaces, so it lasts until the next host check
@@ -72,7 +72,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private Optional<Underlay> appliedUnderlay = Optional.empty();
   private volatile NetworkStateFile.SavedState now;
   private boolean writing;
-  private @Nullable NetworkView told;
+  private @Nullable NetworkView reportedView;
   private volatile EngineSwarmMode engineMode = EngineSwarmMode.INACTIVE;
 
   /**
@@ -121,7 +121,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     int mtu = findUnderlay(dataPath()).mtu();
     // Concurrent plugin calls wait for this method's lock.
     for (Outlet outlet : connect.get()) {
-      var unused = cables.add(outlet, mtu);
+      var unused = attachedContainers.add(outlet, mtu);
       if (!outlet.ports().isEmpty()) {
         locals.put(outlet.address(), outlet.ports());
       }
@@ -129,7 +129,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     if (!now.view().networks().isEmpty()) {
       var unused = follow();
     }
-    loop.execute(this::lookAtPorts);
+    loop.execute(this::checkPorts);
     loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkHost);
   }
 
@@ -158,14 +158,15 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
    * Reconfigures the kernel if another process has released a published port, or gossip's
    * availability changed.
    */
-  private void lookAtPorts() {
+  private void checkPorts() {
     synchronized (this) {
-      boolean otherwise = !now.view().networks().isEmpty() && toldStock != watcher.tellsStock();
-      if (otherwise || (!taken.isEmpty() && !taken.equals(hold()))) {
+      boolean gossipChanged =
+          !now.view().networks().isEmpty() && wasGossiping != watcher.tellsStock();
+      if (gossipChanged || (!taken.isEmpty() && !taken.equals(hold()))) {
         var unused = follow();
       }
     }
-    loop.schedule(PORTS_LOOKED_AT, this::lookAtPorts);
+    loop.schedule(PORT_CHECK_INTERVAL, this::checkPorts);
   }
 
   private Set<PublishedPort> hold() {
@@ -222,7 +223,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
    */
   public synchronized CompletionStage<Void> leave() {
     now = new NetworkStateFile.SavedState(now.node(), now.vxlanPort(), NetworkView.EMPTY);
-    cables.clear();
+    attachedContainers.clear();
     locals.clear();
     encryption.keys(List.of());
     engineMode = EngineSwarmMode.INACTIVE;
@@ -283,7 +284,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private CompletionStage<Void> follow() {
     NetworkStateFile.SavedState wanted = now;
     taken = hold();
-    toldStock = watcher.tellsStock();
+    wasGossiping = watcher.tellsStock();
     watcher.coming(wanted.view());
     NodeFacts facts = facts();
     appliedUnderlay = Optional.of(new Underlay(facts.localAddress(), facts.mtu()));
@@ -295,9 +296,9 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   }
 
   private void followed(NetworkStateFile.SavedState present) {
-    if (present.view() != told) {
-      told = present.view();
-      watcher.inPlace(told);
+    if (present.view() != reportedView) {
+      reportedView = present.view();
+      watcher.inPlace(reportedView);
     }
     if (file.remember(present) && !writing) {
       writing = true;
@@ -323,12 +324,12 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
         now.vxlanPort(),
         underlay.mtu(),
         settings,
-        cables.ports(),
+        attachedContainers.ports(),
         local,
         taken,
-        toldStock,
-        cables.mtusBelow(underlay.mtu()),
-        cables.localSubnets());
+        wasGossiping,
+        attachedContainers.mtusBelow(underlay.mtu()),
+        attachedContainers.localSubnets());
   }
 
   private Underlay findUnderlay(IpAddress dataPath) {
@@ -363,7 +364,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     String network = outlet.network();
     String suffix = outlet.suffix();
     int mtu;
-    CompletableFuture<Void> there;
+    CompletableFuture<Void> ready;
     synchronized (this) {
       NetworkState state = now.view().networks().get(network);
       if (state == null) {
@@ -371,12 +372,14 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
             "this node is not attached to network " + network + ", according to the managers");
       }
       underlays.clear(); // the container keeps its MTU
-      mtu = cables.add(outlet, NodeFacts.underlayMtu(state, findUnderlay(dataPath()).mtu()));
-      there = follow().toCompletableFuture();
+      mtu =
+          attachedContainers.add(
+              outlet, NodeFacts.underlayMtu(state, findUnderlay(dataPath()).mtu()));
+      ready = follow().toCompletableFuture();
     }
     try {
       await(
-          there,
+          ready,
           "the veth interface " + KernelNames.PEER_PREFIX + suffix + " was not created in time");
     } catch (KernelException e) {
       unplug(network, outlet.address(), suffix);
@@ -385,11 +388,11 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     return mtu;
   }
 
-  private void await(CompletableFuture<Void> there, String otherwise) throws KernelException {
+  private void await(CompletableFuture<Void> ready, String failureMessage) throws KernelException {
     try {
-      there.get(IN_PLACE_SECONDS_MAX, TimeUnit.SECONDS);
+      ready.get(IN_PLACE_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new KernelException(otherwise + (problem().isEmpty() ? "" : ": " + problem()));
+      throw new KernelException(failureMessage + (problem().isEmpty() ? "" : ": " + problem()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new KernelException("interrupted while waiting for a network change to be applied");
@@ -398,7 +401,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   @Override
   public synchronized void unplug(String network, Ipv4 address, String suffix) {
-    if (cables.remove(network, address, suffix)) {
+    if (attachedContainers.remove(network, address, suffix)) {
       var unused = follow();
     }
   }
@@ -406,10 +409,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   @Override
   public void publish(String network, Ipv4 address, List<PublishedPort> ports)
       throws KernelException {
-    CompletableFuture<Void> there;
+    CompletableFuture<Void> ready;
     synchronized (this) {
       locals.put(address, List.copyOf(ports));
-      there = follow().toCompletableFuture();
+      ready = follow().toCompletableFuture();
       Optional<String> refusal =
           ports.stream().flatMap(port -> holder.refusal(port).stream()).findFirst();
       if (refusal.isPresent()) {
@@ -418,7 +421,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
       }
     }
     await(
-        there,
+        ready,
         "the ports of the container with address " + address + " were not published in time");
   }
 

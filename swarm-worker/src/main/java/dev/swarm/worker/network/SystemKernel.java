@@ -46,7 +46,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   private Optional<NftEvents> nftEvents = Optional.empty();
   private boolean closed;
   private final OverlayEncryption encryption;
-  private boolean looked;
+  private boolean inspected;
   private boolean forwards;
 
   public SystemKernel(KernelPrograms programs) {
@@ -83,7 +83,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
 
   @Override
   public KernelState read(String prefix) throws KernelException {
-    looked = true;
+    inspected = true;
     if (!programs.runsLocally()) {
       return reader.read(prefix);
     }
@@ -137,7 +137,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
       return Optional.empty();
     }
     nftGeneration = generation;
-    looked = true;
+    inspected = true;
     Namespace.Builder host = new Namespace.Builder();
     reader.hostTables(host);
     return Optional.of(host.build());
@@ -181,13 +181,13 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
    */
   @Override
   public void settled(boolean publishes) {
-    if (publishes && (looked || !forwards)) {
+    if (publishes && (inspected || !forwards)) {
       firewallForwardingConfigurer.allow();
     } else if (!publishes && forwards) {
       firewallForwardingConfigurer.forbid();
     }
     forwards = publishes;
-    looked = false;
+    inspected = false;
   }
 
   /** Like {@link KernelFeatures#sysctls}, but asks the sysctl command, which may run elsewhere. */

@@ -194,8 +194,8 @@ public final class StatusReporter {
                         }
                         settle(current, batch, error);
                       }));
-    } catch (RuntimeException fault) {
-      settle(current, batch, fault);
+    } catch (RuntimeException failure) {
+      settle(current, batch, failure);
     }
   }
 

@@ -128,11 +128,11 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   private static ThreadEventLoop loop(String name) {
     return new ThreadEventLoop(
         name,
-        fault ->
+        failure ->
             LOG.error(
                 "internal error in thread {}; the thread keeps running; please report this bug",
                 name,
-                fault));
+                failure));
   }
 
   @Override
@@ -162,7 +162,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   private final class GossipDisabled implements Hearsay {
     @Override
     public boolean listen(
-        Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> heard) {
+        Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> listener) {
       if (!missesGossip) {
         LOG.warn(MISSES_GOSSIP);
       }
@@ -171,7 +171,8 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     }
 
     @Override
-    public void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> heard) {}
+    public void overhear(
+        Set<Ipv4> dockerEngineNodes, Consumer<SortedMap<String, List<TableRow>>> listener) {}
 
     @Override
     public void ignore() {

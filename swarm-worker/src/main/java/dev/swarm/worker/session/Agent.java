@@ -160,7 +160,7 @@ public final class Agent {
   private final Handler work;
   private final AgentListener listener;
   private final ReconnectBackoff pauses = new ReconnectBackoff();
-  private final Map<String, Long> silentSince = new HashMap<>();
+  private final Map<String, Long> unresponsiveSince = new HashMap<>();
   private final FailureLogThrottle failureLogThrottle = new FailureLogThrottle();
   private final Session.Listener sessionListener = new SessionEvents();
 
@@ -198,7 +198,7 @@ public final class Agent {
       Supplier<CompletionStage<NodeDescription>> describe,
       Handler work,
       AgentListener listener) {
-    this.loop = new ExceptionCatchingLoop(loop, this::fault);
+    this.loop = new ExceptionCatchingLoop(loop, this::handleInternalError);
     this.clock = clock;
     this.random = random;
     this.links = links;
@@ -304,7 +304,7 @@ public final class Agent {
         .link()
         .takeBreak(TakeBreakRequest.newBuilder().setSessionId(current.id()).build())
         .whenComplete(
-            (heard, failure) -> {
+            (response, failure) -> {
               if (failure != null) {
                 LOG.info(
                     "cannot notify the managers of this node's shutdown; the managers may mark this"
@@ -331,13 +331,13 @@ public final class Agent {
 
   private void connect() {
     descriptionOutdated = false;
-    long mine = ++attempt;
+    long thisAttempt = ++attempt;
     timer.cancel();
     timer =
         loop.schedule(
             SessionTimeouts.DESCRIBE,
             () -> {
-              if (mine == attempt) {
+              if (thisAttempt == attempt) {
                 retry("timed out getting the node description from the engine");
               }
             });
@@ -347,7 +347,7 @@ public final class Agent {
             (description, error) ->
                 loop.execute(
                     () -> {
-                      if (mine != attempt || closed) {
+                      if (thisAttempt != attempt || closed) {
                         return;
                       }
                       if (error != null) {
@@ -366,11 +366,11 @@ public final class Agent {
     attempt++;
     timer.cancel();
     triedAt = clock.nanoTime();
-    silentSince
+    unresponsiveSince
         .values()
-        .removeIf(since -> triedAt - since > SessionTimeouts.SILENT_AVOIDED.toNanos());
+        .removeIf(since -> triedAt - since > SessionTimeouts.AVOID_UNRESPONSIVE_FOR.toNanos());
     Optional<String> chosen =
-        reconnectAddress.or(() -> managers.choose(random, silentSince.keySet()));
+        reconnectAddress.or(() -> managers.choose(random, unresponsiveSince.keySet()));
     reconnectAddress = Optional.empty();
     if (chosen.isEmpty()) {
       retry("this node does not know the address of any manager");
@@ -380,21 +380,23 @@ public final class Agent {
     AgentLink link;
     try {
       link = links.connect(address);
-    } catch (RuntimeException fault) {
-      LOG.error("cannot connect to the manager at {}, trying another manager", address, fault);
-      retry("cannot connect to the manager: " + fault.getMessage());
+    } catch (RuntimeException failure) {
+      LOG.error("cannot connect to the manager at {}, trying another manager", address, failure);
+      retry("cannot connect to the manager: " + failure.getMessage());
       return;
     }
     Session next = new Session(loop, clock, link, description, sessionListener);
     session = next;
-    boolean hurried =
-        !lastSessionId.isEmpty() && silentSince.isEmpty() && managers.hasOtherThan(Set.of(address));
+    boolean retryQuickly =
+        !lastSessionId.isEmpty()
+            && unresponsiveSince.isEmpty()
+            && managers.hasOtherThan(Set.of(address));
     SessionRequest.Builder caller =
         SessionRequest.newBuilder()
             .setSessionId(lastSessionId)
             .setMachine(work.machine())
             .setRefusedAsCopy(refusedAsCopy);
-    next.register(caller, lastPeriod, SessionTimeouts.firstMessage(lastPeriod, hurried));
+    next.register(caller, lastPeriod, SessionTimeouts.firstMessage(lastPeriod, retryQuickly));
   }
 
   private void retry(String cause) {
@@ -423,10 +425,10 @@ public final class Agent {
     restarted.complete(null);
   }
 
-  private void fault(RuntimeException fault) {
+  private void handleInternalError(RuntimeException failure) {
     LOG.error(
         "internal error in this node's agent, please report it; registering again with a manager",
-        fault);
+        failure);
     Session current = session;
     if (current != null) {
       try {
@@ -435,7 +437,7 @@ public final class Agent {
         LOG.error("internal error while closing this node's session with the manager", another);
       }
     }
-    retry("internal error in the agent: " + fault);
+    retry("internal error in the agent: " + failure);
   }
 
   private void end(Session current) {
@@ -449,14 +451,14 @@ public final class Agent {
   }
 
   private void checkDescription(Session current) {
-    long mine = attempt;
+    long thisAttempt = attempt;
     describe
         .get()
         .whenComplete(
             (description, error) ->
                 loop.execute(
                     () -> {
-                      if (mine != attempt || session != current) {
+                      if (thisAttempt != attempt || session != current) {
                         return;
                       }
                       if (error == null && !description.equals(current.description())) {
@@ -498,11 +500,11 @@ public final class Agent {
   }
 
   private void accept(Node node) {
-    Node wish = node.toBuilder().clearStatus().clearMeta().build();
-    if (wish.equals(lastNode)) {
+    Node desired = node.toBuilder().clearStatus().clearMeta().build();
+    if (desired.equals(lastNode)) {
       return;
     }
-    lastNode = wish;
+    lastNode = desired;
     listener.node(node);
     if (node.getCertificate().getStatus().getState() == IssuanceStatus.State.ROTATE) {
       listener.renewCertificate();
@@ -515,7 +517,7 @@ public final class Agent {
       lastSessionId = current.id();
       registeredAt = clock.nanoTime();
       managers.observe(address, true);
-      silentSince.clear();
+      unresponsiveSince.clear();
       LOG.info("registered with the manager at {}", address);
       failureLogThrottle.reset();
       work.opened(current.link(), current.id(), cause -> current.fail(SessionError.decode(cause)));
@@ -587,19 +589,20 @@ public final class Agent {
       boolean proven =
           !current.id().isEmpty()
               && clock.nanoTime() - registeredAt >= SessionTimeouts.STABLE_SESSION.toNanos();
-      boolean silent =
+      boolean unresponsive =
           current.id().isEmpty()
-              ? clock.nanoTime() - triedAt >= SessionTimeouts.SILENT_TRY.toNanos()
+              ? clock.nanoTime() - triedAt >= SessionTimeouts.UNRESPONSIVE_AFTER.toNanos()
               : error.kind() == SessionError.Kind.HEARTBEAT_TIMEOUT;
-      if (silent) {
-        silentSince.put(address, clock.nanoTime());
+      if (unresponsive) {
+        unresponsiveSince.put(address, clock.nanoTime());
       }
       // A timeout already took long enough. Only a large cluster's managers need a further delay.
       boolean fewNodes = lastPeriod.compareTo(SessionTimeouts.FEW_NODES_PERIOD_MAX) <= 0;
-      if (proven || (silent && (fewNodes || managers.hasOtherThan(silentSince.keySet())))) {
+      if (proven
+          || (unresponsive && (fewNodes || managers.hasOtherThan(unresponsiveSince.keySet())))) {
         pauses.reset();
       }
-      if (proven && !silent) {
+      if (proven && !unresponsive) {
         // Reconnect to the same manager: it is alive and can forward to a new leader, whereas
         // another address may be the failed leader's.
         reconnectAddress = Optional.of(address);

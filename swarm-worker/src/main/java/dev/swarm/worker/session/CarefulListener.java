@@ -20,47 +20,47 @@ public final class CarefulListener implements AgentListener {
 
   @Override
   public void registered(String sessionId) {
-    tell(() -> behind.registered(sessionId));
+    notifyListener(() -> behind.registered(sessionId));
   }
 
   @Override
   public void sessionLost(String cause, Duration retryIn) {
-    tell(() -> behind.sessionLost(cause, retryIn));
+    notifyListener(() -> behind.sessionLost(cause, retryIn));
   }
 
   @Override
   public void managers(List<WeightedPeer> managers) {
-    tell(() -> behind.managers(managers));
+    notifyListener(() -> behind.managers(managers));
   }
 
   @Override
   public void rootCertificates(ByteString pem) {
-    tell(() -> behind.rootCertificates(pem));
+    notifyListener(() -> behind.rootCertificates(pem));
   }
 
   @Override
   public void networkKeys(List<EncryptionKey> keys) {
-    tell(() -> behind.networkKeys(keys));
+    notifyListener(() -> behind.networkKeys(keys));
   }
 
   @Override
   public void node(Node node) {
-    tell(() -> behind.node(node));
+    notifyListener(() -> behind.node(node));
   }
 
   @Override
   public void renewCertificate() {
-    tell(behind::renewCertificate);
+    notifyListener(behind::renewCertificate);
   }
 
-  private static void tell(Runnable what) {
+  private static void notifyListener(Runnable what) {
     try {
       what.run();
-    } catch (RuntimeException fault) {
+    } catch (RuntimeException failure) {
       LOG.error(
           "an event listener callback in this node's agent threw an exception; the agent continues"
               + " to run",
-          fault);
+          failure);
     }
   }
 }

@@ -12,11 +12,11 @@ import java.util.function.Consumer;
  */
 final class ExceptionCatchingLoop implements EventLoop {
   private final EventLoop loop;
-  private final Consumer<RuntimeException> faults;
+  private final Consumer<RuntimeException> errorHandler;
 
-  ExceptionCatchingLoop(EventLoop loop, Consumer<RuntimeException> faults) {
+  ExceptionCatchingLoop(EventLoop loop, Consumer<RuntimeException> errorHandler) {
     this.loop = loop;
-    this.faults = faults;
+    this.errorHandler = errorHandler;
   }
 
   @Override
@@ -32,8 +32,8 @@ final class ExceptionCatchingLoop implements EventLoop {
   private void run(Runnable task) {
     try {
       task.run();
-    } catch (RuntimeException fault) {
-      faults.accept(fault);
+    } catch (RuntimeException failure) {
+      errorHandler.accept(failure);
     }
   }
 }

@@ -41,14 +41,14 @@ public final class Generation {
    * saves the manager's generation.
    */
   public Optional<SessionError> check(SessionMessage first) {
-    long told = Integer.toUnsignedLong(first.getGeneration());
-    if (told < latest) {
+    long reported = Integer.toUnsignedLong(first.getGeneration());
+    if (reported < latest) {
       return Optional.of(new SessionError(SessionError.Kind.OUTDATED_MANAGER, LEFT_OVER));
     }
-    if (told > latest) {
-      latest = told;
+    if (reported > latest) {
+      latest = reported;
       try {
-        disk.put(NAME, ByteBuffer.allocate(Long.BYTES).putLong(told).array());
+        disk.put(NAME, ByteBuffer.allocate(Long.BYTES).putLong(reported).array());
       } catch (IOException e) {
         LOG.error(
             "cannot record on disk that the swarm was restored from a backup; after a restart, this"

@@ -66,7 +66,8 @@ import org.jspecify.annotations.Nullable;
  */
 @PublicApi
 public final class GrpcAgentLink implements AgentLink {
-  private static final long BEAT_TIMEOUT_MILLIS = SessionTimeouts.BEAT_TIMEOUT_MAX.toMillis();
+  private static final long HEARTBEAT_TIMEOUT_MILLIS =
+      SessionTimeouts.HEARTBEAT_TIMEOUT_MAX.toMillis();
   private static final long REPORT_TIMEOUT_MILLIS = 10_000;
   private static final long BLOB_TIMEOUT_MILLIS = 30_000;
   // A status is acknowledged after its commit, which takes long during a mass deployment. A timeout
@@ -112,7 +113,7 @@ public final class GrpcAgentLink implements AgentLink {
 
   @Override
   public CompletionStage<HeartbeatResponse> heartbeat(HeartbeatRequest request) {
-    return unary(standing, DispatcherGrpc.getHeartbeatMethod(), request, BEAT_TIMEOUT_MILLIS);
+    return unary(standing, DispatcherGrpc.getHeartbeatMethod(), request, HEARTBEAT_TIMEOUT_MILLIS);
   }
 
   @Override
@@ -122,7 +123,7 @@ public final class GrpcAgentLink implements AgentLink {
     }
     ManagedChannel channel = fresh.get();
     CompletableFuture<HeartbeatResponse> reply =
-        unary(channel, DispatcherGrpc.getHeartbeatMethod(), request, BEAT_TIMEOUT_MILLIS);
+        unary(channel, DispatcherGrpc.getHeartbeatMethod(), request, HEARTBEAT_TIMEOUT_MILLIS);
     var unused = reply.whenComplete((response, error) -> channel.shutdownNow());
     return reply;
   }

@@ -31,7 +31,7 @@ final class HeartbeatSender {
   private final Clock clock;
   private final AgentLink link;
   private final String sessionId;
-  private final AckListener answeredBeat;
+  private final AckListener ackListener;
   private final Consumer<SessionError> lost;
   private Duration period = SessionTimeouts.FEW_NODES_PERIOD_MAX;
   private long standingAnsweredAt;
@@ -39,7 +39,7 @@ final class HeartbeatSender {
   /** The round-trip time of the last reply on the persistent connection. */
   private Duration roundTrip = Duration.ZERO;
 
-  private long beat;
+  private long heartbeatNumber;
   private boolean answered = true;
   private long sentAt;
   private long firstSentNanos;
@@ -66,13 +66,13 @@ final class HeartbeatSender {
       Clock clock,
       AgentLink link,
       String sessionId,
-      AckListener answeredBeat,
+      AckListener ackListener,
       Consumer<SessionError> lost) {
     this.loop = loop;
     this.clock = clock;
     this.link = link;
     this.sessionId = sessionId;
-    this.answeredBeat = answeredBeat;
+    this.ackListener = ackListener;
     this.lost = lost;
   }
 
@@ -80,7 +80,7 @@ final class HeartbeatSender {
   void start(Duration expectedPeriod) {
     period = expectedPeriod;
     standingAnsweredAt = clock.nanoTime();
-    beat();
+    sendHeartbeat();
   }
 
   Duration period() {
@@ -103,15 +103,15 @@ final class HeartbeatSender {
     hedgeReplies.clear();
   }
 
-  private void beat() {
-    beat++;
+  private void sendHeartbeat() {
+    heartbeatNumber++;
     answered = false;
     waiting = 0;
     hedges = 0;
     sentAt = clock.nanoTime();
     firstSentNanos = sentAt;
     firstSentAt = clock.now();
-    timer = loop.schedule(SessionTimeouts.beatTimeout(period), this::unanswered);
+    timer = loop.schedule(SessionTimeouts.heartbeatTimeout(period), this::unanswered);
     send(true);
     awaitHedge();
   }
@@ -122,14 +122,14 @@ final class HeartbeatSender {
    */
   private void unanswered() {
     Duration late =
-        Duration.ofNanos(clock.nanoTime() - sentAt).minus(SessionTimeouts.beatTimeout(period));
+        Duration.ofNanos(clock.nanoTime() - sentAt).minus(SessionTimeouts.heartbeatTimeout(period));
     if (late.compareTo(SessionTimeouts.LATE) <= 0) {
       lose(NO_ANSWER);
       return;
     }
     sentAt = clock.nanoTime();
     standingAnsweredAt = sentAt;
-    timer = loop.schedule(SessionTimeouts.beatTimeout(period), this::unanswered);
+    timer = loop.schedule(SessionTimeouts.heartbeatTimeout(period), this::unanswered);
     send(false);
   }
 
@@ -151,7 +151,7 @@ final class HeartbeatSender {
   }
 
   private void send(boolean standing) {
-    long mine = beat;
+    long thisHeartbeat = heartbeatNumber;
     long sentNanos = clock.nanoTime();
     waiting++;
     HeartbeatRequest request =
@@ -166,11 +166,11 @@ final class HeartbeatSender {
     }
     reply.whenComplete(
         (response, error) ->
-            loop.execute(() -> settle(mine, sentNanos, standing, response, error)));
+            loop.execute(() -> settle(thisHeartbeat, sentNanos, standing, response, error)));
   }
 
   private void settle(
-      long mine,
+      long thisHeartbeat,
       long sentNanos,
       boolean standing,
       @Nullable HeartbeatResponse response,
@@ -182,7 +182,7 @@ final class HeartbeatSender {
       standingAnsweredAt = clock.nanoTime();
       roundTrip = Duration.ofNanos(standingAnsweredAt - sentNanos);
     }
-    if (mine != beat || answered) {
+    if (thisHeartbeat != heartbeatNumber || answered) {
       return;
     }
     waiting--;
@@ -200,20 +200,20 @@ final class HeartbeatSender {
 
   private void answer(HeartbeatResponse response) {
     answered = true;
-    answeredBeat.answered(firstSentNanos, firstSentAt);
+    ackListener.answered(firstSentNanos, firstSentAt);
     cancelHedges();
     timer.cancel();
     period = SessionTimeouts.period(response.getPeriod());
     long now = clock.nanoTime();
-    Duration silence = Duration.ofNanos(now - standingAnsweredAt);
-    if (silence.compareTo(SessionTimeouts.STANDING_SILENCE_MAX.plus(period)) > 0) {
+    Duration sinceLastAnswer = Duration.ofNanos(now - standingAnsweredAt);
+    if (sinceLastAnswer.compareTo(SessionTimeouts.STANDING_UNRESPONSIVE_MAX.plus(period)) > 0) {
       lose(
           SessionError.other(
               "this node's connection to the manager is stalled: heartbeats succeed only on new"
                   + " connections"));
       return;
     }
-    awaitBeat();
+    awaitHeartbeat();
   }
 
   /**
@@ -224,11 +224,11 @@ final class HeartbeatSender {
     disconnectLimit = shortest;
     if (changed && answered && !stopped) {
       timer.cancel();
-      awaitBeat();
+      awaitHeartbeat();
     }
   }
 
-  private void awaitBeat() {
+  private void awaitHeartbeat() {
     Duration interval =
         disconnectLimit
             .map(
@@ -237,7 +237,7 @@ final class HeartbeatSender {
                         period.compareTo(SessionTimeouts.FEW_NODES_PERIOD_MAX) > 0 ? 3 : 10))
             .filter(part -> part.compareTo(period) < 0)
             .orElse(period);
-    timer = loop.schedule(interval.minusNanos(clock.nanoTime() - sentAt), this::beat);
+    timer = loop.schedule(interval.minusNanos(clock.nanoTime() - sentAt), this::sendHeartbeat);
   }
 
   private void lose(SessionError cause) {

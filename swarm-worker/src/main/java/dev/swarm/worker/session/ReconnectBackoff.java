@@ -7,16 +7,16 @@ import java.util.random.RandomGenerator;
 /** Computes the delay before the next registration: exponential backoff with full jitter. */
 final class ReconnectBackoff {
   // Docker Engine agents back off up to 8 s; native agents reconnect sooner.
-  static final Backoff BOUNDS = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
+  static final Backoff LIMITS = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
   private static final Duration ENGINE_POLL = Duration.ofMillis(250);
   private static final int ENGINE_POLLS_MAX = 40;
 
-  private Duration bound = BOUNDS.first();
+  private Duration bound = LIMITS.first();
   private int enginePolls;
 
   Duration next(RandomGenerator random) {
     Duration wait = Duration.ofNanos(random.nextLong(bound.toNanos()));
-    bound = BOUNDS.after(bound);
+    bound = LIMITS.after(bound);
     return wait;
   }
 
@@ -34,6 +34,6 @@ final class ReconnectBackoff {
 
   void reset() {
     enginePolls = 0;
-    bound = BOUNDS.first();
+    bound = LIMITS.first();
   }
 }

@@ -117,13 +117,13 @@ final class Session {
    *
    * @param caller identifies the agent and any session to resume
    * @param previousPeriod the heartbeat period of the previous session
-   * @param patience the timeout for the manager's first message
+   * @param timeout the timeout for the manager's first message
    */
-  void register(SessionRequest.Builder caller, Duration previousPeriod, Duration patience) {
+  void register(SessionRequest.Builder caller, Duration previousPeriod, Duration timeout) {
     expectedPeriod = previousPeriod;
     open.add(
         loop.schedule(
-            patience,
+            timeout,
             () -> {
               if (id.isEmpty()) {
                 fail(

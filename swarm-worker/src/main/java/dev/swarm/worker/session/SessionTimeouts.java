@@ -10,18 +10,18 @@ final class SessionTimeouts {
   // wait only about 5 s.
   static final Duration FIRST_MESSAGE_AMONG_OTHERS = Duration.ofMillis(2500);
   // An attempt that fails after this long counts as a timeout; other managers are then preferred.
-  static final Duration SILENT_TRY = Duration.ofMillis(1500);
-  static final Duration SILENT_AVOIDED = Duration.ofSeconds(8);
+  static final Duration UNRESPONSIVE_AFTER = Duration.ofMillis(1500);
+  static final Duration AVOID_UNRESPONSIVE_FOR = Duration.ofSeconds(8);
   static final Duration DESCRIBE = Duration.ofSeconds(15);
   static final Duration DESCRIPTION_CHECK = Duration.ofSeconds(20);
   // A timer that fires this late indicates that this node was paused.
   static final Duration LATE = Duration.ofMillis(500);
   // In a small cluster, both the leader and its successor have marked the node Down by then.
-  static final Duration SMALL_CLUSTER_BEAT_TIMEOUT = Duration.ofSeconds(3);
-  static final Duration BEAT_TIMEOUT = Duration.ofSeconds(5);
-  static final Duration BEAT_TIMEOUT_MAX = Duration.ofSeconds(15);
+  static final Duration SMALL_CLUSTER_HEARTBEAT_TIMEOUT = Duration.ofSeconds(3);
+  static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(5);
+  static final Duration HEARTBEAT_TIMEOUT_MAX = Duration.ofSeconds(15);
   // How long heartbeats may succeed only on new connections before the persistent one is dropped.
-  static final Duration STANDING_SILENCE_MAX = Duration.ofSeconds(10);
+  static final Duration STANDING_UNRESPONSIVE_MAX = Duration.ofSeconds(10);
   static final Duration HEDGE = Duration.ofMillis(400);
   static final Duration HEDGE_OF_SLOW_MAX = Duration.ofSeconds(1);
   // A longer heartbeat period indicates a large cluster, where each node hedges only once.
@@ -45,13 +45,15 @@ final class SessionTimeouts {
    * because the leader then waits over two periods, and has so many nodes that it may answer
    * slowly.
    */
-  static Duration beatTimeout(Duration period) {
+  static Duration heartbeatTimeout(Duration period) {
     if (period.compareTo(FEW_NODES_PERIOD_MAX) <= 0) {
-      return SMALL_CLUSTER_BEAT_TIMEOUT;
+      return SMALL_CLUSTER_HEARTBEAT_TIMEOUT;
     }
     return Duration.ofMillis(
         Math.clamp(
-            period.toMillis() * 3 / 5, BEAT_TIMEOUT.toMillis(), BEAT_TIMEOUT_MAX.toMillis()));
+            period.toMillis() * 3 / 5,
+            HEARTBEAT_TIMEOUT.toMillis(),
+            HEARTBEAT_TIMEOUT_MAX.toMillis()));
   }
 
   /**
@@ -62,7 +64,7 @@ final class SessionTimeouts {
    *     are known
    */
   static Duration firstMessage(Duration period, boolean amongOthers) {
-    Duration inLargeCluster = beatTimeout(period);
+    Duration inLargeCluster = heartbeatTimeout(period);
     if (inLargeCluster.compareTo(FIRST_MESSAGE) > 0) {
       return inLargeCluster;
     }
@@ -84,7 +86,7 @@ final class SessionTimeouts {
       // A brief stall of the manager must not cause hundreds of TLS handshakes. This wait is at
       // least
       // 2.5 s, so a 2 s partition has ended by then.
-      return Duration.ofMillis(beatTimeout(period).toMillis() / 2);
+      return Duration.ofMillis(heartbeatTimeout(period).toMillis() / 2);
     }
     Duration half = period.dividedBy(2);
     return half.compareTo(HEDGE) < 0 ? half : HEDGE;

@@ -21,7 +21,7 @@ final class ManagerContactTracker {
   static final Duration AWAY_AFTER = Duration.ofMinutes(1);
 
   private final Clock clock;
-  private boolean silent = true;
+  private boolean unresponsive = true;
   private long sinceNanos;
 
   /** Whether any heartbeat or registration has been acknowledged. */
@@ -36,14 +36,14 @@ final class ManagerContactTracker {
   }
 
   void begin() {
-    if (!silent) {
-      silent = true;
+    if (!unresponsive) {
+      unresponsive = true;
       sinceNanos = clock.nanoTime();
     }
   }
 
   void end() {
-    silent = false;
+    unresponsive = false;
     answered(clock.nanoTime(), clock.now()); // a registration proves contact, like a heartbeat
   }
 
@@ -64,12 +64,12 @@ final class ManagerContactTracker {
       return lasted().compareTo(OnDisconnect.UNKNOWN_FOR) > 0;
     }
     Duration passed = Duration.ofNanos(clock.nanoTime() - sentNanos);
-    Duration byPeople = Duration.between(sentAt, clock.now());
-    return passed.compareTo(limit) > 0 || byPeople.compareTo(limit) > 0;
+    Duration byWallClock = Duration.between(sentAt, clock.now());
+    return passed.compareTo(limit) > 0 || byWallClock.compareTo(limit) > 0;
   }
 
-  boolean isSilent() {
-    return silent;
+  boolean isUnresponsive() {
+    return unresponsive;
   }
 
   /**
@@ -81,7 +81,7 @@ final class ManagerContactTracker {
   }
 
   boolean isAway() {
-    return silent && lasted().compareTo(AWAY_AFTER) > 0;
+    return unresponsive && lasted().compareTo(AWAY_AFTER) > 0;
   }
 
   private Duration lasted() {

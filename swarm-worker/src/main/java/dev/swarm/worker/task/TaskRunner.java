@@ -162,17 +162,17 @@ final class TaskRunner {
   }
 
   void update(Task next) {
-    TaskState wish = Step.desired(next);
-    if (wish.getNumber() < desired.getNumber()) {
+    TaskState desiredState = Step.desired(next);
+    if (desiredState.getNumber() < desired.getNumber()) {
       LOG.warn(
           "task {}: ignoring desired state {}, which is earlier than the current desired state {}",
           id(),
-          wish,
+          desiredState,
           desired);
-      wish = desired;
+      desiredState = desired;
     }
-    desired = wish;
-    task = next.toBuilder().setDesiredState(wish).build();
+    desired = desiredState;
+    task = next.toBuilder().setDesiredState(desiredState).build();
     runnerListener.changed(this);
     advance();
   }
@@ -343,12 +343,12 @@ final class TaskRunner {
   private void await() {
     run(Step.AWAIT, () -> engine.await(task), this::exited, error -> fail(Step.AWAIT, error));
     if (unconfirmed) {
-      long mine = turn;
+      long thisTurn = turn;
       var unused =
           loop.schedule(
               CONFIRMED_AFTER,
               () -> {
-                if (mine == turn) {
+                if (thisTurn == turn) {
                   unconfirmed = false;
                   runnerListener.changed(this);
                 }
@@ -417,19 +417,19 @@ final class TaskRunner {
   }
 
   /**
-   * Handles a task's exit by running {@code say} to report it. If no manager is reachable and the
-   * restart policy allows, withholds the report and schedules a local restart instead.
+   * Handles a task's exit by running {@code report} to report it. If no manager is reachable and
+   * the restart policy allows, withholds the report and schedules a local restart instead.
    */
-  private void handleExit(boolean completed, Runnable say) {
+  private void handleExit(boolean completed, Runnable report) {
     Optional<Duration> wait =
-        desired == TaskState.RUNNING && managerContactTracker.isSilent()
+        desired == TaskState.RUNNING && managerContactTracker.isUnresponsive()
             ? LocalRestartPolicy.wait(task, completed, restarts, clock.now(), dependencies.get())
             : Optional.empty();
     if (wait.isEmpty()) {
-      say.run();
+      report.run();
       return;
     }
-    withheldReport = Optional.of(say);
+    withheldReport = Optional.of(report);
     Duration left = managerContactTracker.untilLocalRestart();
     later(Step.AWAIT, left.compareTo(wait.get()) > 0 ? left : wait.get(), this::restartIfSafe);
   }
@@ -512,7 +512,7 @@ final class TaskRunner {
       }
       return;
     }
-    interrupted |= managerContactTracker.isSilent();
+    interrupted |= managerContactTracker.isUnresponsive();
     unconfirmed |= step == Step.AWAIT;
     TaskStatus.Builder waiting = TaskStatusMapper.waiting(status, error);
     if (step != Step.AWAIT && !waiting.getErr().equals(status.getErr())) {
@@ -586,11 +586,11 @@ final class TaskRunner {
   /** Runs {@code next} after {@code wait}, unless another action on the task starts first. */
   private void later(Step step, Duration wait, Runnable next) {
     busy = step;
-    long mine = ++turn;
+    long thisTurn = ++turn;
     loop.schedule(
         wait,
         () -> {
-          if (mine == turn) {
+          if (thisTurn == turn) {
             next.run();
           }
         });
@@ -603,13 +603,13 @@ final class TaskRunner {
       Consumer<T> done,
       Consumer<Throwable> failed) {
     busy = step;
-    long mine = ++turn;
+    long thisTurn = ++turn;
     begin(operation)
         .whenComplete(
             (value, error) ->
                 loop.execute(
                     () -> {
-                      if (mine == turn) {
+                      if (thisTurn == turn) {
                         settle(() -> done.accept(value), error, failed);
                       }
                     }));
@@ -621,12 +621,12 @@ final class TaskRunner {
   private static <T> CompletionStage<T> begin(Supplier<CompletionStage<T>> operation) {
     try {
       return operation.get();
-    } catch (RuntimeException fault) {
+    } catch (RuntimeException failure) {
       LOG.error(
           "internal error in this node's engine while preparing, starting, stopping or"
               + " removing a task",
-          fault);
-      return CompletableFuture.failedFuture(fault);
+          failure);
+      return CompletableFuture.failedFuture(failure);
     }
   }
 

@@ -48,7 +48,7 @@ public final class TaskSet {
   private static final Logger LOG = LoggerFactory.getLogger(TaskSet.class);
   // Ids become names of files and containers.
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,63}");
-  private static final Duration LIMITS_LOOKED_AT_EVERY = Duration.ofSeconds(1);
+  private static final Duration LIMITS_CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration STALE_BEYOND_GRACE = Duration.ofSeconds(30);
 
   private final Engine engine;
@@ -260,7 +260,7 @@ public final class TaskSet {
   private void watchLimits() {
     if (!watchesLimits && runners.values().stream().anyMatch(runner -> limit(runner).isPresent())) {
       watchesLimits = true;
-      loop.schedule(LIMITS_LOOKED_AT_EVERY, this::enforceDisconnectLimits);
+      loop.schedule(LIMITS_CHECK_INTERVAL, this::enforceDisconnectLimits);
     }
   }
 

@@ -20,13 +20,13 @@ public final class ToldTasks {
                   .status(task.getId())
                   .filter(status -> status.getState().getNumber() <= TaskState.RUNNING_VALUE)
                   .isPresent();
-      request.addTasks(told(task, runs));
+      request.addTasks(toReport(task, runs));
     }
     return request.build();
   }
 
-  private static ToldTask told(Task task, boolean runs) {
-    ToldTask.Builder told =
+  private static ToldTask toReport(Task task, boolean runs) {
+    ToldTask.Builder report =
         ToldTask.newBuilder()
             .setId(task.getId())
             .setServiceId(task.getServiceId())
@@ -34,12 +34,12 @@ public final class ToldTasks {
             .setSpecVersion(task.getSpecVersion().getIndex())
             .setSlot(Math.toIntExact(task.getSlot()))
             .setRuns(runs);
-    for (NetworkAttachment place : task.getNetworksList()) {
-      told.addNetworks(
+    for (NetworkAttachment attachment : task.getNetworksList()) {
+      report.addNetworks(
           ToldPlace.newBuilder()
-              .setNetworkId(place.getNetwork().getId())
-              .addAllAddresses(place.getAddressesList()));
+              .setNetworkId(attachment.getNetwork().getId())
+              .addAllAddresses(attachment.getAddressesList()));
     }
-    return told.build();
+    return report.build();
   }
 }

@@ -66,7 +66,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   private static final Duration STALL_LIMIT = Duration.ofMinutes(20);
 
   /** For the commands that report no progress. */
-  private static final Duration UPKEEP_LIMIT = Duration.ofHours(20);
+  private static final Duration MAINTENANCE_TIMEOUT = Duration.ofHours(20);
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -295,7 +295,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   void readBack(ResticSnapshot snapshot) throws IOException {
     List<String> command =
         List.of("dump", snapshot.getId(), "/data", "--target", "/dev/null", "--no-lock");
-    var unused = new Run(UPKEEP_LIMIT, List.of(), command).result();
+    var unused = new Run(MAINTENANCE_TIMEOUT, List.of(), command).result();
   }
 
   private void restore(String id, Path directory, List<String> options) throws IOException {
@@ -356,7 +356,8 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
 
   /** Checks the repository's structure and a part of its data, and describes any damage. */
   Optional<String> verify(String part) throws IOException {
-    Run check = new Run(UPKEEP_LIMIT, List.of(), List.of("check", "--read-data-subset", part));
+    Run check =
+        new Run(MAINTENANCE_TIMEOUT, List.of(), List.of("check", "--read-data-subset", part));
     if (check.result.path("num_errors").asInt() > 0) {
       return Optional.of(
           "restic found %d errors%s"
@@ -378,6 +379,6 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     if (!Collections.disjoint(list("").keySet(), ids)) {
       throw new IOException("the store refuses to delete expired snapshots");
     }
-    var unused = new Run(UPKEEP_LIMIT, List.of(), List.of("prune")).result();
+    var unused = new Run(MAINTENANCE_TIMEOUT, List.of(), List.of("prune")).result();
   }
 }

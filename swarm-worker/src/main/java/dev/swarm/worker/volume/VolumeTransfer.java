@@ -43,18 +43,18 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
 
   private void export(String name) throws IOException {
     Path directory = NodeVolumes.directory(volumes.get(name));
-    volumes.requireUnused(name, this::spoilsExport);
+    volumes.requireUnused(name, this::invalidatesExport);
     started(
         VolumeTransferStarted.newBuilder()
             .setSizeBytes(TreeSize.of(directory).bytes())
             .addAllWriters(volumes.users(name, Use::writable)));
     OutputStream out = leader.output();
     TarArchive.write(directory, out, invitation.getSparse());
-    volumes.requireUnused(name, this::spoilsExport);
+    volumes.requireUnused(name, this::invalidatesExport);
     out.close();
   }
 
-  private boolean spoilsExport(Use use) {
+  private boolean invalidatesExport(Use use) {
     return invitation.getExclusive() && use.writable();
   }
 

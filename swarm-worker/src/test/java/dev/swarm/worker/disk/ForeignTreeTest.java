@@ -178,8 +178,8 @@ final class ForeignTreeTest {
                 tree.toString())
             .redirectErrorStream(true)
             .start();
-    String said = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, java.waitFor(), said);
+    String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, java.waitFor(), output);
   }
 
   private static void fill(Path directory) throws IOException {

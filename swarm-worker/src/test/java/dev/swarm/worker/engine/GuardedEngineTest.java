@@ -26,9 +26,9 @@ class GuardedEngineTest {
   private static final Duration MINUTE = Duration.newBuilder().setSeconds(60).build();
 
   private final VirtualTime loop = new VirtualTime();
-  private final GuardedEngine engine = new GuardedEngine(silent(), loop);
+  private final GuardedEngine engine = new GuardedEngine(unresponsive(), loop);
 
-  private static Engine silent() {
+  private static Engine unresponsive() {
     return (Engine)
         Proxy.newProxyInstance(
             Engine.class.getClassLoader(),

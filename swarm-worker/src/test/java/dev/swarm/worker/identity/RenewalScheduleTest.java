@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class RenewalScheduleTest {
   private static final Instant START = Instant.parse("2026-03-01T12:00:00Z");
 
-  private final VirtualTime world = new VirtualTime(START);
+  private final VirtualTime time = new VirtualTime(START);
   private final TestIdentityIssuer testIdentityIssuer = new TestIdentityIssuer(START);
   private final List<Instant> attempts = new ArrayList<>();
   private final List<NodeIdentity> stored = new ArrayList<>();
@@ -31,19 +31,19 @@ class RenewalScheduleTest {
   private boolean diskFull;
 
   private final IdentityHolder holder =
-      new IdentityHolder(testIdentityIssuer.issue(validity, START), world);
+      new IdentityHolder(testIdentityIssuer.issue(validity, START), time);
 
   private Duration clockError = Duration.ZERO;
   private final Clock clock =
       new Clock() {
         @Override
         public Instant now() {
-          return world.now().plus(clockError);
+          return time.now().plus(clockError);
         }
 
         @Override
         public long nanoTime() {
-          return world.nanoTime();
+          return time.nanoTime();
         }
       };
 
@@ -54,7 +54,7 @@ class RenewalScheduleTest {
             this::attempt,
             this::store,
             next -> assertSame(holder.current(), next),
-            world,
+            time,
             Runnable::run,
             clock,
             () -> 0.5);
@@ -63,7 +63,7 @@ class RenewalScheduleTest {
   }
 
   private NodeIdentity attempt() throws JoinException {
-    attempts.add(world.now());
+    attempts.add(time.now());
     if (!reachable) {
       throw new JoinException(JoinException.Kind.UNREACHABLE, "nobody there");
     }
@@ -71,7 +71,7 @@ class RenewalScheduleTest {
     Runnable meanwhile = duringAttempt;
     duringAttempt = () -> {};
     meanwhile.run();
-    return testIdentityIssuer.issue(validity, world.now(), role);
+    return testIdentityIssuer.issue(validity, time.now(), role);
   }
 
   private void store(NodeIdentity identity) throws IOException {
@@ -84,12 +84,12 @@ class RenewalScheduleTest {
   @Test
   void certificateIsRenewedRepeatedlyBeforeExpiry() {
     started();
-    world.pass(Duration.ofDays(58));
+    time.pass(Duration.ofDays(58));
     assertEquals(0, attempts.size());
-    world.pass(Duration.ofDays(1));
+    time.pass(Duration.ofDays(1));
     assertEquals(1, attempts.size());
     assertSame(stored.getFirst(), holder.current());
-    world.pass(Duration.ofDays(365));
+    time.pass(Duration.ofDays(365));
     assertTrue(attempts.size() >= 6 && attempts.size() <= 8, "attempts: " + attempts.size());
   }
 
@@ -98,10 +98,10 @@ class RenewalScheduleTest {
     reachable = false;
     RenewalSchedule schedule = started();
     schedule.renewNow();
-    world.pass(Duration.ofHours(1));
+    time.pass(Duration.ofHours(1));
     assertTrue(attempts.size() >= 10 && attempts.size() < 30, "attempts: " + attempts.size());
     reachable = true;
-    world.pass(Duration.ofMinutes(8));
+    time.pass(Duration.ofMinutes(8));
     assertSame(stored.getLast(), holder.current());
   }
 
@@ -110,7 +110,7 @@ class RenewalScheduleTest {
     RenewalSchedule schedule = started();
     for (int i = 0; i < 100; i++) {
       schedule.renewNow();
-      world.pass(Duration.ofMillis(100));
+      time.pass(Duration.ofMillis(100));
     }
     assertTrue(attempts.size() >= 9 && attempts.size() <= 12, "attempts: " + attempts.size());
   }
@@ -122,9 +122,9 @@ class RenewalScheduleTest {
     duringAttempt = () -> schedule.renewFor(NodeRole.MANAGER);
     issued = NodeRole.MANAGER;
     schedule.renewFor(NodeRole.MANAGER);
-    world.pass(Duration.ofMinutes(1));
+    time.pass(Duration.ofMinutes(1));
     schedule.renewFor(NodeRole.MANAGER);
-    world.pass(Duration.ofMinutes(1));
+    time.pass(Duration.ofMinutes(1));
     assertEquals(1, attempts.size());
   }
 
@@ -138,7 +138,7 @@ class RenewalScheduleTest {
           issued = NodeRole.WORKER;
         };
     schedule.renewFor(NodeRole.MANAGER);
-    world.pass(Duration.ofMinutes(1));
+    time.pass(Duration.ofMinutes(1));
     assertEquals(NodeRole.WORKER, holder.current().role());
     assertEquals(2, attempts.size());
   }
@@ -151,7 +151,7 @@ class RenewalScheduleTest {
           throw new IllegalStateException("nobody thought of it");
         };
     schedule.renewNow();
-    world.pass(Duration.ofMinutes(1));
+    time.pass(Duration.ofMinutes(1));
     assertTrue(attempts.size() > 1, "attempts: " + attempts.size());
     assertSame(stored.getLast(), holder.current());
   }
@@ -161,7 +161,7 @@ class RenewalScheduleTest {
     validity = Validity.of(Duration.ofMinutes(4));
     RenewalSchedule schedule = started();
     schedule.renewNow();
-    world.pass(Duration.ofMinutes(60));
+    time.pass(Duration.ofMinutes(60));
     assertTrue(attempts.size() >= 20 && attempts.size() <= 35, "attempts: " + attempts.size());
   }
 
@@ -171,10 +171,10 @@ class RenewalScheduleTest {
     diskFull = true;
     RenewalSchedule schedule = started();
     schedule.renewNow();
-    world.pass(Duration.ofSeconds(10));
+    time.pass(Duration.ofSeconds(10));
     assertSame(before, holder.current());
     diskFull = false;
-    world.pass(Duration.ofMinutes(1));
+    time.pass(Duration.ofMinutes(1));
     assertSame(stored.getLast(), holder.current());
   }
 
@@ -183,7 +183,7 @@ class RenewalScheduleTest {
     RenewalSchedule schedule = started();
     schedule.close();
     schedule.renewNow();
-    world.pass(Duration.ofDays(100));
+    time.pass(Duration.ofDays(100));
     assertEquals(List.of(), attempts);
   }
 
@@ -191,11 +191,11 @@ class RenewalScheduleTest {
   void clockThatWasAheadDoesNotDelayLaterRenewals() {
     clockError = Duration.ofDays(80);
     RenewalSchedule schedule = started();
-    world.pass(Duration.ofSeconds(10));
+    time.pass(Duration.ofSeconds(10));
     assertEquals(1, attempts.size());
     clockError = Duration.ZERO;
     schedule.renewNow();
-    world.pass(Duration.ofSeconds(10));
+    time.pass(Duration.ofSeconds(10));
     assertEquals(2, attempts.size());
   }
 
@@ -203,10 +203,10 @@ class RenewalScheduleTest {
   void requestedRenewalWaitsUntilTheCertificateIsValid() {
     clockError = Duration.ofDays(365);
     started().renewNow();
-    world.pass(Duration.ofHours(1));
+    time.pass(Duration.ofHours(1));
     assertEquals(List.of(), attempts);
     clockError = Duration.ZERO;
-    world.pass(Duration.ofMinutes(2));
+    time.pass(Duration.ofMinutes(2));
     assertEquals(1, attempts.size());
   }
 }

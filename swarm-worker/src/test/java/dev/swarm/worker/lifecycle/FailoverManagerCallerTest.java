@@ -32,8 +32,8 @@ final class FailoverManagerCallerTest {
 
   @Test
   void errorListsManagersIfNoneResponds() {
-    String sentence =
+    String message =
         String.valueOf(assertThrows(UnavailableException.class, () -> ask("lost")).getMessage());
-    assertTrue(sentence.contains("none responds (lost: no route)"), sentence);
+    assertTrue(message.contains("none responds (lost: no route)"), message);
   }
 }

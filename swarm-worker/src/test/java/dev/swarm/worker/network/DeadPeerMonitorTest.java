@@ -249,9 +249,9 @@ class DeadPeerMonitorTest {
 
   @Test
   void tasksOfARemovedNodeEndImmediatelyWithoutAReplacement() {
-    NetworkEndpoint stock = task("web.3.stock", "c", 7);
-    managersReport(LOCAL, REMOTE, stock);
-    managersReport(LOCAL, stock);
+    NetworkEndpoint dockerEngine = task("web.3.stock", "c", 7);
+    managersReport(LOCAL, REMOTE, dockerEngine);
+    managersReport(LOCAL, dockerEngine);
     assertEquals(Set.of(), tombstones(), "a Down node may return");
 
     removed.addAll(List.of("b", "c"));

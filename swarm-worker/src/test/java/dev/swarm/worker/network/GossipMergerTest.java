@@ -41,19 +41,19 @@ final class GossipMergerTest {
           /* internal= */ false);
   private static final ServiceId WEB = new ServiceId("web");
   private static final NetworkNode SELF = node(1, "192.168.0.1", false);
-  private static final NetworkNode OURS = node(2, "192.168.0.2", false);
-  private static final NetworkNode STOCK = node(3, "192.168.0.3", true);
+  private static final NetworkNode NATIVE = node(2, "192.168.0.2", false);
+  private static final NetworkNode DOCKER_ENGINE = node(3, "192.168.0.3", true);
 
   private final VirtualTime loop = new VirtualTime();
   private final FakeGossip fakeGossip = new FakeGossip();
   private final GossipMerger gossipMerger =
       new GossipMerger(fakeGossip, loop, () -> SELF.id().value(), this::follow);
-  private NetworkView told = NetworkView.EMPTY;
+  private NetworkView managerView = NetworkView.EMPTY;
   private NetworkView wanted = NetworkView.EMPTY;
 
   private static final class FakeGossip implements Hearsay {
     private Set<Ipv4> partners = Set.of();
-    private Consumer<SortedMap<String, List<TableRow>>> heard = sortedMap -> {};
+    private Consumer<SortedMap<String, List<TableRow>>> listener = sortedMap -> {};
 
     @Override
     public boolean listen(
@@ -62,18 +62,19 @@ final class GossipMergerTest {
     }
 
     @Override
-    public void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> to) {
-      partners = stock;
-      heard = to;
+    public void overhear(
+        Set<Ipv4> dockerEngineNodes, Consumer<SortedMap<String, List<TableRow>>> to) {
+      partners = dockerEngineNodes;
+      listener = to;
     }
 
     @Override
     public void ignore() {}
   }
 
-  private static NetworkNode node(int number, String host, boolean stock) {
+  private static NetworkNode node(int number, String host, boolean dockerEngineNodes) {
     return new NetworkNode(
-        new NodeId("n" + number), Ipv4.of(host), Ipv4.parse("10.0.1." + number), stock);
+        new NodeId("n" + number), Ipv4.of(host), Ipv4.parse("10.0.1." + number), dockerEngineNodes);
   }
 
   /** Task 31 is the first of node 3. */
@@ -106,23 +107,23 @@ final class GossipMergerTest {
   }
 
   private void follow() {
-    wanted = gossipMerger.merge(told, wanted);
+    wanted = gossipMerger.merge(managerView, wanted);
   }
 
-  private void managersSay(List<NetworkEndpoint> tasks) {
-    told = view(tasks, SELF, OURS, STOCK);
-    gossipMerger.onManagerUpdate(told);
+  private void receiveFromManagers(List<NetworkEndpoint> tasks) {
+    managerView = view(tasks, SELF, NATIVE, DOCKER_ENGINE);
+    gossipMerger.onManagerUpdate(managerView);
     follow();
   }
 
-  private void gossipSays(List<NetworkEndpoint> tasks, NetworkNode... speakers) {
+  private void receiveFromGossip(List<NetworkEndpoint> tasks, NetworkNode... speakers) {
     List<TableRow> rows = new ArrayList<>();
     for (NetworkNode node : speakers) {
       OwnRows.of(view(tasks, speakers), node.id(), node.id().value(), true)
           .values()
           .forEach(rows::addAll);
     }
-    fakeGossip.heard.accept(new TreeMap<>(Map.of(SHAPE.id(), rows)));
+    fakeGossip.listener.accept(new TreeMap<>(Map.of(SHAPE.id(), rows)));
     loop.passMillis(1);
   }
 
@@ -145,68 +146,68 @@ final class GossipMergerTest {
 
   @Test
   void managersStateOverridesGossipEvenDuringAnElection() {
-    managersSay(web(11, 21, 31));
-    gossipSays(web(32), OURS, STOCK);
+    receiveFromManagers(web(11, 21, 31));
+    receiveFromGossip(web(32), NATIVE, DOCKER_ENGINE);
     assertEquals(List.of(11, 21, 31), serving());
     gossipMerger.onManagerLost();
     loop.passMillis(2000);
-    managersSay(web(11, 21, 31));
+    receiveFromManagers(web(11, 21, 31));
     loop.passMillis(60_000);
     assertEquals(List.of(11, 21, 31), serving());
   }
 
   @Test
   void gossipDuringManagerOutageUpdatesEndpointsButRestoresNoRemovedOnes() {
-    managersSay(web(11, 21, 22, 31, 32));
-    gossipSays(web(21, 22, 31, 32, 33), OURS, STOCK);
+    receiveFromManagers(web(11, 21, 22, 31, 32));
+    receiveFromGossip(web(21, 22, 31, 32, 33), NATIVE, DOCKER_ENGINE);
     managersAreLost();
-    gossipSays(web(22, 32, 33, 34), OURS, STOCK);
+    receiveFromGossip(web(22, 32, 33, 34), NATIVE, DOCKER_ENGINE);
     assertEquals(List.of(11, 22, 32, 34), serving());
-    managersSay(web(11, 21));
+    receiveFromManagers(web(11, 21));
     assertEquals(List.of(11, 21), serving());
   }
 
   @Test
   void endpointsOfANonDockerNodeAreKeptWhenItStopsGossiping() {
-    managersSay(web(11, 21, 31));
-    gossipSays(web(21, 31), OURS, STOCK);
+    receiveFromManagers(web(11, 21, 31));
+    receiveFromGossip(web(21, 31), NATIVE, DOCKER_ENGINE);
     managersAreLost();
-    gossipSays(web());
+    receiveFromGossip(web());
     assertEquals(List.of(11, 21), serving());
   }
 
   @Test
   void gossipOverridesDataPathAddressOnlyForDockerEngineNodes() {
     NetworkNode elsewhere = node(3, "172.16.0.3", true);
-    managersSay(web());
-    gossipSays(web(), node(2, "172.16.0.2", false), elsewhere);
-    assertEquals(Set.of(SELF, OURS, elsewhere), Set.copyOf(state().nodes().values()));
-    assertEquals(Set.of(STOCK.dataPath()), fakeGossip.partners);
+    receiveFromManagers(web());
+    receiveFromGossip(web(), node(2, "172.16.0.2", false), elsewhere);
+    assertEquals(Set.of(SELF, NATIVE, elsewhere), Set.copyOf(state().nodes().values()));
+    assertEquals(Set.of(DOCKER_ENGINE.dataPath()), fakeGossip.partners);
   }
 
   @Test
   void gossipedDataPathAddressSurvivesARestart() {
     NetworkNode elsewhere = node(3, "172.16.0.3", true);
-    wanted = view(web(), SELF, OURS, elsewhere);
-    managersSay(web());
-    assertEquals(elsewhere, state().nodes().get(STOCK.id()));
+    wanted = view(web(), SELF, NATIVE, elsewhere);
+    receiveFromManagers(web());
+    assertEquals(elsewhere, state().nodes().get(DOCKER_ENGINE.id()));
   }
 
   @Test
   void standaloneContainerOnDockerEngineGetsItsNameFromGossip() {
-    managersSay(List.of(task(31, ServiceId.NONE)));
+    receiveFromManagers(List.of(task(31, ServiceId.NONE)));
     List<NetworkEndpoint> named = List.of(task(31, ServiceId.NONE, "proxy"));
-    gossipSays(named, STOCK);
+    receiveFromGossip(named, DOCKER_ENGINE);
     assertEquals(named, List.copyOf(state().endpoints().values()));
   }
 
   @Test
   void gossipIsIgnoredAfterClose() {
-    managersSay(web(31));
+    receiveFromManagers(web(31));
     gossipMerger.onManagerLost();
     gossipMerger.close();
     wanted = NetworkView.EMPTY;
-    gossipSays(web(32), STOCK);
+    receiveFromGossip(web(32), DOCKER_ENGINE);
     loop.passMillis(60_000);
     assertEquals(NetworkView.EMPTY, wanted);
   }

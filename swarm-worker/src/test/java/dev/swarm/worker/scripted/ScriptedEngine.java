@@ -63,7 +63,7 @@ public final class ScriptedEngine implements Engine {
   public int starts;
 
   /** The peak number of running containers. */
-  public long mostAtOnce;
+  public long mostConcurrent;
 
   public int calls;
 
@@ -151,9 +151,9 @@ public final class ScriptedEngine implements Engine {
                 fakeContainer.running = true;
                 starts++;
                 fakeContainer.started.complete(null);
-                mostAtOnce =
+                mostConcurrent =
                     Math.max(
-                        mostAtOnce, boxes.values().stream().filter(one -> one.running).count());
+                        mostConcurrent, boxes.values().stream().filter(one -> one.running).count());
               }
               return unit(task, fakeContainer);
             })

@@ -36,7 +36,7 @@ public final class ScriptedManager {
   private static final long LATENCY_MILLIS = 1;
   private final VirtualTime loop;
   public final List<SessionRequest> registrations = new ArrayList<>();
-  public final List<Long> beats = new ArrayList<>();
+  public final List<Long> heartbeats = new ArrayList<>();
   public final List<Long> hedges = new ArrayList<>();
   public final List<CompletableFuture<HeartbeatResponse>> hedgeReplies = new ArrayList<>();
   public final TreeMap<String, List<TaskStatus>> reports = new TreeMap<>();
@@ -46,9 +46,9 @@ public final class ScriptedManager {
   public long heartbeatReplyMillis = LATENCY_MILLIS;
 
   /** Whether persistent connections drop all traffic. */
-  public boolean standingSilent;
+  public boolean standingUnresponsive;
 
-  public boolean freshSilent;
+  public boolean freshUnresponsive;
   public boolean refusing;
   public String refusal = "UNAVAILABLE: connection refused";
   public boolean mute;
@@ -150,7 +150,7 @@ public final class ScriptedManager {
           loop.schedule(
               java.time.Duration.ofMillis(LATENCY_MILLIS),
               () -> {
-                if (!closed && !standingSilent) {
+                if (!closed && !standingUnresponsive) {
                   receiver.next(message);
                 }
               });
@@ -162,7 +162,7 @@ public final class ScriptedManager {
         receiver.closed(refusal);
         return () -> {};
       }
-      if (standingSilent || mute || address.equals(frozen)) {
+      if (standingUnresponsive || mute || address.equals(frozen)) {
         return () -> {};
       }
       registrations.add(request);
@@ -175,20 +175,20 @@ public final class ScriptedManager {
 
     @Override
     public CompletionStage<HeartbeatResponse> heartbeat(HeartbeatRequest request) {
-      return beat(request, beats, standingSilent || address.equals(frozen));
+      return answerHeartbeat(request, heartbeats, standingUnresponsive || address.equals(frozen));
     }
 
     @Override
     public CompletionStage<HeartbeatResponse> heartbeatOnFreshConnection(HeartbeatRequest request) {
       CompletionStage<HeartbeatResponse> reply =
-          beat(request, hedges, freshSilent || address.equals(frozen));
+          answerHeartbeat(request, hedges, freshUnresponsive || address.equals(frozen));
       hedgeReplies.add(reply.toCompletableFuture());
       return reply;
     }
 
-    private CompletionStage<HeartbeatResponse> beat(
-        HeartbeatRequest request, List<Long> log, boolean silent) {
-      if (silent) {
+    private CompletionStage<HeartbeatResponse> answerHeartbeat(
+        HeartbeatRequest request, List<Long> log, boolean unresponsive) {
+      if (unresponsive) {
         return new CompletableFuture<>();
       }
       if (refusing) {
@@ -227,7 +227,7 @@ public final class ScriptedManager {
 
     @Override
     public CompletionStage<TakeBreakResponse> takeBreak(TakeBreakRequest request) {
-      if (standingSilent) {
+      if (standingUnresponsive) {
         return new CompletableFuture<>();
       }
       assertEquals(id, request.getSessionId());
@@ -238,7 +238,7 @@ public final class ScriptedManager {
     @Override
     public CompletionStage<UpdateTaskStatusResponse> updateTaskStatus(
         UpdateTaskStatusRequest request) {
-      if (standingSilent) {
+      if (standingUnresponsive) {
         return new CompletableFuture<>();
       }
       return later(

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class GrpcAgentLinkTest {
-  private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> published = new LinkedBlockingQueue<>();
   private final AtomicInteger channels = new AtomicInteger();
   private Server server;
@@ -100,12 +100,12 @@ final class GrpcAgentLinkTest {
     return new StreamReceiver<>() {
       @Override
       public void next(T message) {
-        heard.add("message");
+        received.add("message");
       }
 
       @Override
       public void closed(String cause) {
-        heard.add(cause);
+        received.add(cause);
       }
     };
   }
@@ -113,23 +113,23 @@ final class GrpcAgentLinkTest {
   @Test
   void sessionStreamClosesWhenServerStops() throws Exception {
     link.session(SessionRequest.getDefaultInstance(), this.<SessionMessage>receiver());
-    assertEquals("message", heard.poll(20, TimeUnit.SECONDS));
+    assertEquals("message", received.poll(20, TimeUnit.SECONDS));
     server.shutdownNow();
-    assertNotNull(heard.poll(20, TimeUnit.SECONDS));
+    assertNotNull(received.poll(20, TimeUnit.SECONDS));
   }
 
   @Test
   void eachHeartbeatOnAFreshConnectionOpensItsOwnGrpcChannel() throws Exception {
-    HeartbeatRequest beat = HeartbeatRequest.getDefaultInstance();
+    HeartbeatRequest heartbeat = HeartbeatRequest.getDefaultInstance();
     assertEquals(
         1,
-        link.heartbeat(beat)
+        link.heartbeat(heartbeat)
             .toCompletableFuture()
             .get(20, TimeUnit.SECONDS)
             .getPeriod()
             .getSeconds());
-    link.heartbeatOnFreshConnection(beat).toCompletableFuture().get(20, TimeUnit.SECONDS);
-    link.heartbeatOnFreshConnection(beat).toCompletableFuture().get(20, TimeUnit.SECONDS);
+    link.heartbeatOnFreshConnection(heartbeat).toCompletableFuture().get(20, TimeUnit.SECONDS);
+    link.heartbeatOnFreshConnection(heartbeat).toCompletableFuture().get(20, TimeUnit.SECONDS);
     assertEquals(3, channels.get());
   }
 
@@ -137,7 +137,7 @@ final class GrpcAgentLinkTest {
   void unsupportedCallClosesStreamWithUnimplemented() throws Exception {
     link.listenSubscriptions(
         ListenSubscriptionsRequest.getDefaultInstance(), this.<SubscriptionMessage>receiver());
-    assertTrue(String.valueOf(heard.poll(20, TimeUnit.SECONDS)).startsWith("UNIMPLEMENTED"));
+    assertTrue(String.valueOf(received.poll(20, TimeUnit.SECONDS)).startsWith("UNIMPLEMENTED"));
   }
 
   @Test

@@ -23,7 +23,7 @@ final class SessionTimingProperties {
     for (int i = 0; i < 20; i++) {
       Duration wait = pauses.next(random);
       assertTrue(wait.toMillis() < bound);
-      bound = Math.min(ReconnectBackoff.BOUNDS.max().toMillis(), 2 * bound);
+      bound = Math.min(ReconnectBackoff.LIMITS.max().toMillis(), 2 * bound);
     }
     pauses.reset();
     assertTrue(pauses.next(random).toMillis() < 100);
@@ -47,7 +47,7 @@ final class SessionTimingProperties {
     Duration period = Duration.ofMillis(millis);
     Duration delay = SessionTimeouts.hedgeAfter(period, Duration.ZERO);
     assertTrue(delay.compareTo(Duration.ofSeconds(2)) > 0);
-    assertTrue(delay.multipliedBy(2).compareTo(SessionTimeouts.beatTimeout(period)) <= 0);
+    assertTrue(delay.multipliedBy(2).compareTo(SessionTimeouts.heartbeatTimeout(period)) <= 0);
   }
 
   @Property
@@ -55,7 +55,7 @@ final class SessionTimingProperties {
       @ForAll @LongRange(min = 10_000, max = 300_000) long millis) {
     Duration period = Duration.ofMillis(millis);
     // The leader marks a node Down over one period after a heartbeat was due.
-    Duration needed = SessionTimeouts.beatTimeout(period).plus(ReconnectBackoff.BOUNDS.max());
+    Duration needed = SessionTimeouts.heartbeatTimeout(period).plus(ReconnectBackoff.LIMITS.max());
     assertTrue(needed.compareTo(period) < 0);
   }
 

@@ -53,9 +53,10 @@ final class TaskSetProperties {
 
   @Property(tries = 400)
   void statusesNeverRegressAndTasksReachDesiredState(
-      @ForAll("stories") List<Tuple3<SimulatedEvent, Integer, Integer>> story) throws IOException {
+      @ForAll("stories") List<Tuple3<SimulatedEvent, Integer, Integer>> scenario)
+      throws IOException {
     Simulation simulation = new Simulation();
-    for (Tuple3<SimulatedEvent, Integer, Integer> step : story) {
+    for (Tuple3<SimulatedEvent, Integer, Integer> step : scenario) {
       simulation.act(step.get1(), "t" + step.get2());
       simulation.loop.passMillis(step.get3());
     }
@@ -71,7 +72,7 @@ final class TaskSetProperties {
     private final VirtualTime loop = new VirtualTime();
     private final ScriptedEngine engine = new ScriptedEngine(loop);
     private final FaultyDisk disk = new FaultyDisk();
-    private final TreeMap<String, TaskState> wishes = new TreeMap<>();
+    private final TreeMap<String, TaskState> desiredStates = new TreeMap<>();
     private final TreeMap<String, TaskState> seen = new TreeMap<>();
     private boolean everFull;
     private TaskSet tasks = open();
@@ -94,11 +95,11 @@ final class TaskSetProperties {
 
     void act(SimulatedEvent simulatedEvent, String id) throws IOException {
       switch (simulatedEvent) {
-        case READY -> wish(id, TaskState.READY);
-        case RUN -> wish(id, TaskState.RUNNING);
-        case SHUTDOWN -> wish(id, TaskState.SHUTDOWN);
+        case READY -> setDesiredState(id, TaskState.READY);
+        case RUN -> setDesiredState(id, TaskState.RUNNING);
+        case SHUTDOWN -> setDesiredState(id, TaskState.SHUTDOWN);
         case REMOVE -> {
-          wishes.put(id, TaskState.REMOVE);
+          desiredStates.put(id, TaskState.REMOVE);
           tasks.apply(new TaskChanges(List.of(), List.of(), List.of(id)));
         }
         case EXIT_0 -> engine.exit(id, 0);
@@ -117,12 +118,12 @@ final class TaskSetProperties {
     }
 
     /** Sets a task's desired state, which can only advance. Task IDs are never reused. */
-    private void wish(String id, TaskState state) {
-      TaskState old = wishes.getOrDefault(id, TaskState.NEW);
+    private void setDesiredState(String id, TaskState state) {
+      TaskState old = desiredStates.getOrDefault(id, TaskState.NEW);
       if (old.getNumber() >= state.getNumber()) {
         return;
       }
-      wishes.put(id, state);
+      desiredStates.put(id, state);
       tasks.apply(new TaskChanges(List.of(task(id, state)), List.of(), List.of()));
     }
 
@@ -145,7 +146,7 @@ final class TaskSetProperties {
     private void assign() {
       AssignmentSet known = AssignmentSet.remembered(tasks.tasks());
       TreeMap<String, Task> wanted = new TreeMap<>();
-      wishes.forEach(
+      desiredStates.forEach(
           (id, state) -> {
             if (state != TaskState.REMOVE) {
               wanted.put(id, task(id, state));
@@ -164,15 +165,16 @@ final class TaskSetProperties {
     }
 
     void check() {
-      wishes.forEach(this::check);
+      desiredStates.forEach(this::check);
       assertEquals(
-          wishes.values().stream().filter(state -> state != TaskState.REMOVE).count(), disk.size());
+          desiredStates.values().stream().filter(state -> state != TaskState.REMOVE).count(),
+          disk.size());
     }
 
-    private void check(String id, TaskState wish) {
+    private void check(String id, TaskState setDesiredState) {
       boolean running = engine.isRunning(id);
       TaskState state = seen.getOrDefault(id, TaskState.NEW);
-      switch (wish) {
+      switch (setDesiredState) {
         case READY -> assertTrue(state == TaskState.READY || Step.ended(state), state::name);
         case RUNNING -> {
           assertTrue(state == TaskState.RUNNING || Step.ended(state), state::name);

@@ -122,7 +122,7 @@ final class VolumeConflictWaitTest implements TaskSet.Listener {
     loop.passMillis(millis);
     assertEquals(TaskState.RUNNING, statusOfNew().getState());
     assertEquals("", statusOfNew().getErr());
-    assertEquals(1, engine.mostAtOnce);
+    assertEquals(1, engine.mostConcurrent);
   }
 
   @Test

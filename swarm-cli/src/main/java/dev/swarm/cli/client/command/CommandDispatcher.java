@@ -92,7 +92,7 @@ public final class CommandDispatcher {
 
   private int dispatch(List<String> words) {
     if (words.isEmpty() || (isHelp(words.getFirst()) && words.size() == 1)) {
-      clientEnvironment.out().print(help().program());
+      clientEnvironment.out().print(help().rootHelp());
       return 0;
     }
     if (isHelp(words.getFirst())) {

@@ -15,7 +15,7 @@ final class HelpTextBuilder {
     this.formatter = formatter;
   }
 
-  String program() {
+  String rootHelp() {
     StringBuilder page = new StringBuilder("Usage:  swarm [OPTIONS] COMMAND\n\n");
     page.append(formatter.paragraph("A cluster orchestrator for containers and processes"));
     int width = CommandCatalog.topLevelWords().stream().mapToInt(String::length).max().orElse(0);

@@ -38,7 +38,7 @@ public final class Manual {
     for (Command command : commands) {
       pages.put(name(command) + ".1", page(command));
     }
-    pages.put("swarm.1", program(commands));
+    pages.put("swarm.1", rootPage(commands));
     return pages;
   }
 
@@ -54,7 +54,7 @@ public final class Manual {
     return "swarm-" + command.path().replace(' ', '-');
   }
 
-  private static String program(List<Command> commands) {
+  private static String rootPage(List<Command> commands) {
     RoffBuilder page =
         new RoffBuilder("swarm", "a cluster orchestrator for containers and processes");
     page.section("SYNOPSIS").text("swarm [OPTIONS] COMMAND");

@@ -90,10 +90,10 @@ public final class InfoFormatter {
             + " log entries; "
             + raft.path("KeepOldSnapshots").asLong()
             + " older snapshots kept");
-    long beat = spec.path("Dispatcher").path("HeartbeatPeriod").asLong();
+    long heartbeatPeriod = spec.path("Dispatcher").path("HeartbeatPeriod").asLong();
     line(
         "Heartbeat",
-        beat == ADAPTIVE_HEARTBEAT_NANOS
+        heartbeatPeriod == ADAPTIVE_HEARTBEAT_NANOS
             ? "depends on the swarm's size"
             : duration(spec.path("Dispatcher").path("HeartbeatPeriod")));
     line(

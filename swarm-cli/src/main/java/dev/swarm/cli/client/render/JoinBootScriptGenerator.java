@@ -100,7 +100,7 @@ public final class JoinBootScriptGenerator {
   }
 
   private static String script(
-      String program, String info, String install, List<String> managers, String token) {
+      String executable, String info, String install, List<String> managers, String token) {
     return """
     #!/bin/sh
     # Lets this machine join its swarm.
@@ -115,6 +115,6 @@ public final class JoinBootScriptGenerator {
     done
     exit 1
     """
-        .formatted(install, info, String.join(" ", managers), program, token, SCRIPT);
+        .formatted(install, info, String.join(" ", managers), executable, token, SCRIPT);
   }
 }

@@ -63,7 +63,7 @@ public final class StackPlanFormatter {
     heading(kind, object, text(object, "Action").replace('-', ' '));
     JsonNode lines = object.path("Lines");
     for (JsonNode line : lines.valueStream().limit(LINES_MAX).toList()) {
-      String text = line.has("Hidden") ? HIDDEN : cut(text(line, "Text"));
+      String text = line.has("Hidden") ? HIDDEN : truncate(text(line, "Text"));
       out.line(INDENT + sign(line) + " " + text(line, "Line") + ": " + text);
     }
     out.lineIf(
@@ -186,7 +186,7 @@ public final class StackPlanFormatter {
               .map(JsonNode::asText)
               .collect(Collectors.joining(", "));
       out.line(
-          cut(
+          truncate(
               "Volume %s: %s%s"
                   .formatted(
                       text(volume, "Name"),
@@ -238,7 +238,7 @@ public final class StackPlanFormatter {
     return groups;
   }
 
-  private static String cut(String text) {
+  private static String truncate(String text) {
     return TextWidthCalculator.truncate(text, WIDTH_MAX);
   }
 

@@ -64,9 +64,9 @@ final class TableValueFormatter {
 
   /** Returns a task template's image, or its executable if it uses the process runtime. */
   static String image(JsonNode taskSpec, boolean shorten) {
-    JsonNode program = taskSpec.path("ProcessSpec").path("Command").path(0);
-    if (program.isTextual()) {
-      return program.textValue();
+    JsonNode executable = taskSpec.path("ProcessSpec").path("Command").path(0);
+    if (executable.isTextual()) {
+      return executable.textValue();
     }
     String image = taskSpec.path("ContainerSpec").path("Image").asText();
     return shorten ? image(image) : image;

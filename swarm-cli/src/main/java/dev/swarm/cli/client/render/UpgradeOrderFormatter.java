@@ -13,9 +13,9 @@ import java.util.Optional;
  * leader.
  */
 public final class UpgradeOrderFormatter {
-  private static final Comparator<NodeVersion> BY_PROGRAM =
+  private static final Comparator<NodeVersion> BY_VERSION =
       Comparator.comparingLong(NodeVersion::level)
-          .thenComparing(NodeVersion::program, NaturalOrderComparator.NATURAL);
+          .thenComparing(NodeVersion::version, NaturalOrderComparator.NATURAL);
   private static final Comparator<NodeVersion> BY_TURN =
       Comparator.comparingInt(NodeVersion::turn)
           .thenComparing(NodeVersion::name, NaturalOrderComparator.NATURAL);
@@ -37,7 +37,7 @@ public final class UpgradeOrderFormatter {
    *
    * @param online whether the node is ready and, if it is a manager, not unreachable
    */
-  private record NodeVersion(String name, Role role, String program, long level, boolean online) {
+  private record NodeVersion(String name, Role role, String version, long level, boolean online) {
     static NodeVersion of(JsonNode node) {
       JsonNode description = node.path("Description");
       JsonNode manager = node.path("ManagerStatus");
@@ -63,18 +63,18 @@ public final class UpgradeOrderFormatter {
   }
 
   public static String render(Iterable<JsonNode> nodes) {
-    List<NodeVersion> ours = new ArrayList<>();
+    List<NodeVersion> nativeNodes = new ArrayList<>();
     int others = 0;
     for (JsonNode node : nodes) {
       NodeVersion nodeVersion = NodeVersion.of(node);
       if (nodeVersion.level > 0 || nodeVersion.role != Role.WORKER || runsFirstRelease(node)) {
-        ours.add(nodeVersion);
+        nativeNodes.add(nodeVersion);
       } else {
         others++;
       }
     }
-    ours.sort(BY_TURN);
-    return new UpgradeOrderFormatter(ours).page(others);
+    nativeNodes.sort(BY_TURN);
+    return new UpgradeOrderFormatter(nativeNodes).page(others);
   }
 
   /** That release reports no feature level, but has plugin entries that Docker Engine lacks. */
@@ -97,11 +97,11 @@ public final class UpgradeOrderFormatter {
               "\t",
               nodeVersion.name,
               TableValueFormatter.capitalize(nodeVersion.role.name().toLowerCase(Locale.ROOT)),
-              nodeVersion.program.isEmpty() ? "-" : nodeVersion.program,
+              nodeVersion.version.isEmpty() ? "-" : nodeVersion.version,
               Long.toString(nodeVersion.level),
               turn(nodeVersion, next)));
     }
-    return ColumnAligner.align(terminalTextBuilder.toString()) + advice(next) + remark(others);
+    return ColumnAligner.align(terminalTextBuilder.toString()) + advice(next) + note(others);
   }
 
   private String turn(NodeVersion nodeVersion, Optional<NodeVersion> next) {
@@ -119,8 +119,8 @@ public final class UpgradeOrderFormatter {
    * runs an older one.
    */
   private boolean isDone(NodeVersion nodeVersion) {
-    return nodes.stream().noneMatch(other -> BY_PROGRAM.compare(other, nodeVersion) > 0)
-        && nodes.stream().anyMatch(other -> BY_PROGRAM.compare(other, nodeVersion) < 0);
+    return nodes.stream().noneMatch(other -> BY_VERSION.compare(other, nodeVersion) > 0)
+        && nodes.stream().anyMatch(other -> BY_VERSION.compare(other, nodeVersion) < 0);
   }
 
   /** Returns whether an upgrade is in progress: the nodes run different versions. */
@@ -148,14 +148,14 @@ public final class UpgradeOrderFormatter {
       return "Wait: manager %s is unreachable. Bring it back online before you stop another node.\n"
           .formatted(missingManager().get().name);
     }
-    String sentence =
+    String message =
         isUnderWay()
             ? "Upgrade %s next, then wait until 'swarm health' reports no problems.\n"
             : "All listed nodes run the same version. To upgrade, begin with %s.\n";
-    return next.map(nodeVersion -> sentence.formatted(nodeVersion.name)).orElse("");
+    return next.map(nodeVersion -> message.formatted(nodeVersion.name)).orElse("");
   }
 
-  private static String remark(int others) {
+  private static String note(int others) {
     return others == 0
         ? ""
         : "%d %s Docker Engine's swarm mode: upgrade %s at any time.\n"

@@ -129,10 +129,10 @@ public final class DaemonCommand {
     try {
       return DaemonOptionsParser.read(daemonSettings);
     } catch (IllegalArgumentException e) {
-      String sentence = String.valueOf(e.getMessage());
-      String located = daemonSettings.withOrigin(sentence);
-      if (located.equals(sentence)) {
-        throw new InvalidFlagException(sentence);
+      String message = String.valueOf(e.getMessage());
+      String located = daemonSettings.withOrigin(message);
+      if (located.equals(message)) {
+        throw new InvalidFlagException(message);
       }
       throw new ConfigError(List.of(located));
     }

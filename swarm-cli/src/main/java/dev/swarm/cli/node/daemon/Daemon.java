@@ -31,8 +31,9 @@ public final class Daemon implements AutoCloseable {
   private final ThreadEventLoop timers =
       new ThreadEventLoop(
           "swarm-daemon-timers",
-          fault ->
-              LOG.error("internal error in a scheduled background job of the swarm daemon", fault));
+          failure ->
+              LOG.error(
+                  "internal error in a scheduled background job of the swarm daemon", failure));
   private final SwarmNode node;
   private final ApiServers servers;
   private final ServerCertificates certificates;
@@ -206,10 +207,10 @@ public final class Daemon implements AutoCloseable {
   /**
    * Waits for SIGTERM or SIGINT, stops the servers and the node, and returns the exit code.
    *
-   * @param say receives error messages
+   * @param print receives error messages
    */
-  public int run(Consumer<String> say) throws InterruptedException {
-    return shutdown.awaitAndClose(this, say);
+  public int run(Consumer<String> print) throws InterruptedException {
+    return shutdown.awaitAndClose(this, print);
   }
 
   /**

@@ -28,9 +28,9 @@ final class DaemonShutdownCoordinator {
   /**
    * Waits for a shutdown request, closes {@code daemon} and returns the exit code.
    *
-   * @param say receives any error message before the requesting thread gets the exit code
+   * @param print receives any error message before the requesting thread gets the exit code
    */
-  int awaitAndClose(AutoCloseable daemon, Consumer<String> say) throws InterruptedException {
+  int awaitAndClose(AutoCloseable daemon, Consumer<String> print) throws InterruptedException {
     try {
       requested.await();
       daemon.close();
@@ -38,7 +38,7 @@ final class DaemonShutdownCoordinator {
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception e) {
-      say.accept("error during shutdown: " + Reason.of(e));
+      print.accept("error during shutdown: " + Reason.of(e));
     } finally {
       finished.countDown();
     }

@@ -12,13 +12,13 @@ import java.util.concurrent.TimeUnit;
 final class ClientCommandRunner {
   private static final long SECONDS_MAX = 180;
 
-  private final SwarmProcessCommandBuilder program;
+  private final SwarmProcessCommandBuilder commandBuilder;
   private final DemoPrinter demoPrinter;
   private final List<Process> running = new ArrayList<>();
   private boolean closed;
 
-  ClientCommandRunner(SwarmProcessCommandBuilder program, DemoPrinter demoPrinter) {
-    this.program = program;
+  ClientCommandRunner(SwarmProcessCommandBuilder commandBuilder, DemoPrinter demoPrinter) {
+    this.commandBuilder = commandBuilder;
     this.demoPrinter = demoPrinter;
   }
 
@@ -89,7 +89,7 @@ final class ClientCommandRunner {
       throw new DemoFailedException("cannot start a command: the demo is shutting down");
     }
     ProcessBuilder builder =
-        new ProcessBuilder(program.client(List.of(words)))
+        new ProcessBuilder(commandBuilder.client(List.of(words)))
             .redirectInput(Redirect.from(Path.of("/dev/null").toFile()))
             .redirectOutput(output)
             .redirectError(output)

@@ -60,13 +60,13 @@ public final class Demo {
       demoPrinter.printAndMute("The demo needs a temporary directory: " + e.getMessage() + "\n");
       return 1;
     }
-    SwarmProcessCommandBuilder program = SwarmProcessCommandBuilder.current();
-    ClientCommandRunner clientCommandRunner = new ClientCommandRunner(program, demoPrinter);
+    SwarmProcessCommandBuilder commandBuilder = SwarmProcessCommandBuilder.current();
+    ClientCommandRunner clientCommandRunner = new ClientCommandRunner(commandBuilder, demoPrinter);
     Thread hook = new Thread(() -> signalled(clientCommandRunner, directory), "swarm-demo-signal");
     Runtime.getRuntime().addShutdownHook(hook);
     Optional<String> failure;
     try {
-      play(program, clientCommandRunner, directory, root);
+      play(commandBuilder, clientCommandRunner, directory, root);
       failure = Optional.empty();
     } catch (DemoFailedException | IOException e) {
       failure = Optional.of(String.valueOf(e.getMessage()));
@@ -89,16 +89,16 @@ public final class Demo {
   }
 
   private void play(
-      SwarmProcessCommandBuilder program,
+      SwarmProcessCommandBuilder commandBuilder,
       ClientCommandRunner clientCommandRunner,
       DemoDirectory directory,
       boolean root)
       throws DemoFailedException, IOException, InterruptedException {
     long start = sleeper.nanoTime();
     if (engines) {
-      playWithContainers(program, clientCommandRunner, directory, root);
+      playWithContainers(commandBuilder, clientCommandRunner, directory, root);
     } else {
-      playWithProcesses(program, clientCommandRunner, directory, root);
+      playWithProcesses(commandBuilder, clientCommandRunner, directory, root);
     }
     double seconds = (sleeper.nanoTime() - start) / NANOS_A_SECOND;
     demoPrinter.line(
@@ -110,7 +110,7 @@ public final class Demo {
   }
 
   private void playWithProcesses(
-      SwarmProcessCommandBuilder program,
+      SwarmProcessCommandBuilder commandBuilder,
       ClientCommandRunner clientCommandRunner,
       DemoDirectory directory,
       boolean root)
@@ -122,11 +122,13 @@ public final class Demo {
     }
     String address = "127.0.0.1:" + DemoWebPageClient.freePort();
     DemoNode manager =
-        new DemoNode(NAMES.getFirst(), directory.path(), address, engine, words -> words, program);
+        new DemoNode(
+            NAMES.getFirst(), directory.path(), address, engine, words -> words, commandBuilder);
     List<DemoNode> workers = new ArrayList<>();
     for (String name : NAMES.subList(1, NAMES.size())) {
       String unused = "127.0.0.1:" + DemoWebPageClient.freePort();
-      workers.add(new DemoNode(name, directory.path(), unused, engine, words -> words, program));
+      workers.add(
+          new DemoNode(name, directory.path(), unused, engine, words -> words, commandBuilder));
     }
     keep(manager, workers);
     demoPrinter.explain(
@@ -159,7 +161,7 @@ public final class Demo {
   }
 
   private void playWithContainers(
-      SwarmProcessCommandBuilder program,
+      SwarmProcessCommandBuilder commandBuilder,
       ClientCommandRunner clientCommandRunner,
       DemoDirectory directory,
       boolean root)
@@ -189,7 +191,7 @@ public final class Demo {
               "0.0.0.0:2377",
               engine,
               words -> machines.inside(name, words),
-              program));
+              commandBuilder));
     }
     keep(all.getFirst(), all.subList(1, all.size()));
     for (String name : NAMES) {

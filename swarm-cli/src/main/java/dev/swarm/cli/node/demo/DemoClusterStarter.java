@@ -91,10 +91,10 @@ final class DemoClusterStarter {
     }
   }
 
-  void awaitReady(String otherwise) throws DemoFailedException {
+  void awaitReady(String failureMessage) throws DemoFailedException {
     int nodes = workers.size() + 1;
     clusterPoller.await(
-        otherwise,
+        failureMessage,
         SETTLE_WITHIN,
         () -> {
           List<String> states = List.copyOf(clusterPoller.nodeStates().values());

@@ -31,15 +31,15 @@ final class DemoNode {
    * @param directory the demo's directory; this node's file names start with {@code name}
    * @param listen this node's {@code --listen-addr}, as host:port
    * @param engine the daemon flags that select the task runtime
-   * @param place wraps a command line to run on the node's machine
+   * @param onMachine wraps a command line to run on the node's machine
    */
   DemoNode(
       String name,
       Path directory,
       String listen,
       List<String> engine,
-      UnaryOperator<List<String>> place,
-      SwarmProcessCommandBuilder program) {
+      UnaryOperator<List<String>> onMachine,
+      SwarmProcessCommandBuilder commandBuilder) {
     this.name = name;
     this.directory = directory;
     List<String> arguments = new ArrayList<>();
@@ -54,7 +54,7 @@ final class DemoNode {
             "--hostname",
             name));
     arguments.addAll(engine);
-    commandLine = place.apply(program.daemon(arguments));
+    commandLine = onMachine.apply(commandBuilder.daemon(arguments));
     tasks = new TaskProcessFinder(data());
   }
 

@@ -9,7 +9,7 @@ import java.io.PrintStream;
 public final class DemoPrinter {
   private static final String NARRATION = "\u001b[1;36m";
   private static final String COMMAND = "\u001b[1m";
-  private static final String TROUBLE = "\u001b[1;31m";
+  private static final String FAILURE_STYLE = "\u001b[1;31m";
   private static final String PLAIN = "\u001b[0m";
 
   private final PrintStream out;
@@ -40,7 +40,7 @@ public final class DemoPrinter {
   }
 
   void error(String text) {
-    print("\n" + styled(TROUBLE, text) + "\n");
+    print("\n" + styled(FAILURE_STYLE, text) + "\n");
   }
 
   private String styled(String style, String text) {

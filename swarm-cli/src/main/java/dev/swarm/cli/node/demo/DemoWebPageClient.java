@@ -64,7 +64,7 @@ record DemoWebPageClient(int port) {
   boolean answers() {
     try {
       return !fetch().isEmpty();
-    } catch (IOException nobody) {
+    } catch (IOException unreachable) {
       return false;
     }
   }

@@ -67,7 +67,8 @@ final class NamespaceMachineSimulator {
     return PROGRAMS.stream()
         .filter(
             program ->
-                path.stream().noneMatch(place -> Files.isExecutable(Path.of(place, program))))
+                path.stream()
+                    .noneMatch(pathEntry -> Files.isExecutable(Path.of(pathEntry, program))))
         .toList();
   }
 
@@ -217,12 +218,12 @@ final class NamespaceMachineSimulator {
             .redirectErrorStream(true)
             .redirectInput(Redirect.from(Path.of("/dev/null").toFile()))
             .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (!process.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS) || process.exitValue() != 0) {
       process.destroyForcibly();
-      throw new DemoFailedException(String.join(" ", words) + " failed: " + said.strip());
+      throw new DemoFailedException(String.join(" ", words) + " failed: " + output.strip());
     }
-    return said;
+    return output;
   }
 
   /** Kills all of a machine's processes without warning. */

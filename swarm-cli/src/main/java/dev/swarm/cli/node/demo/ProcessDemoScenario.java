@@ -25,7 +25,7 @@ final class ProcessDemoScenario {
   private final DemoNode manager;
   private final List<DemoNode> workers;
   private final DemoClusterStarter demoClusterStarter;
-  private final Path program;
+  private final Path executable;
   private final DemoWebPageClient demoWebPageClient;
   private final ClientCommandRunner clientCommandRunner;
   private final ClusterPoller clusterPoller;
@@ -36,7 +36,7 @@ final class ProcessDemoScenario {
       DemoNode manager,
       List<DemoNode> workers,
       DemoClusterStarter demoClusterStarter,
-      Path program,
+      Path executable,
       DemoWebPageClient demoWebPageClient,
       ClientCommandRunner clientCommandRunner,
       ClusterPoller clusterPoller,
@@ -45,7 +45,7 @@ final class ProcessDemoScenario {
     this.manager = manager;
     this.workers = workers;
     this.demoClusterStarter = demoClusterStarter;
-    this.program = program;
+    this.executable = executable;
     this.demoWebPageClient = demoWebPageClient;
     this.clientCommandRunner = clientCommandRunner;
     this.clusterPoller = clusterPoller;
@@ -85,7 +85,7 @@ final class ProcessDemoScenario {
         "process",
         "--publish",
         "mode=host,target=" + demoWebPageClient.port() + ",published=" + demoWebPageClient.port(),
-        program.toString());
+        executable.toString());
     clientCommandRunner.run(manager, "service", "ls");
     clientCommandRunner.run(manager, "service", "ps", SERVICE);
     demoPrinter.explain("You can open " + demoWebPageClient.url() + " in a browser. It shows:");

@@ -23,7 +23,7 @@ import java.util.concurrent.Executors;
 public final class WebServer implements Runnable {
   private static final int THREADS = 8;
   private static final int BACKLOG = 64;
-  private static final int SILENCE_MILLIS_MAX = 2_000;
+  private static final int READ_TIMEOUT_MILLIS = 2_000;
   private static final int HEAD_LINES_MAX = 100;
 
   private final Socket socket;
@@ -50,7 +50,7 @@ public final class WebServer implements Runnable {
   @Override
   public void run() {
     try (Socket open = socket) {
-      open.setSoTimeout(SILENCE_MILLIS_MAX);
+      open.setSoTimeout(READ_TIMEOUT_MILLIS);
       BufferedReader in =
           new BufferedReader(
               new InputStreamReader(open.getInputStream(), StandardCharsets.ISO_8859_1));

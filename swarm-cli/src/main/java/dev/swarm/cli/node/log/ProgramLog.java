@@ -61,8 +61,8 @@ public final class ProgramLog extends ContextAwareBase implements Configurator {
    * @param level a value of {@code --log-level}
    */
   public static void setLevel(String level) {
-    if (LoggerFactory.getLogger(SWARM_LOGGER) instanceof Logger ours) {
-      ours.setLevel(Level.toLevel(level));
+    if (LoggerFactory.getLogger(SWARM_LOGGER) instanceof Logger swarmLogger) {
+      swarmLogger.setLevel(Level.toLevel(level));
     }
   }
 }

@@ -96,8 +96,8 @@ public final class MetricsServer implements AutoCloseable {
       response
           .getHeaders()
           .put(HttpHeader.CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8");
-      byte[] figures = metrics.scrape().getBytes(StandardCharsets.UTF_8);
-      response.write(true, BufferUtil.toBuffer(figures), callback);
+      byte[] body = metrics.scrape().getBytes(StandardCharsets.UTF_8);
+      response.write(true, BufferUtil.toBuffer(body), callback);
       return true;
     }
   }

@@ -108,10 +108,10 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   public ImagePulls pulls() {
-    return (there, nanos) ->
+    return (succeeded, nanos) ->
         Timer.builder("swarm.image.pulls")
             .description("Duration of image pulls for tasks")
-            .tag("outcome", there ? "success" : "failure")
+            .tag("outcome", succeeded ? "success" : "failure")
             .register(registry)
             .record(nanos, TimeUnit.NANOSECONDS);
   }

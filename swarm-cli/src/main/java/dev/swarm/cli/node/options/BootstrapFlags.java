@@ -99,7 +99,7 @@ final class BootstrapFlags {
     }
   }
 
-  private static IllegalArgumentException invalid(String sentence) {
-    return new IllegalArgumentException(sentence);
+  private static IllegalArgumentException invalid(String message) {
+    return new IllegalArgumentException(message);
   }
 }

@@ -224,7 +224,7 @@ public final class DaemonOptionsParser {
     }
   }
 
-  private static IllegalArgumentException invalid(String sentence) {
-    return new IllegalArgumentException(sentence);
+  private static IllegalArgumentException invalid(String message) {
+    return new IllegalArgumentException(message);
   }
 }

@@ -122,9 +122,9 @@ final class HostFlagParser {
     }
   }
 
-  private static HostPort parse(String host, String text, int otherwise) {
+  private static HostPort parse(String host, String text, int fallback) {
     try {
-      return HostPort.parse(text, otherwise);
+      return HostPort.parse(text, fallback);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "--host " + host + " " + e.getMessage() + "; use tcp://ADDRESS:PORT", e);

@@ -413,13 +413,13 @@ class ClientCommandsTest {
 
   @Test
   void serviceCreatePrintsProgressUntilConverged() throws IOException {
-    AtomicInteger looks = new AtomicInteger();
+    AtomicInteger polls = new AtomicInteger();
     Function<FakeDaemon.Request, String> rest = cluster();
     Function<FakeDaemon.Request, String> growing =
         request ->
             request.path().startsWith("/tasks?")
                 ? FakeDaemon.ok(
-                    switch (looks.getAndIncrement()) {
+                    switch (polls.getAndIncrement()) {
                       case 0 -> "[]";
                       case 1 -> task("pending", "no suitable node (1 node not available)");
                       case 2, 3 -> task("preparing", "");

@@ -21,7 +21,7 @@ class HelpTextBuilderTest {
 
   private static String allPages(int width) {
     HelpTextBuilder help = help(width);
-    StringBuilder pages = new StringBuilder(help.program());
+    StringBuilder pages = new StringBuilder(help.rootHelp());
     CommandCatalog.GROUPS.forEach(group -> pages.append(help.group(group)));
     Manual.commands().forEach(command -> pages.append(help.command(command)));
     return pages.toString();
@@ -78,7 +78,7 @@ class HelpTextBuilderTest {
 
   @Test
   void helpListsCommandsBySectionWithAlignedSummaries() {
-    String page = help(80).program();
+    String page = help(80).rootHelp();
     assertEquals(
         List.of(
             "Cluster:",

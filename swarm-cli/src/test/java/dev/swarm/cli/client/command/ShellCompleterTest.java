@@ -173,8 +173,8 @@ class ShellCompleterTest {
                 + last
                 + "')\n_swarm\nprintf '%s|' \"${COMPREPLY[@]}\"\n");
     Process bash = new ProcessBuilder("bash", file.toString()).redirectErrorStream(true).start();
-    String said = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, bash.waitFor(), said);
-    return said;
+    String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, bash.waitFor(), output);
+    return output;
   }
 }

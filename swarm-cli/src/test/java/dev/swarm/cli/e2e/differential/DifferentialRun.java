@@ -216,7 +216,7 @@ final class DifferentialRun {
     compare("unhealthy " + service);
     inBoth(service, "rm /dev/shm/busy");
     compare("healthy " + service);
-    assertEquals(before, boot(swarm, service), this::story);
+    assertEquals(before, boot(swarm, service), this::scenario);
   }
 
   private void upWithoutChange() throws IOException {
@@ -224,7 +224,7 @@ final class DifferentialRun {
     List<Container> before = swarm.containers();
     if (!ended) {
       up("without a change", _ -> {}, List.of());
-      assertEquals(before, swarm.containers(), this::story);
+      assertEquals(before, swarm.containers(), this::scenario);
     }
   }
 
@@ -247,7 +247,7 @@ final class DifferentialRun {
     while (!result.succeeded()) {
       String error = result.err();
       assertEquals(
-          before, swarm.observe(), () -> "a refusal changed something: " + error + story());
+          before, swarm.observe(), () -> "a refusal changed something: " + error + scenario());
       Matcher conflict = CONFLICT.matcher(error);
       Matcher nested = NESTED.matcher(error);
       if (conflict.find() && !words.contains("--send=" + conflict.group(1))) {
@@ -257,7 +257,7 @@ final class DifferentialRun {
       } else if (nested.find() || ANNOUNCED.matcher(error).find()) {
         break;
       } else {
-        fail("up failed: " + result + story());
+        fail("up failed: " + result + scenario());
       }
       result = swarm.compose(words);
     }
@@ -292,7 +292,7 @@ final class DifferentialRun {
       if (System.nanoTime() > deadline) {
         fail(
             "only under Docker Compose:%s%nonly under Swarm:%s%s"
-                .formatted(without(expected, actual), without(actual, expected), story()));
+                .formatted(without(expected, actual), without(actual, expected), scenario()));
       }
       Poller.pause(Duration.ofSeconds(1));
     }
@@ -305,7 +305,7 @@ final class DifferentialRun {
         .collect(Collectors.joining());
   }
 
-  private String story() {
+  private String scenario() {
     return "\nsteps of "
         + swarm.name()
         + ":\n  "

@@ -25,7 +25,7 @@ final class EmbeddedManagerIT {
   void dockerEngineJoinsAndReachesAContainerOnTheEmbeddedNode() throws IOException {
     try (TestEnvironment testEnvironment = TestEnvironment.open("embedded-manager")) {
       Host embedded = testEnvironment.host("manager0");
-      Host stock = testEnvironment.host("stock0");
+      Host dockerEngine = testEnvironment.host("stock0");
       embedded.engine().start();
       Path log = embedded.log("embedded");
       Files.deleteIfExists(log);
@@ -35,15 +35,15 @@ final class EmbeddedManagerIT {
               EmbeddedDockerManager.class.getName(),
               embedded.disk().toString(),
               embedded.address(),
-              stock.name()),
+              dockerEngine.name()),
           Map.of(),
           log);
-      stock.engine().start();
+      dockerEngine.engine().start();
       Path token = embedded.disk().resolve("token");
       Poller.await("the swarm is initialized", LIMIT, () -> Files.exists(token));
 
       CommandResult joined =
-          stock.docker(
+          dockerEngine.docker(
               "swarm", "join", "--token", Files.readString(token), embedded.address() + ":2377");
 
       assertEquals("This node joined a swarm as a worker.", joined.line());
@@ -52,7 +52,7 @@ final class EmbeddedManagerIT {
           LIMIT,
           () -> Files.readString(log).contains(EmbeddedDockerManager.DEPLOYED));
       awaitPage(embedded, "http://web");
-      awaitPage(stock, "http://tasks.web");
+      awaitPage(dockerEngine, "http://tasks.web");
     }
   }
 

@@ -56,15 +56,15 @@ public final class HttpLoadController implements AutoCloseable {
    * @param servers entries of the form {@code address:port}
    */
   public void to(List<String> servers) throws IOException {
-    tell("to " + String.join(" ", servers));
+    send("to " + String.join(" ", servers));
   }
 
   /** Sets the pause between two requests of each client, which limits the CPU that a test uses. */
   public void pause(Duration betweenRequests) throws IOException {
-    tell("pause " + betweenRequests.toMillis());
+    send("pause " + betweenRequests.toMillis());
   }
 
-  private synchronized void tell(String line) throws IOException {
+  private synchronized void send(String line) throws IOException {
     OutputStream to = process.getOutputStream();
     to.write((line + "\n").getBytes(StandardCharsets.UTF_8));
     to.flush();
@@ -116,7 +116,7 @@ public final class HttpLoadController implements AutoCloseable {
 
   private String mark(String command) throws IOException {
     String begin = "mark " + ++marks + " ";
-    tell(command + " " + marks);
+    send(command + " " + marks);
     Poller.await(begin, LIMIT, () -> Files.readString(log).contains(begin));
     return Files.readAllLines(log).stream()
         .filter(line -> line.startsWith(begin))

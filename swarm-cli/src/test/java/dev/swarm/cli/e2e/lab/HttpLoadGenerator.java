@@ -62,7 +62,7 @@ final class HttpLoadGenerator {
   }
 
   private synchronized void mark(String word) {
-    say("mark " + word + " failed=" + failed + " served=" + served);
+    print("mark " + word + " failed=" + failed + " served=" + served);
     served.clear();
     failed = 0;
   }
@@ -104,7 +104,7 @@ final class HttpLoadGenerator {
 
   private synchronized void fail(String server, Exception why) {
     failed++;
-    say("FAILED " + server + " of " + servers + ": " + why);
+    print("FAILED " + server + " of " + servers + ": " + why);
   }
 
   private static String page(String server) throws IOException {
@@ -134,7 +134,7 @@ final class HttpLoadGenerator {
   }
 
   @SuppressWarnings("SystemOut")
-  private static void say(String line) {
+  private static void print(String line) {
     System.out.println(line);
   }
 }

@@ -21,25 +21,25 @@ public final class ScenarioLog {
   private static final Set<Path> USED = ConcurrentHashMap.newKeySet();
 
   private final Path file;
-  private final String story;
+  private final String scenario;
   private final long start = System.nanoTime();
 
-  private ScenarioLog(String story, Path file) {
-    this.story = story;
+  private ScenarioLog(String scenario, Path file) {
+    this.scenario = scenario;
     this.file = file;
   }
 
   /**
    * @param directory the test's log directory, which also holds the logs of its processes
    */
-  public static ScenarioLog of(String story, Path directory) {
+  public static ScenarioLog of(String scenario, Path directory) {
     try {
       if (USED.add(directory)) {
         ExternalCommands.run(List.of("rm", "-rf", directory.toString())).ok();
       }
       Path file = Files.createDirectories(directory).resolve("story.log");
-      say("Logs: " + directory.toAbsolutePath()); // read by .ci/TestReport.java
-      return new ScenarioLog(story, file);
+      print("Logs: " + directory.toAbsolutePath()); // read by .ci/TestReport.java
+      return new ScenarioLog(scenario, file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -51,7 +51,7 @@ public final class ScenarioLog {
 
   public void step(String what) {
     write("\n== " + seconds(since(start)) + "  " + what + "\n");
-    say("[" + story + " " + seconds(since(start)) + "] " + what);
+    print("[" + scenario + " " + seconds(since(start)) + "] " + what);
   }
 
   public void ran(CommandResult commandResult) {
@@ -64,7 +64,7 @@ public final class ScenarioLog {
         "FIGURE %s: %s (wanted within %s)%s"
             .formatted(what, exactly(measured), exactly(wanted), verdict);
     write(text + "\n");
-    say(text);
+    print(text);
   }
 
   public void atLeast(String what, double measured, double wanted) {
@@ -85,7 +85,7 @@ public final class ScenarioLog {
             wanted,
             met ? "" : "  MISSED");
     write(text + "\n");
-    say(text);
+    print(text);
   }
 
   /**
@@ -109,7 +109,7 @@ public final class ScenarioLog {
             exactly(theirs.p95()),
             slow);
     write(text + "\n");
-    say(text);
+    print(text);
   }
 
   private static Duration since(long start) {
@@ -130,7 +130,7 @@ public final class ScenarioLog {
   }
 
   @SuppressWarnings("SystemOut")
-  private static void say(String text) {
+  private static void print(String text) {
     System.out.println(text);
   }
 

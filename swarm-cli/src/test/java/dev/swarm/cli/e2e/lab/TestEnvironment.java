@@ -28,16 +28,16 @@ public final class TestEnvironment implements AutoCloseable {
   private final List<Host> hosts = new ArrayList<>();
   private final Thread atExit = new Thread(this::end);
 
-  private TestEnvironment(String story) {
+  private TestEnvironment(String scenario) {
     try {
       directory = Files.createTempDirectory("swarm-e2e-");
       // Process tasks run as other users, who must be able to traverse this directory.
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
       Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
       Path target = Path.of(System.getProperty("swarm.e2e.records", "target/e2e"));
-      logDirectory = target.resolve(story).toAbsolutePath();
+      logDirectory = target.resolve(scenario).toAbsolutePath();
       ExternalCommands.run(List.of("rm", "-rf", logDirectory.toString()));
-      scenarioLog = ScenarioLog.of(story, logDirectory);
+      scenarioLog = ScenarioLog.of(scenario, logDirectory);
       switchProcess =
           ExternalCommands.start(
               List.of("unshare", "--net", "sh", "-c", "echo up; exec cat >/dev/null"),
@@ -50,10 +50,10 @@ public final class TestEnvironment implements AutoCloseable {
   }
 
   /**
-   * @param story the name of the test's log directory
+   * @param scenario the name of the test's log directory
    */
-  public static TestEnvironment open(String story) {
-    TestEnvironment testEnvironment = new TestEnvironment(story);
+  public static TestEnvironment open(String scenario) {
+    TestEnvironment testEnvironment = new TestEnvironment(scenario);
     Poller.await(
         "the switch is there",
         Duration.ofSeconds(10),
@@ -111,7 +111,7 @@ public final class TestEnvironment implements AutoCloseable {
     String joint = port + "joint";
     List<String> words = new ArrayList<>(ExternalCommands.java(FrameDelayer.class));
     words.addAll(List.of(near, far, Long.toString(each.toMillis())));
-    Process cable =
+    Process link =
         ExternalCommands.start(onSwitch(words), Map.of(), logDirectory.resolve("switch.log"));
     Poller.await(
         "the cable is there",
@@ -122,7 +122,7 @@ public final class TestEnvironment implements AutoCloseable {
     plugIn(far);
     onSwitch("ip", "link", "set", port, "master", joint).ok();
     return () -> {
-      cable.destroyForcibly().onExit().join();
+      link.destroyForcibly().onExit().join();
       plugIn(port);
       onSwitch("ip", "link", "delete", joint).ok();
     };

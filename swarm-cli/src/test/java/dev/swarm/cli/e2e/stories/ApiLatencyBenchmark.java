@@ -40,7 +40,7 @@ final class ApiLatencyBenchmark {
 
   private static final double WARM_WRITE = 1;
   private static final double READ = 1.2;
-  private static final double PASSED_ON = 1.5;
+  private static final double PROXIED = 1.5;
   private static final double MEMBERSHIP = 1;
 
   private interface MeasuredServer {
@@ -50,7 +50,7 @@ final class ApiLatencyBenchmark {
     void restart(Host host);
   }
 
-  private static final MeasuredServer OURS =
+  private static final MeasuredServer NATIVE =
       new MeasuredServer() {
         @Override
         public String url(Host host) {
@@ -65,7 +65,7 @@ final class ApiLatencyBenchmark {
         }
       };
 
-  private static final MeasuredServer STOCK =
+  private static final MeasuredServer DOCKER_ENGINE =
       new MeasuredServer() {
         @Override
         public String url(Host host) {
@@ -198,43 +198,45 @@ final class ApiLatencyBenchmark {
   @Test
   void measuresApiLatencyAgainstDockerEngine() throws Exception {
     try (TestEnvironment testEnvironment = TestEnvironment.open("answers")) {
-      MeasuredSwarm ours =
+      MeasuredSwarm nativeSwarm =
           new MeasuredSwarm(
-              OURS, List.of(testEnvironment.host("ours0"), testEnvironment.host("ours1")));
-      MeasuredSwarm stock =
+              NATIVE, List.of(testEnvironment.host("ours0"), testEnvironment.host("ours1")));
+      MeasuredSwarm dockerSwarm =
           new MeasuredSwarm(
-              STOCK, List.of(testEnvironment.host("stock0"), testEnvironment.host("stock1")));
-      ours.first.daemon().start();
-      ours.second.daemon().start();
+              DOCKER_ENGINE,
+              List.of(testEnvironment.host("stock0"), testEnvironment.host("stock1")));
+      nativeSwarm.first.daemon().start();
+      nativeSwarm.second.daemon().start();
       for (int round = 1; round <= ROUNDS; round++) {
         testEnvironment.journal().step("start " + round);
-        ours.begin();
-        stock.begin();
+        nativeSwarm.begin();
+        dockerSwarm.begin();
       }
       testEnvironment.journal().step("calls");
-      OURS.restart(ours.first);
-      STOCK.restart(stock.first);
-      try (ApiClient toOurs = ours.client(ours.first);
-          ApiClient toStock = stock.client(stock.first)) {
-        ours.settle(toOurs);
-        stock.settle(toStock);
+      NATIVE.restart(nativeSwarm.first);
+      DOCKER_ENGINE.restart(dockerSwarm.first);
+      try (ApiClient toNative = nativeSwarm.client(nativeSwarm.first);
+          ApiClient toDocker = dockerSwarm.client(dockerSwarm.first)) {
+        nativeSwarm.settle(toNative);
+        dockerSwarm.settle(toDocker);
         for (int turn = 0; turn < COLD_CALLS + WARMUP_CALLS + CALLS; turn++) {
-          ours.ask(toOurs, turn);
-          stock.ask(toStock, turn);
+          nativeSwarm.ask(toNative, turn);
+          dockerSwarm.ask(toDocker, turn);
         }
       }
-      report(testEnvironment.journal(), ours, stock);
+      report(testEnvironment.journal(), nativeSwarm, dockerSwarm);
     }
   }
 
-  private static void report(ScenarioLog scenarioLog, MeasuredSwarm ours, MeasuredSwarm stock) {
-    report(scenarioLog, "cold", ours.cold, stock.cold, COLD_WRITE);
-    report(scenarioLog, "warm", ours.warm, stock.warm, WARM_WRITE);
+  private static void report(
+      ScenarioLog scenarioLog, MeasuredSwarm nativeSwarm, MeasuredSwarm dockerSwarm) {
+    report(scenarioLog, "cold", nativeSwarm.cold, dockerSwarm.cold, COLD_WRITE);
+    report(scenarioLog, "warm", nativeSwarm.warm, dockerSwarm.warm, WARM_WRITE);
     scenarioLog.compared(
-        "sixty calls after a start", ours.firstCalls, stock.firstCalls, COLD_WRITE);
-    scenarioLog.compared("init", ours.init, stock.init, MEMBERSHIP);
-    scenarioLog.compared("leave --force", ours.leave, stock.leave, MEMBERSHIP);
-    scenarioLog.compared("a manager's join", ours.join, stock.join, MEMBERSHIP);
+        "sixty calls after a start", nativeSwarm.firstCalls, dockerSwarm.firstCalls, COLD_WRITE);
+    scenarioLog.compared("init", nativeSwarm.init, dockerSwarm.init, MEMBERSHIP);
+    scenarioLog.compared("leave --force", nativeSwarm.leave, dockerSwarm.leave, MEMBERSHIP);
+    scenarioLog.compared("a manager's join", nativeSwarm.join, dockerSwarm.join, MEMBERSHIP);
   }
 
   private static void report(
@@ -246,6 +248,6 @@ final class ApiLatencyBenchmark {
     log.compared("service update, " + phase, swarm.update, docker.update, writeTarget);
     log.compared("config create, " + phase, swarm.create, docker.create, writeTarget);
     log.compared("service list, " + phase, swarm.list, docker.list, READ);
-    log.compared("proxied request, " + phase, swarm.proxied, docker.proxied, PASSED_ON);
+    log.compared("proxied request, " + phase, swarm.proxied, docker.proxied, PROXIED);
   }
 }

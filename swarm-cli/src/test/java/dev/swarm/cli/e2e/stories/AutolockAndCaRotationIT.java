@@ -95,15 +95,15 @@ final class AutolockAndCaRotationIT {
   void rootCaRotationKeepsNodesWorkingAndInvalidatesOldJoinToken() {
     try (TestEnvironment testEnvironment = TestEnvironment.open("root-rotation")) {
       Host manager = testEnvironment.host("manager0");
-      Host ours = testEnvironment.host("worker0");
-      Host stock = testEnvironment.host("stock0");
+      Host nativeNode = testEnvironment.host("worker0");
+      Host dockerEngine = testEnvironment.host("stock0");
       Host late = testEnvironment.host("worker1");
       SwarmDriver swarm = SwarmDriver.init(manager);
-      swarm.join(ours);
-      swarm.joinDockerEngine(stock);
+      swarm.join(nativeNode);
+      swarm.joinDockerEngine(dockerEngine);
       // Docker Engine's Raft implementation is incompatible, so it cannot be promoted.
       manager
-          .swarm("node", "promote", stock.name())
+          .swarm("node", "promote", dockerEngine.name())
           .assertRejected("only nodes that run 'swarm daemon'");
       swarm.createIdle("idle", 3);
       List<String> placed = swarm.placement("idle");
@@ -114,22 +114,22 @@ final class AutolockAndCaRotationIT {
       String after = manager.swarm("ca", "--rotate", "-q").line() + manager.swarm("ca").line();
       assertNotEquals(before, after);
       assertFalse(after.isEmpty());
-      swarm.awaitReady(ours);
-      swarm.awaitReady(stock);
+      swarm.awaitReady(nativeNode);
+      swarm.awaitReady(dockerEngine);
       assertEquals(placed, swarm.placement("idle"));
 
       testEnvironment
           .journal()
           .step("all talk by the new one: after a restart, and with new tasks");
-      ours.daemon().kill();
-      ours.daemon().start();
+      nativeNode.daemon().kill();
+      nativeNode.daemon().start();
       manager.daemon().kill();
       manager.daemon().start();
-      swarm.awaitReady(ours);
-      swarm.awaitReady(stock);
+      swarm.awaitReady(nativeNode);
+      swarm.awaitReady(dockerEngine);
       swarm.scale("idle", 6);
-      assertEquals(2, swarm.count("idle", ours));
-      assertEquals(2, swarm.count("idle", stock));
+      assertEquals(2, swarm.count("idle", nativeNode));
+      assertEquals(2, swarm.count("idle", dockerEngine));
 
       testEnvironment.journal().step("the token has changed with it");
       late.engine().start();

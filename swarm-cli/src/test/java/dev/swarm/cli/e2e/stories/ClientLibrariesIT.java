@@ -181,10 +181,10 @@ final class ClientLibrariesIT {
   void dockerodeCreatesUpdatesAndRemovesService() {
     testEnvironment.journal().step("dockerode");
     Path program = NpmScriptInstaller.install(testEnvironment, getClass(), "dockerode");
-    CommandResult story =
+    CommandResult scenario =
         ExternalCommands.run(
             List.of("node", program.toString(), host.daemon().url().substring("unix://".length())));
-    testEnvironment.journal().ran(story);
+    testEnvironment.journal().ran(scenario);
     assertEquals(
         List.of(
             "event: created",
@@ -194,6 +194,6 @@ final class ClientLibrariesIT {
             "refused: update out of sequence",
             "event: removed",
             "done"),
-        story.ok().lines().toList());
+        scenario.ok().lines().toList());
   }
 }

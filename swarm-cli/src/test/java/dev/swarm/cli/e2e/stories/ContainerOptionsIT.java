@@ -51,13 +51,13 @@ final class ContainerOptionsIT {
     try (TestEnvironment lab = TestEnvironment.open("container-options")) {
       Host older = lab.host("manager0");
       Host newer = lab.host("worker0");
-      Host stock = lab.host("stock0");
+      Host dockerEngine = lab.host("stock0");
       older.engine().of(EngineKind.STOCK);
       older.daemon().with("SWARM_ALLOW_PRIVILEGE", "devices privileged");
       newer.daemon().with("SWARM_ALLOW_PRIVILEGE", "devices privileged");
       SwarmDriver swarm = SwarmDriver.init(older);
       swarm.join(newer);
-      swarm.joinDockerEngine(stock);
+      swarm.joinDockerEngine(dockerEngine);
 
       lab.journal().step("deploy");
       Path file = Files.writeString(older.disk().resolve("stack.yml"), STACK);
@@ -68,7 +68,7 @@ final class ContainerOptionsIT {
       swarm.awaitReplicas("s_shm", 3);
       // A deploy would drop the device from several replicas, because one node does not allow it.
       swarm.scale("s_device", 2);
-      for (Host host : List.of(older, newer, stock)) {
+      for (Host host : List.of(older, newer, dockerEngine)) {
         assertTrue(
             run(host, "s_shm", "busybox grep /dev/shm /proc/mounts").contains("size=102400k"));
         assertEquals("1", status(host, "s_shm", "NoNewPrivs"));

@@ -118,7 +118,7 @@ final class DashboardIT {
 
     testEnvironment.journal().step("the browser");
     Path log = manager.log("browser");
-    Process story =
+    Process scenario =
         manager.start(
             List.of(
                 "node",
@@ -128,10 +128,10 @@ final class DashboardIT {
                 HOSTILE),
             Map.of("HOME", manager.disk().toString()),
             log);
-    Poller.await("it is ready", LIMIT, () -> said(log).contains(CUE) || !story.isAlive());
+    Poller.await("it is ready", LIMIT, () -> output(log).contains(CUE) || !scenario.isAlive());
     testEnvironment.journal().step("a node loses power");
     lost.powerOff();
-    Poller.await("the story ends", LIMIT, () -> !story.isAlive());
+    Poller.await("the story ends", LIMIT, () -> !scenario.isAlive());
     assertEquals(
         List.of(
             "a link lets one browser in, once",
@@ -149,10 +149,10 @@ final class DashboardIT {
             CUE,
             "its tasks run elsewhere",
             "done"),
-        said(log));
+        output(log));
   }
 
-  private static List<String> said(Path log) throws IOException {
+  private static List<String> output(Path log) throws IOException {
     return Files.readAllLines(log);
   }
 }

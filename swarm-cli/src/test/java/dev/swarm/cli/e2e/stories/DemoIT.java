@@ -42,7 +42,7 @@ final class DemoIT {
             LIMIT);
     ScenarioLog.of("demo", records()).ran(demo);
     String out = demo.ok();
-    for (String said :
+    for (String output :
         List.of(
             "export SWARM_HOST=",
             "HOSTNAME",
@@ -51,7 +51,7 @@ final class DemoIT {
             "CURRENT STATE",
             "Down",
             "\\_ ")) {
-      assertTrue(out.contains(said), () -> "the demo never said \"" + said + "\":\n" + out);
+      assertTrue(out.contains(output), () -> "the demo never said \"" + output + "\":\n" + out);
     }
     Poller.await("its processes ended", Duration.ofSeconds(10), () -> left(home).isEmpty());
     try (var files = Files.list(home)) {

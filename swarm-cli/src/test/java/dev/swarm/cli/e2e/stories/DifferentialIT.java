@@ -83,38 +83,38 @@ final class DifferentialIT {
   @FullSuiteOnly
   void singleNodeOutputMatchesDockerExceptForListedDifferences() throws IOException {
     try (TestEnvironment testEnvironment = TestEnvironment.open("differential")) {
-      Host stock = testEnvironment.host("stock");
-      Host ours = testEnvironment.host("ours");
-      stock.engine().start();
-      ours.engine().start();
-      ours.daemon().start();
+      Host dockerEngine = testEnvironment.host("stock");
+      Host nativeNode = testEnvironment.host("ours");
+      dockerEngine.engine().start();
+      nativeNode.engine().start();
+      nativeNode.daemon().start();
       compare(
           testEnvironment,
           "scenario.txt",
           "differences.txt",
           120,
-          side(stock, stock.engine().url(), Optional.empty()),
-          side(ours, ours.daemon().url(), Optional.empty()));
+          side(dockerEngine, dockerEngine.engine().url(), Optional.empty()),
+          side(nativeNode, nativeNode.daemon().url(), Optional.empty()));
     }
   }
 
   @Test
   void mixedSwarmOutputMatchesDockerExceptForListedDifferences() throws IOException {
     try (TestEnvironment testEnvironment = TestEnvironment.open("differential-mixed")) {
-      Host stock = testEnvironment.host("stock0");
-      Host stockWorker = testEnvironment.host("stock1");
-      Host ours = testEnvironment.host("ours0");
-      Host oursWorker = testEnvironment.host("ours1");
-      List.of(stock, stockWorker, ours, oursWorker).parallelStream()
+      Host dockerEngine = testEnvironment.host("stock0");
+      Host dockerWorker = testEnvironment.host("stock1");
+      Host nativeNode = testEnvironment.host("ours0");
+      Host nativeWorker = testEnvironment.host("ours1");
+      List.of(dockerEngine, dockerWorker, nativeNode, nativeWorker).parallelStream()
           .forEach(host -> host.engine().start());
-      ours.daemon().start();
+      nativeNode.daemon().start();
       compare(
           testEnvironment,
           "mixed-scenario.txt",
           "mixed-differences.txt",
           40,
-          side(stock, stock.engine().url(), Optional.of(stockWorker)),
-          side(ours, ours.daemon().url(), Optional.of(oursWorker)));
+          side(dockerEngine, dockerEngine.engine().url(), Optional.of(dockerWorker)),
+          side(nativeNode, nativeNode.daemon().url(), Optional.of(nativeWorker)));
     }
   }
 
@@ -123,8 +123,8 @@ final class DifferentialIT {
       String scenario,
       String differences,
       int atLeast,
-      ComparisonTarget stock,
-      ComparisonTarget ours)
+      ComparisonTarget dockerEngine,
+      ComparisonTarget nativeNode)
       throws IOException {
     Map<String, String> explained = explained(differences);
     List<String> unexplained = new ArrayList<>();
@@ -132,12 +132,12 @@ final class DifferentialIT {
     int compared = 0;
     for (String line : lines(scenario)) {
       if (line.startsWith("@await ")) {
-        await(line, stock, ours);
+        await(line, dockerEngine, nativeNode);
         continue;
       }
       compared++;
-      String expected = stock.normalised(line);
-      String actual = ours.normalised(line);
+      String expected = dockerEngine.normalised(line);
+      String actual = nativeNode.normalised(line);
       if (!expected.equals(actual)) {
         differing.add(line);
         String report = "$ " + line + "\n--- stock\n" + expected + "\n--- ours\n" + actual + "\n";

@@ -24,7 +24,7 @@ import org.xbill.DNS.Type;
  * and the first line of the reply. A dash marks a failure.
  */
 final class DnsAndVipPoller {
-  private static final int PATIENCE_MILLIS = 2_000;
+  private static final int TIMEOUT_MILLIS = 2_000;
   private static final long PAUSE_MILLIS = 10;
 
   private DnsAndVipPoller() {}
@@ -36,8 +36,8 @@ final class DnsAndVipPoller {
     Record question = Record.newRecord(Name.fromString(arguments[0], Name.root), Type.A, DClass.IN);
     InetSocketAddress server = new InetSocketAddress(arguments[1], Integer.parseInt(arguments[2]));
     while (true) {
-      Thread.ofVirtual().start(() -> say("name", () -> lookUp(question)));
-      Thread.ofVirtual().start(() -> say("call", () -> call(server)));
+      Thread.ofVirtual().start(() -> print("name", () -> lookUp(question)));
+      Thread.ofVirtual().start(() -> print("call", () -> call(server)));
       Thread.sleep(PAUSE_MILLIS);
     }
   }
@@ -47,20 +47,20 @@ final class DnsAndVipPoller {
   }
 
   @SuppressWarnings("SystemOut")
-  private static void say(String what, NetworkRequest networkRequest) {
+  private static void print(String what, NetworkRequest networkRequest) {
     long start = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-    String heard;
+    String received;
     try {
-      heard = networkRequest.ask();
+      received = networkRequest.ask();
     } catch (IOException e) {
-      heard = "-";
+      received = "-";
     }
-    System.out.println(start + " " + what + " " + heard);
+    System.out.println(start + " " + what + " " + received);
   }
 
   private static String lookUp(Record question) throws IOException {
     SimpleResolver resolver = new SimpleResolver("127.0.0.11");
-    resolver.setTimeout(Duration.ofMillis(PATIENCE_MILLIS));
+    resolver.setTimeout(Duration.ofMillis(TIMEOUT_MILLIS));
     return resolver.send(Message.newQuery(question)).getSection(Section.ANSWER).stream()
         .map(Record::rdataToString)
         .sorted()
@@ -69,8 +69,8 @@ final class DnsAndVipPoller {
 
   private static String call(InetSocketAddress server) throws IOException {
     try (Socket socket = new Socket()) {
-      socket.connect(server, PATIENCE_MILLIS);
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.connect(server, TIMEOUT_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       String line =
           new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
               .readLine();

@@ -32,60 +32,60 @@ final class DockerEngineWorkerIT {
   void dockerWorkerRunsTasksAndKeepsThemAcrossManagerRestart() {
     try (TestEnvironment testEnvironment = TestEnvironment.open("stock-worker")) {
       Host manager = testEnvironment.host("manager0");
-      Host stock = testEnvironment.host("stock0");
+      Host dockerEngine = testEnvironment.host("stock0");
       SwarmDriver swarm = SwarmDriver.init(manager);
       testEnvironment.journal().step("docker swarm join");
-      swarm.joinDockerEngine(stock);
+      swarm.joinDockerEngine(dockerEngine);
       swarm.availability(manager, "drain");
-      String version = stock.docker("version", "--format", "{{.Server.Version}}").line();
+      String version = dockerEngine.docker("version", "--format", "{{.Server.Version}}").line();
       CliTable nodes = manager.swarm("node", "ls").table();
       assertEquals(version, nodes.cell("HOSTNAME", "stock0", "ENGINE VERSION"));
-      stock.docker("node", "ls").assertRejected("not a swarm manager");
+      dockerEngine.docker("node", "ls").assertRejected("not a swarm manager");
 
       testEnvironment.journal().step("tasks run, scale down, log");
       swarm.createIdle("idle", 5);
-      assertEquals(5, swarm.count("idle", stock));
+      assertEquals(5, swarm.count("idle", dockerEngine));
       swarm.scale("idle", 2);
-      SwarmDriver.awaitContainers(Map.of(stock, 2));
+      SwarmDriver.awaitContainers(Map.of(dockerEngine, 2));
       logs(manager, swarm);
 
       testEnvironment.journal().step("a scheduled job");
       scheduledJob(manager);
 
       testEnvironment.journal().step("kill -9 of our manager");
-      restart(manager, stock, swarm);
+      restart(manager, dockerEngine, swarm);
 
       testEnvironment.journal().step("kill -9 of the engine");
-      restartEngine(manager, stock, swarm);
+      restartEngine(manager, dockerEngine, swarm);
 
       testEnvironment.journal().step("drain");
       swarm.availability(manager, "active");
-      swarm.availability(stock, "drain");
+      swarm.availability(dockerEngine, "drain");
       Poller.await("all moved", LIMIT, () -> swarm.count("idle", manager) == 2);
-      SwarmDriver.awaitContainers(Map.of(stock, 0, manager, 2));
-      swarm.availability(stock, "active");
+      SwarmDriver.awaitContainers(Map.of(dockerEngine, 0, manager, 2));
+      swarm.availability(dockerEngine, "active");
 
       testEnvironment.journal().step("leave and join again");
-      assertEquals("Node left the swarm.", stock.docker("swarm", "leave").line());
-      swarm.awaitStatus(stock, "Down");
+      assertEquals("Node left the swarm.", dockerEngine.docker("swarm", "leave").line());
+      swarm.awaitStatus(dockerEngine, "Down");
       manager.swarm("node", "rm", "stock0").ok();
-      joinOnceByLimitedToken(manager, stock, swarm);
+      joinOnceByLimitedToken(manager, dockerEngine, swarm);
       swarm.scale("idle", 4);
-      Poller.await("it has work", LIMIT, () -> swarm.count("idle", stock) == 2);
+      Poller.await("it has work", LIMIT, () -> swarm.count("idle", dockerEngine) == 2);
     }
   }
 
   /**
    * Checks that Docker Engine accepts a single-use join token, and that the token's label is set.
    */
-  private static void joinOnceByLimitedToken(Host manager, Host stock, SwarmDriver swarm) {
+  private static void joinOnceByLimitedToken(Host manager, Host dockerEngine, SwarmDriver swarm) {
     String token =
         manager
             .swarm("join-token", "create", "worker", "-q", "--uses", "1", "--label", "zone=a")
             .line();
     String[] join = {"swarm", "join", "--token", token, swarm.endpoint()};
-    assertEquals("This node joined a swarm as a worker.", stock.docker(join).line());
-    swarm.awaitReady(stock);
+    assertEquals("This node joined a swarm as a worker.", dockerEngine.docker(join).line());
+    swarm.awaitReady(dockerEngine);
     String labels = "{{.Spec.Labels.zone}}";
     assertEquals("a", manager.swarm("node", "inspect", "-f", labels, "stock0").line());
     assertEquals(
@@ -94,7 +94,7 @@ final class DockerEngineWorkerIT {
   }
 
   /** After a crash, the engine stops its containers, and reports exit code 0 as a completion. */
-  private static void restartEngine(Host manager, Host stock, SwarmDriver swarm) {
+  private static void restartEngine(Host manager, Host dockerEngine, SwarmDriver swarm) {
     String create =
         "service create -d --name server --restart-condition on-failure --restart-delay 0s busybox"
             + " sh -c";
@@ -103,8 +103,8 @@ final class DockerEngineWorkerIT {
     manager.swarm(words.toArray(String[]::new)).ok();
     swarm.awaitReplicas("server", 1);
 
-    stock.engine().kill();
-    stock.engine().startAgain();
+    dockerEngine.engine().kill();
+    dockerEngine.engine().startAgain();
 
     Poller.await(
         "the task has failed",
@@ -171,21 +171,21 @@ final class DockerEngineWorkerIT {
     manager.swarm("service", "rm", "talk").ok();
   }
 
-  private static void restart(Host manager, Host stock, SwarmDriver swarm) {
-    SwarmDriver.awaitContainers(Map.of(stock, 2));
-    List<String> containers = stock.engine().tasks();
+  private static void restart(Host manager, Host dockerEngine, SwarmDriver swarm) {
+    SwarmDriver.awaitContainers(Map.of(dockerEngine, 2));
+    List<String> containers = dockerEngine.engine().tasks();
     manager.daemon().kill();
     Poller.assertStaysTrue(
         "containers run without a manager",
         Duration.ofSeconds(3),
-        () -> stock.engine().tasks().equals(containers));
+        () -> dockerEngine.engine().tasks().equals(containers));
     manager.daemon().start();
-    swarm.awaitReady(stock);
+    swarm.awaitReady(dockerEngine);
     swarm.awaitReplicas("idle", 2);
     Poller.assertStaysTrue(
         "no container is restarted",
         Duration.ofSeconds(12),
-        () -> stock.engine().tasks().equals(containers));
+        () -> dockerEngine.engine().tasks().equals(containers));
     swarm.scale("idle", 3);
     swarm.scale("idle", 2);
   }
@@ -209,42 +209,45 @@ final class DockerEngineWorkerIT {
    * Checks certificate renewal on all nodes, triggered by the manager's environment variable. The
    * Docker Engine node must renew twice.
    */
-  private static void renewals(String story, String variable, String value) {
-    try (TestEnvironment testEnvironment = TestEnvironment.open(story)) {
+  private static void renewals(String scenario, String variable, String value) {
+    try (TestEnvironment testEnvironment = TestEnvironment.open(scenario)) {
       Host manager = testEnvironment.host("manager0");
-      Host stock = testEnvironment.host("stock0");
-      stock.engine().of(EngineKind.STOCK); // AutolockAndCaRotationIT renews on the newest Engine
-      Host ours = testEnvironment.host("worker0");
+      Host dockerEngine = testEnvironment.host("stock0");
+      dockerEngine
+          .engine()
+          .of(EngineKind.STOCK); // AutolockAndCaRotationIT renews on the newest Engine
+      Host nativeNode = testEnvironment.host("worker0");
       manager.daemon().with(variable, value);
       SwarmDriver swarm = SwarmDriver.init(manager);
       BigInteger managers = manager.daemon().certificate().getSerialNumber();
-      swarm.joinDockerEngine(stock);
-      BigInteger first = stock.engine().certificate().getSerialNumber();
-      swarm.join(ours);
-      BigInteger oursFirst = ours.daemon().certificate().getSerialNumber();
+      swarm.joinDockerEngine(dockerEngine);
+      BigInteger first = dockerEngine.engine().certificate().getSerialNumber();
+      swarm.join(nativeNode);
+      BigInteger nativeFirst = nativeNode.daemon().certificate().getSerialNumber();
       swarm.availability(manager, "drain");
       swarm.createIdle("idle", 2);
-      List<String> containers = stock.engine().tasks();
+      List<String> containers = dockerEngine.engine().tasks();
 
       testEnvironment.journal().step("two renewals");
-      BigInteger second = awaitRenewal("stock0", stock.engine()::certificate, first);
+      BigInteger second = awaitRenewal("stock0", dockerEngine.engine()::certificate, first);
       testEnvironment.journal().step("renewed once");
-      awaitRenewal("stock0", stock.engine()::certificate, second);
+      awaitRenewal("stock0", dockerEngine.engine()::certificate, second);
       testEnvironment.journal().step("renewed twice");
-      awaitRenewal("worker0", ours.daemon()::certificate, oursFirst);
+      awaitRenewal("worker0", nativeNode.daemon()::certificate, nativeFirst);
       awaitRenewal("manager0", manager.daemon()::certificate, managers);
 
       testEnvironment.journal().step("the nodes still work, also on new connections");
-      swarm.awaitReady(stock);
-      swarm.awaitReady(ours);
-      assertEquals(containers, stock.engine().tasks());
+      swarm.awaitReady(dockerEngine);
+      swarm.awaitReady(nativeNode);
+      assertEquals(containers, dockerEngine.engine().tasks());
       manager.daemon().kill();
       manager.daemon().start();
-      swarm.awaitReady(stock);
-      swarm.awaitReady(ours);
+      swarm.awaitReady(dockerEngine);
+      swarm.awaitReady(nativeNode);
       swarm.scale("idle", 4);
-      assertEquals(2, swarm.count("idle", stock));
-      assertTrue(stock.engine().tasks().containsAll(containers), "a container was restarted");
+      assertEquals(2, swarm.count("idle", dockerEngine));
+      assertTrue(
+          dockerEngine.engine().tasks().containsAll(containers), "a container was restarted");
     }
   }
 

@@ -47,9 +47,9 @@ final class DockerManagedOverlayIT {
       String token = manager.docker("swarm", "join-token", "-q", "worker").line();
       String[] join = {"swarm", "join", "--token", token, manager.address() + ":2377"};
       newer.docker(join).ok();
-      for (Host ours : List.of(first, second)) {
-        ours.daemon().start();
-        ours.daemon().docker(join).ok();
+      for (Host nativeNode : List.of(first, second)) {
+        nativeNode.daemon().start();
+        nativeNode.daemon().docker(join).ok();
       }
 
       testEnvironment.journal().step("a service with a task on each node");
@@ -128,8 +128,8 @@ final class DockerManagedOverlayIT {
 
       testEnvironment.journal().step("a stock engine lists our tasks");
       String seen = newer.docker("network", "inspect", "--verbose", NETWORK).ok();
-      for (Host ours : List.of(first, second)) {
-        assertTrue(seen.contains(container(ours, "{{.Names}}")), seen);
+      for (Host nativeNode : List.of(first, second)) {
+        assertTrue(seen.contains(container(nativeNode, "{{.Names}}")), seen);
       }
 
       testEnvironment

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** A program that connects to several servers from one source port, and prints each one's reply. */
 final class FixedSourcePortClient {
-  private static final int PATIENCE_MILLIS = 5_000;
+  private static final int TIMEOUT_MILLIS = 5_000;
 
   private FixedSourcePortClient() {}
 
@@ -29,8 +29,8 @@ final class FixedSourcePortClient {
         open.add(socket);
         socket.setReuseAddress(true);
         socket.bind(new InetSocketAddress(own));
-        socket.connect(new InetSocketAddress(server, port), PATIENCE_MILLIS);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.connect(new InetSocketAddress(server, port), TIMEOUT_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         System.out.println(
             new BufferedReader(
                     new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))

@@ -61,16 +61,16 @@ final class FootprintBenchmark {
       SwarmDriver.init(manager).join(worker);
     }
 
-    void tellSizes(ScenarioLog scenarioLog) throws IOException {
+    void reportSizes(ScenarioLog scenarioLog) throws IOException {
       String disk =
           ExternalCommands.run(List.of("du", "-sm", launcher.resolveSibling("..").toString()))
               .line();
       scenarioLog.atMost(name + ": MB on disk", Integer.parseInt(disk.split("\t")[0]), 140);
-      tellMemory(scenarioLog, "manager", manager.daemon(), 100);
-      tellMemory(scenarioLog, "worker", worker.daemon(), 75);
+      reportMemory(scenarioLog, "manager", manager.daemon(), 100);
+      reportMemory(scenarioLog, "worker", worker.daemon(), 75);
     }
 
-    private void tellMemory(
+    private void reportMemory(
         ScenarioLog scenarioLog, String role, DaemonProcess daemonProcess, int wanted)
         throws IOException {
       scenarioLog.atMost(
@@ -108,8 +108,8 @@ final class FootprintBenchmark {
                   .map(home -> Path.of(home, "bin", "swarm"))
                   .orElseGet(DaemonProcess::program));
       Poller.pause(IDLE);
-      before.tellSizes(testEnvironment.journal());
-      now.tellSizes(testEnvironment.journal());
+      before.reportSizes(testEnvironment.journal());
+      now.reportSizes(testEnvironment.journal());
       for (int turn = 0; turn < CALLS; turn++) {
         before.ask(turn);
         now.ask(turn);

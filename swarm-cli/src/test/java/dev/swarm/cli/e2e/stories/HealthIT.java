@@ -116,9 +116,9 @@ final class HealthIT {
     second.losePower();
     third.losePower();
     awaitCode(first, 2);
-    String said = first.swarm("health").out();
-    assertTrue(said.startsWith("No quorum: 1 of 3 managers answer, and 2 are needed"), said);
-    assertTrue(said.contains("start the daemons of m2, m3;"), said);
+    String output = first.swarm("health").out();
+    assertTrue(output.startsWith("No quorum: 1 of 3 managers answer, and 2 are needed"), output);
+    assertTrue(output.contains("start the daemons of m2, m3;"), output);
     assertEquals("no-quorum", first.swarm("health", "--format", "{{.Status}}").out().strip());
     Poller.await("so do the figures", LIMIT, () -> first.metric("swarm_health_status") == 2);
   }

@@ -40,7 +40,7 @@ final class HostSubnetOverlapIT {
       Host manager = testEnvironment.host("manager0");
       Host worker = testEnvironment.host("worker0");
       Host stopped = testEnvironment.host("worker1");
-      Host stock = testEnvironment.host("stock0");
+      Host dockerEngine = testEnvironment.host("stock0");
       manager.run("ip", "address", "add", "10.0.0.1/24", "dev", "eth0").ok();
       worker.run("ip", "address", "add", "10.0.1.7/24", "dev", "eth0").ok();
 
@@ -63,7 +63,7 @@ final class HostSubnetOverlapIT {
       manager.daemon().swarmWithInput("y", "network", "rm", "ingress").ok();
       manager.swarm("network", "create", "--ingress", "--subnet", "10.0.9.0/24", "ingress").ok();
       swarm.join(stopped);
-      swarm.joinDockerEngine(stock);
+      swarm.joinDockerEngine(dockerEngine);
       SharedOverlayFixture.create(manager);
       manager
           .swarm(
@@ -93,7 +93,7 @@ final class HostSubnetOverlapIT {
                   .page(Path.of("/proc/self/ns/net"), "10.0.0.1", PORT)
                   .equals(BusyboxImage.PAGE));
       Poller.await("doctor passes", LIMIT, () -> doctor(worker).succeeded());
-      assertTrue(doctor(stock).out().contains("already part of a Docker swarm"));
+      assertTrue(doctor(dockerEngine).out().contains("already part of a Docker swarm"));
 
       testEnvironment.journal().step("one daemon stops and the only manager loses power");
       Poller.await(

@@ -36,19 +36,19 @@ final class ImagePushBenchmark {
   private static void compare(String store) throws Exception {
     try (TestEnvironment lab = TestEnvironment.open("image-push")) {
       Host laptop = lab.host("laptop");
-      Host ours = lab.host("ours");
-      Host stock = lab.host("stock");
-      String registry = stock.address() + ":5000";
-      List.of(laptop, ours, stock)
+      Host nativeNode = lab.host("ours");
+      Host dockerEngine = lab.host("stock");
+      String registry = dockerEngine.address() + ":5000";
+      List.of(laptop, nativeNode, dockerEngine)
           .forEach(host -> host.engine().with(store).with("--insecure-registry=" + registry));
       laptop.engine().start();
-      startDockerSwarm(stock);
-      SwarmSetup.start(ours);
-      ImageBuilder client = new ImageBuilder(laptop, ImageBuilder.deployer(ours, "shop"));
+      startDockerSwarm(dockerEngine);
+      SwarmSetup.start(nativeNode);
+      ImageBuilder client = new ImageBuilder(laptop, ImageBuilder.deployer(nativeNode, "shop"));
       client.build("base", "busybox", "dd if=/dev/urandom of=/large bs=1000000 count=500");
-      long memoryBefore = ours.daemon().kilobytes("VmRSS");
+      long memoryBefore = nativeNode.daemon().kilobytes("VmRSS");
       Files.writeString(
-          Path.of("/proc/" + ours.daemon().pid() + "/clear_refs"), "5"); // resets the peak
+          Path.of("/proc/" + nativeNode.daemon().pid() + "/clear_refs"), "5"); // resets the peak
       LatencyRecorder withPush = new LatencyRecorder();
       LatencyRecorder withRegistry = new LatencyRecorder();
       LatencyRecorder firstPush = new LatencyRecorder();
@@ -70,14 +70,14 @@ final class ImagePushBenchmark {
                               + stack(laptop, "pushed.swarm/" + image, label)
                               + " shop")
                       .ok();
-                  awaitContainer(ours, label);
+                  awaitContainer(nativeNode, label);
                 });
         mostBytes = round == 0 ? 0 : Math.max(mostBytes, sentBytes(laptop) - sent);
         (round == 0 ? firstRegistry : withRegistry)
             .measure(
                 () -> {
                   laptop.docker("push", registry + "/" + image).ok();
-                  stock
+                  dockerEngine
                       .docker(
                           "stack",
                           "deploy",
@@ -85,7 +85,7 @@ final class ImagePushBenchmark {
                           stack(laptop, registry + "/" + image, label),
                           "shop")
                       .ok();
-                  awaitContainer(stock, label);
+                  awaitContainer(dockerEngine, label);
                 });
       }
       lab.journal().compared("the first deploy, " + store, firstPush, firstRegistry, 1);
@@ -94,7 +94,7 @@ final class ImagePushBenchmark {
       lab.journal()
           .atMost(
               "MB by which the daemon's memory grows at its peak",
-              (ours.daemon().kilobytes("VmHWM") - memoryBefore) * 1024 / 1e6,
+              (nativeNode.daemon().kilobytes("VmHWM") - memoryBefore) * 1024 / 1e6,
               64);
     }
   }

@@ -32,7 +32,7 @@ final class MixedFaultsIT {
 
   private final TestEnvironment testEnvironment = TestEnvironment.open("mixed-faults");
   private final Host manager = testEnvironment.host("manager0");
-  private final Host ours = testEnvironment.host("worker0");
+  private final Host nativeNode = testEnvironment.host("worker0");
   private final Host older = testEnvironment.host("stock0");
   private final Host newer = testEnvironment.host("stock1");
   private final SwarmDriver swarm = SwarmDriver.of(manager);
@@ -48,21 +48,21 @@ final class MixedFaultsIT {
     attachByHand();
 
     testEnvironment.journal().step("a node of each kind is drained");
-    List.of(ours, newer).forEach(node -> swarm.availability(node, "drain"));
+    List.of(nativeNode, newer).forEach(node -> swarm.availability(node, "drain"));
     awaitOnly(manager, older);
-    List.of(ours, newer).forEach(node -> swarm.availability(node, "active"));
+    List.of(nativeNode, newer).forEach(node -> swarm.availability(node, "active"));
     awaitAll();
 
     testEnvironment.journal().step("kill -9 of our daemon");
-    ours.daemon().kill();
-    ours.daemon().start();
+    nativeNode.daemon().kill();
+    nativeNode.daemon().start();
     awaitAll();
 
     testEnvironment.journal().step("a node of each kind is cut off for 20 s");
-    List.of(ours, older).forEach(Host::partition);
+    List.of(nativeNode, older).forEach(Host::partition);
     Poller.pause(Duration.ofSeconds(20));
     awaitOnly(manager, newer);
-    List.of(ours, older).forEach(Host::heal);
+    List.of(nativeNode, older).forEach(Host::heal);
     awaitAll();
 
     loseManager();
@@ -70,7 +70,7 @@ final class MixedFaultsIT {
   }
 
   private void begin() {
-    SwarmDriver.init(manager).join(ours);
+    SwarmDriver.init(manager).join(nativeNode);
     older.engine().of(EngineKind.STOCK);
     swarm.joinDockerEngine(older);
     testEnvironment
@@ -98,7 +98,7 @@ final class MixedFaultsIT {
     testEnvironment
         .journal()
         .step("containers that are attached by hand are found by name, on either kind");
-    ours.daemon().docker(server("mine")).ok();
+    nativeNode.daemon().docker(server("mine")).ok();
     newer.docker(server("theirs")).ok();
     for (Host from : List.of(manager, older)) {
       for (String name : List.of("mine", "also-mine", "theirs", "also-theirs")) {
@@ -108,7 +108,7 @@ final class MixedFaultsIT {
             () -> get(from, name, "").ok().equals(BusyboxImage.PAGE));
       }
     }
-    ours.daemon().docker("rm", "-f", "mine").ok();
+    nativeNode.daemon().docker("rm", "-f", "mine").ok();
     newer.docker("rm", "-f", "theirs").ok();
   }
 
@@ -124,9 +124,9 @@ final class MixedFaultsIT {
         .step("without a manager our node hears from a stock engine that its task ended");
     manager.daemon().kill();
     older.docker("kill", container(older, "{{.ID}}")).ok();
-    Poller.await("it is left out", LIMIT, () -> resolvedAddressCount(ours, "tasks.web") == 3);
-    awaitAnswer(ours, "on-" + newer, newer);
-    awaitAnswer(ours, "on-" + manager, manager);
+    Poller.await("it is left out", LIMIT, () -> resolvedAddressCount(nativeNode, "tasks.web") == 3);
+    awaitAnswer(nativeNode, "on-" + newer, newer);
+    awaitAnswer(nativeNode, "on-" + manager, manager);
     manager.daemon().start();
     awaitAll();
   }
@@ -135,23 +135,30 @@ final class MixedFaultsIT {
     testEnvironment
         .journal()
         .step("another manager takes its place, and a stock engine begins anew");
-    manager.swarm("node", "promote", ours.name()).ok();
-    Poller.await("there are two", LIMIT, () -> ours.swarm("node", "ls").ok().contains("Reachable"));
-    ours.swarm("node", "demote", manager.name()).ok();
+    manager.swarm("node", "promote", nativeNode.name()).ok();
+    Poller.await(
+        "there are two", LIMIT, () -> nativeNode.swarm("node", "ls").ok().contains("Reachable"));
+    nativeNode.swarm("node", "demote", manager.name()).ok();
     Poller.await(
         "there is one",
         LIMIT,
-        () -> ours.swarm("node", "ls", "--format", "{{.ManagerStatus}}").line().equals("Leader"));
+        () ->
+            nativeNode
+                .swarm("node", "ls", "--format", "{{.ManagerStatus}}")
+                .line()
+                .equals("Leader"));
     Poller.await(
-        "stock engines know it", LIMIT, () -> older.docker("info").ok().contains(ours.address()));
+        "stock engines know it",
+        LIMIT,
+        () -> older.docker("info").ok().contains(nativeNode.address()));
     manager.powerOff();
     older.engine().stop();
     older.engine().startAgain();
-    awaitOnly(ours, older, newer);
+    awaitOnly(nativeNode, older, newer);
   }
 
   private void awaitAll() {
     swarm.awaitReplicas("web", 4);
-    awaitOnly(manager, ours, older, newer);
+    awaitOnly(manager, nativeNode, older, newer);
   }
 }

@@ -45,7 +45,7 @@ final class MixedNetworkIT {
       throws IOException, MalformedException {
     try (TestEnvironment testEnvironment = TestEnvironment.open("mixed-network")) {
       Host manager = testEnvironment.host("manager0");
-      Host ours = testEnvironment.host("worker0");
+      Host nativeNode = testEnvironment.host("worker0");
       Host older = testEnvironment.host("stock0");
       Host newer = testEnvironment.host("stock1");
       older.engine().of(EngineKind.STOCK);
@@ -54,14 +54,14 @@ final class MixedNetworkIT {
               Files.createDirectory(manager.disk().resolve("next")), KEY_ROTATES, keyFile)
           .forEach(manager.daemon()::with);
       SwarmDriver swarm = SwarmDriver.init(manager);
-      swarm.join(ours);
-      assertTrue(!listens(ours), "nobody is there who would need it");
+      swarm.join(nativeNode);
+      assertTrue(!listens(nativeNode), "nobody is there who would need it");
 
       testEnvironment.journal().step("stock engines join a swarm of ours");
       List<GossipCapture> traces = List.of(new GossipCapture(older), new GossipCapture(newer));
       swarm.joinDockerEngine(older);
       swarm.joinDockerEngine(newer);
-      Poller.await("ours take part", LIMIT, () -> listens(manager) && listens(ours));
+      Poller.await("ours take part", LIMIT, () -> listens(manager) && listens(nativeNode));
       final long keys = rotations(manager);
 
       testEnvironment.journal().step("a service with a task on each node");
@@ -69,8 +69,8 @@ final class MixedNetworkIT {
       swarm.awaitReplicas("web", 4);
 
       testEnvironment.journal().step("everybody finds and reaches everybody, by name and address");
-      List<Host> all = List.of(manager, ours, older, newer);
-      awaitOnly(manager, ours, older, newer);
+      List<Host> all = List.of(manager, nativeNode, older, newer);
+      awaitOnly(manager, nativeNode, older, newer);
       for (Host from : all) {
         for (Host to : all) {
           awaitAnswer(from, container(to, "{{.Names}}"), to);
@@ -78,7 +78,7 @@ final class MixedNetworkIT {
         }
       }
       for (Host from : List.of(manager, older, newer)) {
-        Host to = from == manager ? newer : ours;
+        Host to = from == manager ? newer : nativeNode;
         assertEquals(BYTES, get(from, container(to, "{{.Names}}"), "large | wc -c").line());
       }
 
@@ -88,16 +88,16 @@ final class MixedNetworkIT {
           LIMIT,
           () -> {
             String ask = "for i in $(busybox seq 40); do wget -q -O - http://web; done";
-            return inside(ours, ask).ok().lines().distinct().count() == 4;
+            return inside(nativeNode, ask).ok().lines().distinct().count() == 4;
           });
 
       testEnvironment.journal().step("a container on a stock engine begins at once");
       Duration took = Poller.await("it ran", LIMIT, () -> attached(older).succeeded());
       assertTrue(took.toSeconds() < 15, () -> "it took " + took);
-      inside(older, "busybox ping -c 1 on-" + ours).ok();
-      inside(ours, "busybox ping -c 1 on-" + newer).ok();
+      inside(older, "busybox ping -c 1 on-" + nativeNode).ok();
+      inside(nativeNode, "busybox ping -c 1 on-" + newer).ok();
       String listed = newer.docker("network", "inspect", "--verbose", NETWORK).ok();
-      assertTrue(listed.contains(container(ours, "{{.Names}}")), listed);
+      assertTrue(listed.contains(container(nativeNode, "{{.Names}}")), listed);
 
       testEnvironment.journal().step("with other keys than they began with they find who comes");
       Poller.await("three rotations", LIMIT.multipliedBy(2), () -> rotations(manager) >= keys + 3);
@@ -118,20 +118,20 @@ final class MixedNetworkIT {
       newer.engine().stop();
       newer.engine().startAgain();
       swarm.awaitReady(newer);
-      for (Host from : List.of(newer, older, ours)) {
+      for (Host from : List.of(newer, older, nativeNode)) {
         Poller.await(
             from + " finds all four", LIMIT, () -> resolvedAddressCount(from, "tasks.late") == 4);
       }
 
       testEnvironment.journal().step("a node of ours is lost");
-      ours.powerOff();
+      nativeNode.powerOff();
       Poller.await(
           "stock engines forget it", LIMIT, () -> resolvedAddressCount(older, "tasks.web") == 3);
     }
   }
 
-  private static CommandResult attached(Host stock) {
-    return stock.docker(
+  private static CommandResult attached(Host dockerEngine) {
+    return dockerEngine.docker(
         "run",
         "--rm",
         "--network",

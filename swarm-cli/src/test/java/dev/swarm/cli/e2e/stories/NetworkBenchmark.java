@@ -46,7 +46,7 @@ final class NetworkBenchmark {
   private static final int REQUESTS = 20_000;
   private static final int MANY = 40;
   private static final long BYTES = 400_000_000;
-  private static final Duration PLUGIN_PATIENCE = Duration.ofSeconds(15);
+  private static final Duration PLUGIN_TIMEOUT = Duration.ofSeconds(15);
   private static final List<String> NETWORKS = List.of("lan", "second");
   private static final List<String> BRIDGES = List.of("bridge1", "bridge2");
 
@@ -164,23 +164,23 @@ final class NetworkBenchmark {
   /** The baseline with Docker Engine only. Skips VIPs, which need IPVS; not every kernel has it. */
   @Test
   void measuresDnsPropagationUnderTaskChurnInDockerSwarm() throws IOException {
-    List<Host> stock =
+    List<Host> dockerEngine =
         Stream.of("stock0", "stock1", "stock2", "stock3", "stock4")
             .map(testEnvironment::host)
             .toList();
-    Host first = stock.getFirst();
-    stock.get(1).engine().of(EngineKind.STOCK);
-    stock.forEach(host -> host.engine().start());
+    Host first = dockerEngine.getFirst();
+    dockerEngine.get(1).engine().of(EngineKind.STOCK);
+    dockerEngine.forEach(host -> host.engine().start());
     first.docker("swarm", "init", "--advertise-addr", first.address()).ok();
     String token = first.docker("swarm", "join-token", "-q", "worker").line();
-    List<Host> others = stock.subList(1, stock.size());
+    List<Host> others = dockerEngine.subList(1, dockerEngine.size());
     others.forEach(
         host -> host.docker("swarm", "join", "--token", token, first.address() + ":2377").ok());
     first.docker("network", "create", "-d", "overlay", "--attachable", "lan").ok();
     TaskChurnBenchmark.PropagationDelays theirs =
         new TaskChurnBenchmark(first, others, words -> first.docker(words.toArray(String[]::new)))
             .run(false);
-    stock.forEach(Host::powerOff);
+    dockerEngine.forEach(Host::powerOff);
 
     reference("a task runs, its name is known", theirs.named());
     reference("a killed task's name is told last", theirs.stillNamed());
@@ -460,7 +460,7 @@ final class NetworkBenchmark {
                   .formatted(node, MANY),
               with,
               without.plusSeconds(2));
-      assertTrue(with.compareTo(without.plus(PLUGIN_PATIENCE)) < 0, "it waited for its plugin");
+      assertTrue(with.compareTo(without.plus(PLUGIN_TIMEOUT)) < 0, "it waited for its plugin");
       Poller.await("all run", LIMIT.multipliedBy(3), () -> swarm.replicas("many").equals("40/40"));
       swarm("service", "rm", "many");
       Poller.await("they are gone", LIMIT.multipliedBy(2), () -> container(node, "many").isEmpty());

@@ -382,14 +382,14 @@ final class NetworksIT {
             "shop_store")
         .ok();
     awaitStoreUpdated();
-    String said = "store " + clients.address();
+    String output = "store " + clients.address();
     Poller.await(
         "each node with a task answers, and only those",
         LIMIT,
         () -> {
           for (Host node : nodes) {
             boolean has = swarm.count("shop_store", node) > 0;
-            if (has != isOpen(node, 7002) || (has && !clients.page(node, 7002).equals(said))) {
+            if (has != isOpen(node, 7002) || (has && !clients.page(node, 7002).equals(output))) {
               return false;
             }
           }

@@ -154,11 +154,11 @@ final class ReachabilityIT {
     }
     EchoClient web = from(node, "web");
     answer(web, "tcp", node.address(), 7000);
-    String sealed = address(node, "sealed", "sealed");
-    answer(from(node, "sealed"), "tcp", sealed, 81);
+    String encrypted = address(node, "sealed", "sealed");
+    answer(from(node, "sealed"), "tcp", encrypted, 81);
 
     ReachabilityProbes reachabilityProbes =
-        new ReachabilityProbes().blocked(WEB, web, "tcp", sealed, 81);
+        new ReachabilityProbes().blocked(WEB, web, "tcp", encrypted, 81);
     for (Target target : targets) {
       sources.forEach(
           (name, source) -> {

@@ -162,16 +162,16 @@ final class RepositoryRestoreIT {
         .forEach(host -> host.swarm("join", "--token", swarm.workerToken(), swarm.endpoint()).ok());
 
     lab.journal().step("repeat the restore");
-    String said = BackupStore.swarm(first, restore).ok();
-    assertTrue(said.contains("The swarm is restored") && said.contains("replaces node3"), said);
+    String text = BackupStore.swarm(first, restore).ok();
+    assertTrue(text.contains("The swarm is restored") && text.contains("replaces node3"), text);
     assertEquals(
         List.of("new1", "new2", "new3"),
         first.swarm("node", "ls", "--format={{.Hostname}}").ok().lines().sorted().toList());
     Matcher remedy =
         Pattern.compile(
                 "swarm service update --constraint-rm '(.*)' --constraint-add '(.*)' bank_web")
-            .matcher(said);
-    assertTrue(remedy.find(), said);
+            .matcher(text);
+    assertTrue(remedy.find(), text);
     first
         .swarm(
             "service",

@@ -166,8 +166,8 @@ final class RestoreIT {
     assertEquals("rwx------", mode(all));
     for (Path file : files(all)) {
       assertEquals("rw-------", mode(file));
-      String said = manager.swarm("backup", "inspect", file.toString()).ok();
-      assertTrue(said.contains("Services: 1") && said.contains("checksum verified"), said);
+      String output = manager.swarm("backup", "inspect", file.toString()).ok();
+      assertTrue(output.contains("Services: 1") && output.contains("checksum verified"), output);
     }
     assertEquals("rw-------", mode(key));
 

@@ -65,9 +65,9 @@ final class RollingUpdateIT {
             "--args",
             "sh -c 'exit 1'");
         // The new node has no tasks, so it gets the canaries.
-        Host stock = testEnvironment.host("stock0");
-        swarm.joinDockerEngine(stock);
-        canaries(testEnvironment, manager, stock, externalLoadBalancer);
+        Host dockerEngine = testEnvironment.host("stock0");
+        swarm.joinDockerEngine(dockerEngine);
+        canaries(testEnvironment, manager, dockerEngine, externalLoadBalancer);
       }
     }
   }
@@ -145,7 +145,7 @@ final class RollingUpdateIT {
   }
 
   private static void canaries(
-      TestEnvironment environment, Host manager, Host stock, ExternalLoadBalancer balancer)
+      TestEnvironment environment, Host manager, Host dockerEngine, ExternalLoadBalancer balancer)
       throws IOException {
     environment.journal().step("a canary that serves the wrong page, started by Docker's client");
     Set<String> old = runningTasks(manager);
@@ -163,7 +163,7 @@ final class RollingUpdateIT {
                 "0",
                 "web");
     assertTrue(broken.err().contains("wait for promotion"), broken::toString);
-    assertEquals(1, SwarmDriver.of(manager).count("web", stock));
+    assertEquals(1, SwarmDriver.of(manager).count("web", dockerEngine));
     assertEquals(Set.of("v2", "broken"), balancer.servedMore().pages().keySet());
     assertTrue(manager.swarm("service", "ls").ok().contains("11/11 (1 canary)"));
     assertTrue(manager.swarm("service", "ps", "web").ok().contains("web.11 (canary)"));

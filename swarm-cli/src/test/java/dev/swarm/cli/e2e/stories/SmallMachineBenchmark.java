@@ -59,7 +59,10 @@ final class SmallMachineBenchmark {
       RealImages.nginx("nginx:1.28", "", nodes);
       RealImages.postgres("postgres:15", nodes);
       RealImages.restic(nodes);
-      String yaml = Files.readString(Path.of("../docs/tutorial.md")).split("```(yaml)?\n", -1)[1].replace("!= node1", "== node3");
+      String yaml =
+          Files.readString(Path.of("../docs/tutorial.md"))
+              .split("```(yaml)?\n", -1)[1]
+              .replace("!= node1", "== node3");
       Path shop =
           ComposeFixture.write(
               first.disk().resolve("shop"),
@@ -75,7 +78,7 @@ final class SmallMachineBenchmark {
       lab.journal().step("move the volume");
       Files.writeString(shop.resolve("compose.yaml"), yaml.replace("node3", "node2"));
       swarm(first, "compose", "--project-directory=" + shop, "up", "--move-volumes");
-assertEquals(1, swarm.count("shop_db", nodes.get(1)));
+      assertEquals(1, swarm.count("shop_db", nodes.get(1)));
 
       lab.journal().step("lose a node");
       nodes.getLast().powerOff();

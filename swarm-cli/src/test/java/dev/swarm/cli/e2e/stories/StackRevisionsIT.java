@@ -48,7 +48,7 @@ final class StackRevisionsIT {
 
   private final TestEnvironment environment = TestEnvironment.open("stack-revisions");
   private final Host manager = environment.host("manager0");
-  private final Host stock = environment.host("stock0");
+  private final Host dockerEngine = environment.host("stock0");
 
   @AfterEach
   void closeLab() {
@@ -57,7 +57,7 @@ final class StackRevisionsIT {
 
   @Test
   void versionsKeepTheirNameAndPathThroughEditRotationAndRollback() throws IOException {
-    SwarmDriver.init(manager).joinDockerEngine(stock);
+    SwarmDriver.init(manager).joinDockerEngine(dockerEngine);
     String file = write("stack.yml", STACK).toString();
     String[] deploy = {"stack", "deploy", "--resolve-image", "never", "-c", file, "app"};
     write("key.txt", "old");
@@ -66,9 +66,9 @@ final class StackRevisionsIT {
     environment.journal().step("take over a stack from the docker CLI");
     manager.daemon().docker(deploy).ok();
     awaitFiles("one old");
-    List<String> containers = stock.engine().tasks();
+    List<String> containers = dockerEngine.engine().tasks();
     manager.swarm(deploy).ok();
-    assertEquals(containers, stock.engine().tasks());
+    assertEquals(containers, dockerEngine.engine().tasks());
 
     environment.journal().step("edit the config");
     write("site.txt", "two {{ secret \"key\" }}");
@@ -80,10 +80,10 @@ final class StackRevisionsIT {
     awaitFiles("two new");
 
     environment.journal().step("the docker CLI finds the current versions");
-    containers = stock.engine().tasks();
+    containers = dockerEngine.engine().tasks();
     manager.daemon().docker(deploy).ok();
     manager.swarm(deploy).ok();
-    assertEquals(containers, stock.engine().tasks());
+    assertEquals(containers, dockerEngine.engine().tasks());
 
     environment.journal().step("roll back after a restart of the manager");
     manager.daemon().stop();
@@ -115,7 +115,7 @@ final class StackRevisionsIT {
     awaitVariables("hush-1,x");
     swarm("secret rotate -d pin %s", write("pin.txt", "hush-2"));
     awaitVariables("hush-2,x");
-    assertEquals("", stock.docker("ps", "-aq", "-f", "name=vars").ok());
+    assertEquals("", dockerEngine.docker("ps", "-aq", "-f", "name=vars").ok());
     assertFalse(swarm("service inspect vars").contains("hush"));
     swarm("service rm vars");
   }
@@ -195,7 +195,7 @@ final class StackRevisionsIT {
   }
 
   private void awaitFiles(String site) {
-    for (Host node : List.of(manager, stock)) {
+    for (Host node : List.of(manager, dockerEngine)) {
       Poller.await(
           node + " has '" + site + "'",
           LIMIT,

@@ -66,7 +66,7 @@ record TaskChurnBenchmark(
     Process watch = watch(log);
     Poller.await("it watches", LIMIT, () -> Files.readString(log).contains(" name 10."));
     SortedMap<String, Task> seen = new TreeMap<>();
-    look(seen);
+    poll(seen);
     SortedMap<String, Task> first = new TreeMap<>(seen);
     Map<Task, Long> killed = kill(seen);
     watch.children().forEach(ProcessHandle::destroyForcibly);
@@ -140,7 +140,7 @@ record TaskChurnBenchmark(
           "another runs",
           LIMIT,
           () -> workers.stream().mapToInt(each -> probes(each).size()).sum() == PROBES);
-      look(seen);
+      poll(seen);
       Poller.pause(WATCHED);
     }
     return killed;
@@ -150,7 +150,7 @@ record TaskChurnBenchmark(
     return node.docker("ps", "-q", "--filter", "name=probe.").ok().lines().toList();
   }
 
-  private void look(SortedMap<String, Task> into) {
+  private void poll(SortedMap<String, Task> into) {
     String format =
         "{{.Config.Hostname}} {{.State.StartedAt}}"
             + " {{(index .NetworkSettings.Networks \"lan\").IPAddress}}";

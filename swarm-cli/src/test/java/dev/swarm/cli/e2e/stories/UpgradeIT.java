@@ -181,8 +181,8 @@ final class UpgradeIT {
         String.join(" ", command),
         LIMIT,
         () -> {
-          CommandResult said = node("m1").swarm(command);
-          return said.succeeded() || said.err().contains("already exists");
+          CommandResult output = node("m1").swarm(command);
+          return output.succeeded() || output.err().contains("already exists");
         });
   }
 

@@ -84,8 +84,8 @@ final class VolumeBackupIT {
         () -> manager.swarm("health").out().contains("swarm volume restore data"));
     BackupStore.swarm(manager, "backup", "run").assertRejected("incomplete", "is Down");
     assertTrue(manager.swarm("health").out().contains("VolumeBackupFailed"));
-    String said = BackupStore.swarm(manager, "volume", "restore", "data").ok();
-    assertTrue(said.contains(" old.") && said.contains("cache is not backed up"), said);
+    String output = BackupStore.swarm(manager, "volume", "restore", "data").ok();
+    assertTrue(output.contains(" old.") && output.contains("cache is not backed up"), output);
     awaitFiles("two two");
 
     lab.journal().step("the node returns");
@@ -101,10 +101,10 @@ final class VolumeBackupIT {
 
     lab.journal().step("restore in place");
     write("four");
-    said = BackupStore.swarm(manager, "volume", "restore", "data", "--at=" + first).ok();
+    output = BackupStore.swarm(manager, "volume", "restore", "data", "--at=" + first).ok();
     awaitFiles("one four");
     assertEquals(
-        "four", read(manager, said.replaceAll("(?s).*is now in volume (\\S+)\\..*", "$1")));
+        "four", read(manager, output.replaceAll("(?s).*is now in volume (\\S+)\\..*", "$1")));
   }
 
   private void write(String text) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @ResourceLock(Resources.SYSTEM_ERR)
 class DaemonFlagsTest {
-  private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
   @TempDir Path directory;
 
   private int run(String... flags) {
@@ -32,7 +32,7 @@ class DaemonFlagsTest {
       all.addAll(List.of("--engine", "none"));
     }
     return StandardError.capture(
-        said, () -> DaemonCommand.run(all.toArray(String[]::new), Map.of()));
+        output, () -> DaemonCommand.run(all.toArray(String[]::new), Map.of()));
   }
 
   private void assertRefused(String flag, String value, String words) {
@@ -41,7 +41,7 @@ class DaemonFlagsTest {
         flag.equals("--data-dir")
             ? run(flag, value)
             : run("--data-dir", data.toString(), flag, value);
-    String text = said.toString(StandardCharsets.UTF_8);
+    String text = output.toString(StandardCharsets.UTF_8);
     assertEquals(125, code, text);
     String first = text.lines().findFirst().orElse("");
     assertTrue(first.startsWith("swarm: ") && first.contains(flag), first);
@@ -99,7 +99,7 @@ class DaemonFlagsTest {
             "unix://" + engine,
             "--engine-plugins",
             "none");
-    String text = said.toString(StandardCharsets.UTF_8);
+    String text = output.toString(StandardCharsets.UTF_8);
     assertEquals(1, code, text);
     assertTrue(text.contains("exists and is not a socket"), text);
     assertFalse(Files.exists(TaskApiSocketFile.of(data, engine).path().resolveSibling("")));
@@ -110,7 +110,7 @@ class DaemonFlagsTest {
     Path file = directory.resolve("daemon.yaml");
     Files.writeString(file, "\nhostname: two words\n");
     assertEquals(125, run("--config-file", file.toString(), "--validate"));
-    String text = said.toString(StandardCharsets.UTF_8);
+    String text = output.toString(StandardCharsets.UTF_8);
     assertTrue(text.startsWith("swarm: " + file + ":2: --hostname must be up to"), text);
     assertFalse(text.contains("Usage"), text);
   }
@@ -120,7 +120,7 @@ class DaemonFlagsTest {
     Path file = directory.resolve("daemon.yaml");
     Files.writeString(file, "engine: none\ndashboard-tlskey: /a/key.pem\n");
     assertEquals(125, run("--config-file", file.toString(), "--validate"));
-    String text = said.toString(StandardCharsets.UTF_8);
+    String text = output.toString(StandardCharsets.UTF_8);
     assertTrue(text.startsWith("swarm: " + file + ":2: --dashboard-tlskey needs"), text);
   }
 
@@ -134,12 +134,12 @@ class DaemonFlagsTest {
     Path file = directory.resolve("daemon.yaml");
     Files.writeString(file, lines.formatted("1", secret));
     assertEquals(125, run("--config-file", file.toString(), "--validate"));
-    String text = said.toString(StandardCharsets.UTF_8);
+    String text = output.toString(StandardCharsets.UTF_8);
     assertTrue(text.contains("--bootstrap-expect") && text.contains("from 2 to 3, not 1"), text);
-    said.reset();
+    output.reset();
     Files.writeString(file, lines.formatted("3", secret));
     assertEquals(125, run("--config-file", file.toString(), "--validate"));
-    text = said.toString(StandardCharsets.UTF_8);
+    text = output.toString(StandardCharsets.UTF_8);
     assertTrue(text.contains("has fewer than 32 characters"), text);
   }
 
@@ -147,9 +147,9 @@ class DaemonFlagsTest {
   void regularFileAsDataDirectoryIsRejected() throws Exception {
     Path file = Files.createFile(directory.resolve("file"));
     assertRefused("--data-dir", file.toString(), "is a file");
-    said.reset();
+    output.reset();
     assertEquals(1, run("--data-dir", file.resolve("below").toString()));
-    String text = said.toString(StandardCharsets.UTF_8);
+    String text = output.toString(StandardCharsets.UTF_8);
     assertTrue(text.startsWith("swarm daemon: --data-dir " + file.resolve("below")), text);
   }
 
@@ -169,6 +169,6 @@ class DaemonFlagsTest {
             file,
             "--tlskey",
             file));
-    assertTrue(said.toString(StandardCharsets.UTF_8).contains(file));
+    assertTrue(output.toString(StandardCharsets.UTF_8).contains(file));
   }
 }

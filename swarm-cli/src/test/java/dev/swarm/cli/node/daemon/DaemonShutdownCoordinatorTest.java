@@ -12,25 +12,25 @@ import org.junit.jupiter.api.Test;
 
 class DaemonShutdownCoordinatorTest {
   private final DaemonShutdownCoordinator end = new DaemonShutdownCoordinator();
-  private final List<String> said = new CopyOnWriteArrayList<>();
+  private final List<String> output = new CopyOnWriteArrayList<>();
 
   private List<Integer> codes(AutoCloseable daemon) throws Exception {
     CompletableFuture<Integer> asked = CompletableFuture.supplyAsync(end::requestAndAwait);
-    int code = end.awaitAndClose(daemon, said::add);
+    int code = end.awaitAndClose(daemon, output::add);
     return List.of(code, asked.get(1, TimeUnit.MINUTES));
   }
 
   @Test
   void cleanShutdownExitsWith0() throws Exception {
     assertEquals(List.of(0, 0), codes(() -> {}));
-    assertEquals(List.of(), said);
+    assertEquals(List.of(), output);
   }
 
   @Test
   void failedShutdownExitsWith1AndReportsTheError() throws Exception {
     for (Exception failure :
         List.of(new IOException("disk full"), new IllegalStateException("no"))) {
-      said.clear();
+      output.clear();
       DaemonShutdownCoordinator once = new DaemonShutdownCoordinator();
       CompletableFuture<Integer> asked = CompletableFuture.supplyAsync(once::requestAndAwait);
       assertEquals(
@@ -39,10 +39,11 @@ class DaemonShutdownCoordinatorTest {
               () -> {
                 throw failure;
               },
-              said::add));
+              output::add));
       assertEquals(1, asked.get(1, TimeUnit.MINUTES));
-      assertEquals(1, said.size());
-      assertTrue(said.getFirst().contains(String.valueOf(failure.getMessage())), said::toString);
+      assertEquals(1, output.size());
+      assertTrue(
+          output.getFirst().contains(String.valueOf(failure.getMessage())), output::toString);
     }
   }
 }

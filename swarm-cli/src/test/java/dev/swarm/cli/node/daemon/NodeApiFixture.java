@@ -131,9 +131,9 @@ final class NodeApiFixture implements AutoCloseable {
   String updateCluster(String query, String spec) throws IOException {
     while (true) {
       long version = one.cluster().getMeta().getVersion().getIndex();
-      String said = errorOf("POST /swarm/update?version=" + version + query + " " + spec);
-      if (!said.contains("out of sequence")) {
-        return said;
+      String output = errorOf("POST /swarm/update?version=" + version + query + " " + spec);
+      if (!output.contains("out of sequence")) {
+        return output;
       }
     }
   }
@@ -159,18 +159,18 @@ final class NodeApiFixture implements AutoCloseable {
         table.keySet().stream().<Callable<String>>map(command -> () -> errorOf(command)).toList();
     List<String> wrong = new ArrayList<>();
     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
-      Iterator<Future<String>> said = clients.invokeAll(commands).iterator();
+      Iterator<Future<String>> output = clients.invokeAll(commands).iterator();
       for (Map.Entry<String, String> row : table.entrySet()) {
-        compare(row, said.next().get(), wrong);
+        compare(row, output.next().get(), wrong);
       }
     }
     assertEquals(List.of(), wrong);
     assertEquals(before, one.node().status());
   }
 
-  private static void compare(Map.Entry<String, String> row, String said, List<String> wrong) {
-    if (!said.startsWith(row.getValue())) {
-      wrong.add(row.getKey() + "\n  wanted: " + row.getValue() + "\n  said:   " + said);
+  private static void compare(Map.Entry<String, String> row, String output, List<String> wrong) {
+    if (!output.startsWith(row.getValue())) {
+      wrong.add(row.getKey() + "\n  wanted: " + row.getValue() + "\n  said:   " + output);
     }
   }
 

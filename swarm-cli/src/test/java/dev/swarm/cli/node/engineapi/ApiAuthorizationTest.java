@@ -236,7 +236,7 @@ class ApiAuthorizationTest {
             LocalNodeStatus.inactive(),
             LocalNodeStatus.pending(""),
             LocalNodeStatus.failed("its certificate has expired"));
-    Map<String, Integer> letIn = new TreeMap<>();
+    Map<String, Integer> allowed = new TreeMap<>();
     try (ApiServerFixture apiServerFixture = new ApiServerFixture(directory)) {
       for (LocalNodeStatus node : nodes) {
         apiServerFixture.node.status = node;
@@ -248,11 +248,11 @@ class ApiAuthorizationTest {
                   "Content-Type: application/json\r\n",
                   body(operation));
           if (reply.status() < 400 || !asked(apiServerFixture).isEmpty()) {
-            letIn.put(node.state() + " " + operation, reply.status());
+            allowed.put(node.state() + " " + operation, reply.status());
           }
         }
       }
-      assertEquals(Map.of(), letIn);
+      assertEquals(Map.of(), allowed);
     }
   }
 

@@ -141,8 +141,8 @@ final class FakeNode implements LocalSwarmOperations {
   final BlockingQueue<ContainerAttachment> releasedAttachments = new LinkedBlockingQueue<>();
 
   @Override
-  public void releaseAttachment(ContainerAttachment place) {
-    releasedAttachments.add(place);
+  public void releaseAttachment(ContainerAttachment attachment) {
+    releasedAttachments.add(attachment);
   }
 
   @Override

@@ -86,16 +86,16 @@ final class InProcessLeader implements AutoCloseable {
         });
     log.start(control.stateMachine());
     leads.join();
-    ClusterBootstrap founding =
+    ClusterBootstrap bootstrap =
         ClusterBootstrap.create(
             ClusterBootstrap.defaultSpec(),
             NodeSpec.Availability.ACTIVE,
             ids,
             new SecureRandom(),
             clock.now());
-    nodeId = founding.node().id().value();
+    nodeId = bootstrap.node().id().value();
     control
-        .submit((snapshot, context) -> Verdict.accept(founding.changes(), _ -> true))
+        .submit((snapshot, context) -> Verdict.accept(bootstrap.changes(), _ -> true))
         .toCompletableFuture()
         .join();
     WhatIfService whatIf = new WhatIfService(control, _ -> Optional.empty(), clock, Runnable::run);
@@ -108,7 +108,7 @@ final class InProcessLeader implements AutoCloseable {
                     new ControlSettings(
                         _ -> Optional.empty(),
                         new ClusterKeys(new SystemClock(), new SecureRandom()),
-                        new SoleVoter(founding.node().id()),
+                        new SoleVoter(bootstrap.node().id()),
                         List::of,
                         Runnable::run)))
             .addService(watch)

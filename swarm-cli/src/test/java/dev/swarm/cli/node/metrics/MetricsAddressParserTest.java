@@ -30,11 +30,11 @@ class MetricsAddressParserTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "localhost", "127.0.0.1", "1.2.3.4:0", "0", "99999", "a b:1", "::1"})
   void addressWithoutValidHostAndPortIsRejected(String text) {
-    String said =
+    String output =
         String.valueOf(
             assertThrows(IllegalArgumentException.class, () -> MetricsAddressParser.parse(text))
                 .getMessage());
-    assertTrue(said.startsWith("--metrics-addr " + text), said);
-    assertTrue(said.contains("use 127.0.0.1:9323"), said);
+    assertTrue(output.startsWith("--metrics-addr " + text), output);
+    assertTrue(output.contains("use 127.0.0.1:9323"), output);
   }
 }

@@ -6,7 +6,7 @@ import java.util.Set;
 /**
  * What {@code service ps} and {@code service inspect} showed when a task got its node.
  *
- * @param patience the {@code --reschedule-after} in force
+ * @param timeout the {@code --reschedule-after} in force
  * @param refusing if that value is the service's own, the Ready hosts that could not take the task
  */
-public record Assignment(Duration at, Duration waited, Duration patience, Set<String> refusing) {}
+public record Assignment(Duration at, Duration waited, Duration timeout, Set<String> refusing) {}

@@ -378,14 +378,14 @@ public record DataCheck(RunHistory history) {
                     .flatMap(host -> Outage.own(history, host).stream())
                     .anyMatch(
                         outage ->
-                            outage.from().plus(assigned.patience()).compareTo(assigned.at()) <= 0
+                            outage.from().plus(assigned.timeout()).compareTo(assigned.at()) <= 0
                                 && outage.overlaps(assigned.at(), assigned.at())));
   }
 
   private boolean foundNoRoom(Write write, Container next) {
     return history
         .assignment(next)
-        .filter(assigned -> assigned.waited().compareTo(assigned.patience()) >= 0)
+        .filter(assigned -> assigned.waited().compareTo(assigned.timeout()) >= 0)
         .filter(assigned -> holders(write).stream().anyMatch(assigned.refusing()::contains))
         .isPresent();
   }

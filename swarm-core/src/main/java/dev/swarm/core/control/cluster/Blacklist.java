@@ -54,9 +54,11 @@ public final class Blacklist {
     if (node.issued().until().equals(Instant.EPOCH) || !node.issued().asManager().isEmpty()) {
       return Optional.empty(); // blacklisted forever
     }
-    Instant unheardOf = now.plus(longest(cluster.getSpec().getCaConfig()));
+    Instant latestPossibleExpiry = now.plus(longest(cluster.getSpec().getCaConfig()));
     return Optional.of(
-        node.issued().until().isAfter(unheardOf) ? node.issued().until() : unheardOf);
+        node.issued().until().isAfter(latestPossibleExpiry)
+            ? node.issued().until()
+            : latestPossibleExpiry);
   }
 
   private static Duration longest(CAConfig config) {

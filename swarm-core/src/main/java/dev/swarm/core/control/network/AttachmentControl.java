@@ -101,8 +101,9 @@ public final class AttachmentControl {
     return accept(node.id(), request, new Attachment(network.id(), List.of()), id, List.of());
   }
 
-  private static String addressUnavailable(String address, Network network, AddressBook book) {
-    return book.covers(network, address)
+  private static String addressUnavailable(
+      String address, Network network, AddressBook addressBook) {
+    return addressBook.covers(network, address)
         ? "address %s is already in use on network %s".formatted(address, network.name())
         : "address %s is not in any subnet of network %s".formatted(address, network.name());
   }
@@ -131,18 +132,18 @@ public final class AttachmentControl {
   private static Verdict<AttachNetworkResponse> attach(
       Node node, AttachNetworkRequest request, Network network, Snapshot draft, TaskId id) {
     NetworkAttachmentConfig config = request.getConfig();
-    AddressBook book = new AddressBook(draft);
+    AddressBook addressBook = new AddressBook(draft);
     Optional<String> address =
         config.getAddressesCount() == 0
-            ? book.draw(network)
-            : book.draw(network, config.getAddresses(0));
-    Optional<Node> reached = NodeAttachments.join(node, network, book);
+            ? addressBook.draw(network)
+            : addressBook.draw(network, config.getAddresses(0));
+    Optional<Node> reached = NodeAttachments.join(node, network, addressBook);
     if (address.isEmpty() || reached.isEmpty()) {
       return Verdict.reject(
           Refuse.precondition(
               config.getAddressesCount() == 0 || address.isPresent()
                   ? "network %s has no address left".formatted(network.name())
-                  : addressUnavailable(config.getAddresses(0), network, book)));
+                  : addressUnavailable(config.getAddresses(0), network, addressBook)));
     }
     return accept(
         node.id(),
@@ -153,12 +154,16 @@ public final class AttachmentControl {
   }
 
   private static Verdict<AttachNetworkResponse> accept(
-      NodeId node, AttachNetworkRequest request, Attachment place, TaskId id, List<Change> before) {
+      NodeId node,
+      AttachNetworkRequest request,
+      Attachment attachment,
+      TaskId id,
+      List<Change> before) {
     TaskSpec.Builder spec = TaskSpec.newBuilder();
     spec.getAttachmentBuilder().setContainerId(request.getContainerId());
-    spec.addNetworks(request.getConfig().toBuilder().setTarget(place.network()));
+    spec.addNetworks(request.getConfig().toBuilder().setTarget(attachment.network()));
     List<Change> changes = new ArrayList<>(before);
-    changes.add(new Change.AttachTask(id, node, spec.build(), List.of(place)));
+    changes.add(new Change.AttachTask(id, node, spec.build(), List.of(attachment)));
     return Verdict.accept(
         changes,
         snapshot -> AttachNetworkResponse.newBuilder().setAttachmentId(id.value()).build());

@@ -170,14 +170,14 @@ public final class NetworkControl {
                                     network.name(),
                                     WireMarker.NETWORK_USED_BY_TASK.text(),
                                     task.id(),
-                                    whereabouts(task, draft))));
+                                    locationSuffix(task, draft))));
   }
 
   /**
    * Returns an error suffix that names an attachment task's container and node; empty for other
    * tasks.
    */
-  private static String whereabouts(Task task, Snapshot draft) {
+  private static String locationSuffix(Task task, Snapshot draft) {
     TaskSpec spec = task.template().spec();
     if (!spec.hasAttachment()) {
       return "";

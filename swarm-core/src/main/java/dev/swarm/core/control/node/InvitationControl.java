@@ -159,18 +159,18 @@ public final class InvitationControl {
   public static Decision<RemoveInvitationResponse> remove(RemoveInvitationRequest request) {
     return (draft, context) -> {
       String id = request.getId();
-      List<Invitation> meant =
+      List<Invitation> matching =
           id.isBlank()
               ? List.of()
               : inOrder(draft).filter(known -> known.id().startsWith(id)).toList();
-      if (meant.size() > 1) {
+      if (matching.size() > 1) {
         return Verdict.reject(
-            Refuse.invalid("%s %s is ambiguous (%d found)".formatted(KIND, id, meant.size())));
+            Refuse.invalid("%s %s is ambiguous (%d found)".formatted(KIND, id, matching.size())));
       }
-      return meant.isEmpty()
+      return matching.isEmpty()
           ? Verdict.reject(Refuse.notFound(KIND, id))
           : Verdict.accept(
-              List.of(new Change.RemoveInvitation(meant.getFirst().id())),
+              List.of(new Change.RemoveInvitation(matching.getFirst().id())),
               snapshot -> RemoveInvitationResponse.getDefaultInstance());
     };
   }

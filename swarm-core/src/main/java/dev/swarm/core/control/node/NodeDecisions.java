@@ -54,19 +54,19 @@ public final class NodeDecisions {
   /** Splits the nodes into batches that each fit into a Raft entry. */
   public static List<List<NodeId>> lots(Snapshot snapshot, List<NodeId> ids) {
     List<List<NodeId>> lots = new ArrayList<>();
-    List<NodeId> lot = new ArrayList<>();
+    List<NodeId> batch = new ArrayList<>();
     int bytes = 0;
     for (NodeId id : ids) {
       bytes += snapshot.nodes().find(id).map(NodeDecisions::sizeOf).orElse(0);
-      if (bytes > BYTES_PER_DECISION && !lot.isEmpty()) {
-        lots.add(List.copyOf(lot));
-        lot.clear();
+      if (bytes > BYTES_PER_DECISION && !batch.isEmpty()) {
+        lots.add(List.copyOf(batch));
+        batch.clear();
         bytes = snapshot.nodes().find(id).map(NodeDecisions::sizeOf).orElse(0);
       }
-      lot.add(id);
+      batch.add(id);
     }
-    if (!lot.isEmpty()) {
-      lots.add(List.copyOf(lot));
+    if (!batch.isEmpty()) {
+      lots.add(List.copyOf(batch));
     }
     return lots;
   }
@@ -82,27 +82,27 @@ public final class NodeDecisions {
   /**
    * Clamps the CPU and memory amounts that a node reported, and drops an invalid data path address.
    */
-  private static NodeDescription sanitized(NodeDescription told) {
-    Resources resources = told.getResources();
+  private static NodeDescription sanitized(NodeDescription reported) {
+    Resources resources = reported.getResources();
     long nanoCpus = Math.clamp(resources.getNanoCpus(), 0, NANO_CPUS_MAX);
     long memoryBytes = Math.clamp(resources.getMemoryBytes(), 0, MEMORY_BYTES_MAX);
     // Without a valid data path address, the connection's source address is used.
     boolean routable =
-        IpAddress.parse(told.getDataPathAddr()).filter(IpAddress::isHost).isPresent()
-            || told.getDataPathAddr().isEmpty();
+        IpAddress.parse(reported.getDataPathAddr()).filter(IpAddress::isHost).isPresent()
+            || reported.getDataPathAddr().isEmpty();
     return routable
             && nanoCpus == resources.getNanoCpus()
             && memoryBytes == resources.getMemoryBytes()
-        ? told
-        : told.toBuilder()
+        ? reported
+        : reported.toBuilder()
             .setResources(resources.toBuilder().setNanoCpus(nanoCpus).setMemoryBytes(memoryBytes))
-            .setDataPathAddr(routable ? told.getDataPathAddr() : "")
+            .setDataPathAddr(routable ? reported.getDataPathAddr() : "")
             .build();
   }
 
   /** Marks a registering node Ready and stores its description. */
-  public static Decision<Node> register(NodeId id, NodeDescription told, String addr) {
-    NodeDescription whole = sanitized(told);
+  public static Decision<Node> register(NodeId id, NodeDescription reported, String addr) {
+    NodeDescription whole = sanitized(reported);
     return (draft, context) -> {
       NodeDescription description = storable(whole, draft.featureLevel());
       Node known = draft.nodes().get(id);
@@ -184,10 +184,10 @@ public final class NodeDecisions {
     return changes;
   }
 
-  private static NodeDescription storable(NodeDescription told, int featureLevel) {
-    return featureLevel >= FeatureLevel.VOLUMES || told.getEngine().getVolumesCount() == 0
-        ? told
-        : told.toBuilder().setEngine(told.getEngine().toBuilder().clearVolumes()).build();
+  private static NodeDescription storable(NodeDescription reported, int featureLevel) {
+    return featureLevel >= FeatureLevel.VOLUMES || reported.getEngine().getVolumesCount() == 0
+        ? reported
+        : reported.toBuilder().setEngine(reported.getEngine().toBuilder().clearVolumes()).build();
   }
 
   private static Node readyAs(Node node, String addr, Instant since) {

@@ -78,9 +78,9 @@ public final class Restoration {
     List<Unknown> unknown = new ArrayList<>();
     for (Returned node : nodes) {
       for (Returned.Told task : node.unknown(later)) {
-        Optional<String> objection = node.objection(later, task);
-        if (objection.isPresent()) {
-          unknown.add(new Unknown(node.node(), task, objection.get()));
+        Optional<String> rejectionReason = node.rejectionReason(later, task);
+        if (rejectionReason.isPresent()) {
+          unknown.add(new Unknown(node.node(), task, rejectionReason.get()));
         } else {
           later = after(later, node.takeOver(later, task), later.at());
         }
@@ -118,7 +118,7 @@ public final class Restoration {
             changes.addAll(kept);
             now = after(now, kept, context.now());
           }
-          if (changes.size() < CHANGES_MAX && node.objection(now, task).isEmpty()) {
+          if (changes.size() < CHANGES_MAX && node.rejectionReason(now, task).isEmpty()) {
             List<Change> takeOver = node.takeOver(now, task);
             changes.addAll(takeOver);
             now = after(now, takeOver, context.now());

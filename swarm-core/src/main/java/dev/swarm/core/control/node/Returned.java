@@ -99,7 +99,7 @@ public record Returned(NodeId node, List<Told> tasks) {
    * Returns why a running task that the backup lacks cannot be added to the restored state; empty
    * if it can. Nodes are untrusted, so the task must match a service version in the backup.
    */
-  Optional<String> objection(Snapshot snapshot, Told task) {
+  Optional<String> rejectionReason(Snapshot snapshot, Told task) {
     Service service =
         snapshot
             .services()
@@ -138,16 +138,16 @@ public record Returned(NodeId node, List<Told> tasks) {
       return Optional.of("the replica still runs with its volume on another node");
     }
     return task.networks().stream()
-        .flatMap(place -> objection(snapshot, place).stream())
+        .flatMap(attachment -> rejectionReason(snapshot, attachment).stream())
         .findFirst();
   }
 
-  private static Optional<String> objection(Snapshot snapshot, Attachment place) {
-    if (snapshot.networks().get(place.network()) == null) {
+  private static Optional<String> rejectionReason(Snapshot snapshot, Attachment attachment) {
+    if (snapshot.networks().get(attachment.network()) == null) {
       return Optional.of("the task's network is not in the backup");
     }
-    Addresses known = snapshot.addresses().getOrDefault(place.network(), Addresses.NONE);
-    return place.addresses().stream()
+    Addresses known = snapshot.addresses().getOrDefault(attachment.network(), Addresses.NONE);
+    return attachment.addresses().stream()
         .map(Addresses::bare)
         .filter(address -> known.taken().get(address) != null)
         .findFirst()

@@ -66,13 +66,13 @@ public final class RoleDecisions {
 
   /** Rejects a node's entry into the Raft group unless its actual and desired roles are manager. */
   public static Optional<Rejection> refusalToEnter(Snapshot snapshot, NodeId id) {
-    boolean isToBeManager =
+    boolean hasDesiredManagerRole =
         snapshot
             .nodes()
             .find(id)
             .filter(node -> node.role() == NodeRole.MANAGER && !differs(node))
             .isPresent();
-    return isToBeManager
+    return hasDesiredManagerRole
         ? Optional.empty()
         : Optional.of(
             new Rejection(

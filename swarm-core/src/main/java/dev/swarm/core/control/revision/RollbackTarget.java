@@ -169,9 +169,9 @@ final class RollbackTarget {
         continue;
       }
       String name = revision.getNetworkNamesOrThrow(id);
-      Optional<Network> successor = Networks.named(name, snapshot);
-      if (successor.isPresent()) {
-        changed.getTaskBuilder().getNetworksBuilder(i).setTarget(successor.get().id());
+      Optional<Network> replacement = Networks.named(name, snapshot);
+      if (replacement.isPresent()) {
+        changed.getTaskBuilder().getNetworksBuilder(i).setTarget(replacement.get().id());
       } else {
         problems.add("network %s was removed: create it again first".formatted(name));
       }

@@ -85,8 +85,8 @@ final class ContainerSpecValidator {
       case IMAGE ->
           ImageReference.flaw(mount.getSource())
               .map(
-                  flaw ->
-                      Refuse.invalid("the image mount at '" + mount.getTarget() + "': " + flaw));
+                  problem ->
+                      Refuse.invalid("the image mount at '" + mount.getTarget() + "': " + problem));
       case CLUSTER ->
           Optional.of(
               Refuse.unimplemented(

@@ -26,11 +26,11 @@ public final class PortHandover {
     return spec.getEndpoint().getPortsList().stream().anyMatch(port -> conflicts(port, other));
   }
 
-  /** Returns the owner's spec without the ports that {@code successor} needs. */
-  public static ServiceSpec release(Service owner, ServiceSpec successor) {
+  /** Returns the owner's spec without the ports that {@code replacement} needs. */
+  public static ServiceSpec release(Service owner, ServiceSpec replacement) {
     List<PortConfig> released =
         owner.endpoint().getPortsList().stream()
-            .filter(port -> conflicts(port, successor))
+            .filter(port -> conflicts(port, replacement))
             .toList();
     ServiceSpec.Builder spec = owner.spec().toBuilder();
     // The label must not name a port that is gone, so its addresses move into the ports.

@@ -21,7 +21,7 @@ final class RotatedSecrets {
     }
     ServiceSpec.Builder spec = change.spec().toBuilder();
     for (SecretReference.Builder reference : TaskFiles.editSecrets(spec.getTaskBuilder())) {
-      successor(change.state(), reference.getSecretId())
+      replacement(change.state(), reference.getSecretId())
           .ifPresent(current -> replace(change, reference, current));
     }
     change.amend(spec.build());
@@ -52,7 +52,7 @@ final class RotatedSecrets {
             .isPresent();
   }
 
-  private static Optional<Secret> successor(Snapshot state, String id) {
+  private static Optional<Secret> replacement(Snapshot state, String id) {
     return state
         .secrets()
         .find(id)

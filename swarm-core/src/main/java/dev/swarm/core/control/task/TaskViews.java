@@ -136,11 +136,11 @@ public final class TaskViews {
 
   /** Returns the task's name in logs, filters and containers: {@code web.1.<id>}. */
   static String name(Task task) {
-    String place =
+    String slotOrNode =
         switch (task.slot()) {
           case Slot.Replica replica -> Integer.toString(replica.number());
           case Slot.OnNode onNode -> onNode.node().value();
         };
-    return task.template().service().getName() + "." + place + "." + task.id();
+    return task.template().service().getName() + "." + slotOrNode + "." + task.id();
   }
 }

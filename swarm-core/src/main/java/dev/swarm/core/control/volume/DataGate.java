@@ -152,7 +152,7 @@ public final class DataGate {
         } else if (service != null
             && task.slot() instanceof Slot.Replica
             && reaches(before, was, service, home)) {
-          judge(service, home, List.of());
+          checkHome(service, home, List.of());
         }
       }
     }
@@ -175,7 +175,7 @@ public final class DataGate {
     for (Home home : had) {
       if (old != null && reaches(before, was, old, home)) {
         if (old.spec().equals(service.spec()) || is.mounts(service, home)) {
-          judge(service, home, has);
+          checkHome(service, home, has);
         } else if (isMissed(old, service, home)) {
           add(
               home,
@@ -187,7 +187,7 @@ public final class DataGate {
     }
     has.stream()
         .filter(home -> had.stream().noneMatch(known -> known.volume().equals(home.volume())))
-        .forEach(home -> judge(service, home, has));
+        .forEach(home -> checkHome(service, home, has));
   }
 
   private static List<Home> homes(VolumeRule rule, Service service) {
@@ -243,7 +243,7 @@ public final class DataGate {
             .isEmpty();
   }
 
-  private void judge(Service service, Home home, List<Home> has) {
+  private void checkHome(Service service, Home home, List<Home> has) {
     Node node = after.nodes().get(home.node());
     String text;
     if (node == null) {

@@ -49,7 +49,7 @@ public final class VolumeChanges {
     NodeVolume source = copy(snapshot, name, from);
     List<Change> changes = new ArrayList<>(UnfinishedInstalls.end(snapshot, name, to));
     changes.addAll(
-        superseded(snapshot, source, successor(snapshot, source, copy(snapshot, name, to))));
+        superseded(snapshot, source, replacement(snapshot, source, copy(snapshot, name, to))));
     return changes;
   }
 
@@ -66,12 +66,14 @@ public final class VolumeChanges {
       NodeId node,
       VolumeMark mark,
       boolean lacksEarlierData) {
-    NodeVolume place = copy(snapshot, name, node);
-    NodeVolume heir = successor(snapshot, old.orElse(place), place);
+    NodeVolume target = copy(snapshot, name, node);
+    NodeVolume replacement = replacement(snapshot, old.orElse(target), target);
     NodeVolume unresolved =
-        heir.dataLeftOn().equals(node) ? heir.withLoss(NodeId.NONE, true) : heir;
+        replacement.dataLeftOn().equals(node)
+            ? replacement.withLoss(NodeId.NONE, true)
+            : replacement;
     NodeVolume next =
-        (lacksEarlierData ? unresolved : heir.resolved())
+        (lacksEarlierData ? unresolved : replacement.resolved())
             .withMark(mark)
             .withState(mark.getDataId() == 0 ? State.MISSING : State.CURRENT);
     List<Change> changes = new ArrayList<>(List.of(put(next)));
@@ -82,7 +84,7 @@ public final class VolumeChanges {
   }
 
   /** Returns {@code next} as the copy that takes over from {@code old}. */
-  static NodeVolume successor(Snapshot snapshot, NodeVolume old, NodeVolume next) {
+  static NodeVolume replacement(Snapshot snapshot, NodeVolume old, NodeVolume next) {
     Map<String, NodeVolume.Departure> apart = new HashMap<>(old.departures());
     apart.values().removeIf(NodeVolume.Departure.WITH_DATA::equals);
     apart

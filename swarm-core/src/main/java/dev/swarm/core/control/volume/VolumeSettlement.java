@@ -70,7 +70,7 @@ public final class VolumeSettlement {
                 .filter(other -> isCandidate(old, other) && !taken.contains(other))
                 .sorted(Comparator.comparingLong(other -> -other.mark().getGeneration()))
                 .toList();
-        successor(old, others)
+        replacement(old, others)
             .ifPresent(
                 next -> {
                   taken.addAll(List.of(old, next));
@@ -91,7 +91,7 @@ public final class VolumeSettlement {
         };
   }
 
-  private Optional<NodeVolume> successor(NodeVolume old, List<NodeVolume> newestFirst) {
+  private Optional<NodeVolume> replacement(NodeVolume old, List<NodeVolume> newestFirst) {
     if (newestFirst.isEmpty()) {
       return Optional.empty();
     }
@@ -138,7 +138,7 @@ public final class VolumeSettlement {
     long sent = newer.mark().getSent();
     boolean movedOn =
         sent > old.mark().getSent() && (isForgotten(sent) || old.services().isEmpty());
-    NodeVolume next = VolumeChanges.successor(snapshot, old, newer);
+    NodeVolume next = VolumeChanges.replacement(snapshot, old, newer);
     if (lacksWrites && old.mark().getDataId() != 0) {
       next = removed ? next.withLoss(NodeId.NONE, true) : next.withLoss(old.node(), false);
     }

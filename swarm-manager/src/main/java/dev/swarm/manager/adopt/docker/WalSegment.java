@@ -83,7 +83,7 @@ final class WalSegment implements Closeable {
   }
 
   private Optional<WalRecord> verified(Frame frame) {
-    if (!isLengthWord(frame.word()) || frame.cutShort()) {
+    if (!isLengthWord(frame.word()) || frame.truncated()) {
       return Optional.empty();
     }
     try {
@@ -114,11 +114,11 @@ final class WalSegment implements Closeable {
       requireNotFull();
       return;
     }
-    if (!frame.cutShort() && !hasUnwrittenSector(frame)) {
+    if (!frame.truncated() && !hasUnwrittenSector(frame)) {
       throw corruptRecord();
     }
     // A crash does not shorten a preallocated file, but an interrupted copy does.
-    if (continues || (frame.cutShort() && channel.size() < PREALLOCATED_BYTES)) {
+    if (continues || (frame.truncated() && channel.size() < PREALLOCATED_BYTES)) {
       throw new DockerDirectoryException(
           Reason.DAMAGED,
           file,
@@ -224,9 +224,9 @@ final class WalSegment implements Closeable {
    *
    * @param word 0 in unused space and at the end of the file
    * @param body the record and its padding; empty if the word is invalid
-   * @param cutShort whether the file ends within the frame
+   * @param truncated whether the file ends within the frame
    */
-  private record Frame(long word, byte[] body, boolean cutShort) {
+  private record Frame(long word, byte[] body, boolean truncated) {
     static Frame read(InputStream in) throws IOException {
       byte[] header = new byte[Long.BYTES];
       boolean whole = in.readNBytes(header, 0, header.length) == header.length;

@@ -26,9 +26,9 @@ import java.util.Optional;
 public final class DataKeys {
   private static final int KEYS_MAX = 64;
   private static final String PLAIN = "swarm-data-keys 1 plain";
-  private static final String SEALED = "swarm-data-keys 1 sealed";
+  private static final String ENCRYPTED = "swarm-data-keys 1 sealed";
 
-  private static final byte[] SEALED_CONTEXT = SEALED.getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] ENCRYPTED_CONTEXT = ENCRYPTED.getBytes(StandardCharsets.US_ASCII);
 
   private final List<DataKey> keys;
 
@@ -110,9 +110,9 @@ public final class DataKeys {
    */
   public void store(Path file, Optional<UnlockKey> unlock, SecureRandom random) throws IOException {
     byte[] body =
-        unlock.map(key -> key.seal(encode(), SEALED_CONTEXT, random)).orElseGet(this::encode);
+        unlock.map(key -> key.seal(encode(), ENCRYPTED_CONTEXT, random)).orElseGet(this::encode);
     String text =
-        (unlock.isPresent() ? SEALED : PLAIN)
+        (unlock.isPresent() ? ENCRYPTED : PLAIN)
             + "\n"
             + Base64.getEncoder().encodeToString(body)
             + "\n";
@@ -132,7 +132,7 @@ public final class DataKeys {
     byte[] body = body(file, lines.get(1));
     return switch (lines.getFirst()) {
       case PLAIN -> decode(body);
-      case SEALED -> decode(unseal(file, body, unlock));
+      case ENCRYPTED -> decode(decrypt(file, body, unlock));
       default ->
           throw new IOException(
               file
@@ -141,9 +141,9 @@ public final class DataKeys {
     };
   }
 
-  static boolean isSealed(Path file) throws IOException {
+  static boolean isEncrypted(Path file) throws IOException {
     List<String> lines = Files.readAllLines(file, StandardCharsets.US_ASCII);
-    return !lines.isEmpty() && lines.getFirst().equals(SEALED);
+    return !lines.isEmpty() && lines.getFirst().equals(ENCRYPTED);
   }
 
   private static byte[] body(Path file, String base64) throws IOException {
@@ -154,13 +154,13 @@ public final class DataKeys {
     }
   }
 
-  private static byte[] unseal(Path file, byte[] body, Optional<UnlockKey> unlock)
+  private static byte[] decrypt(Path file, byte[] body, Optional<UnlockKey> unlock)
       throws LockedException {
     if (unlock.isEmpty()) {
       throw new LockedException(file + " is encrypted: an unlock key is needed");
     }
     try {
-      return unlock.get().open(body, SEALED_CONTEXT, file.toString());
+      return unlock.get().open(body, ENCRYPTED_CONTEXT, file.toString());
     } catch (UnsealException e) {
       var locked = new LockedException(file + " cannot be decrypted with this unlock key");
       locked.initCause(e);

@@ -44,7 +44,7 @@ public final class DataKeysFile {
    */
   public DataKeys load(Optional<UnlockKey> unlock) throws IOException {
     // An unencrypted file loads with any key, so it counts only if no unlock key is in use.
-    if (Files.exists(next) && DataKeys.isSealed(next) == unlock.isPresent()) {
+    if (Files.exists(next) && DataKeys.isEncrypted(next) == unlock.isPresent()) {
       try {
         DataKeys keys = DataKeys.load(next, unlock);
         finish();
@@ -57,7 +57,7 @@ public final class DataKeysFile {
   }
 
   public boolean isEncrypted() throws IOException {
-    return DataKeys.isSealed(file);
+    return DataKeys.isEncrypted(file);
   }
 
   /**

@@ -10,7 +10,7 @@ import java.io.InputStream;
  * last frame.
  */
 public final class SealedInput extends InputStream {
-  private static final int SEALED_FRAME_BYTES_MAX =
+  private static final int ENCRYPTED_FRAME_BYTES_MAX =
       SealedOutput.FRAME_BYTES + Sealer.OVERHEAD_BYTES;
 
   private final DataInputStream in;
@@ -68,23 +68,23 @@ public final class SealedInput extends InputStream {
   }
 
   private void readFrame() throws IOException {
-    byte[] sealed = readSealed();
+    byte[] encrypted = readEncrypted();
     // The end of the input marks the last frame, and authentication confirms it.
     last = atEnd();
-    frame = sealer.open(sealed, SealedOutput.context(identity, frames, last), frameName());
+    frame = sealer.open(encrypted, SealedOutput.context(identity, frames, last), frameName());
     position = 0;
     frames++;
   }
 
-  private byte[] readSealed() throws IOException {
+  private byte[] readEncrypted() throws IOException {
     try {
       int length = in.readInt();
-      if (length < Sealer.OVERHEAD_BYTES || length > SEALED_FRAME_BYTES_MAX) {
+      if (length < Sealer.OVERHEAD_BYTES || length > ENCRYPTED_FRAME_BYTES_MAX) {
         throw new UnsealException(what, "encrypted block " + frames + " has an invalid length");
       }
-      byte[] sealed = new byte[length];
-      in.readFully(sealed);
-      return sealed;
+      byte[] encrypted = new byte[length];
+      in.readFully(encrypted);
+      return encrypted;
     } catch (EOFException e) {
       throw new UnsealException(what, "the data is truncated in encrypted block " + frames);
     }

@@ -64,9 +64,9 @@ public final class SealedOutput extends OutputStream {
 
   private void writeFrame(boolean last) throws IOException {
     byte[] plain = Arrays.copyOf(frame, filled);
-    byte[] sealed = sealer.seal(plain, context(identity, frames++, last));
-    out.writeInt(sealed.length);
-    out.write(sealed);
+    byte[] encrypted = sealer.seal(plain, context(identity, frames++, last));
+    out.writeInt(encrypted.length);
+    out.write(encrypted);
     filled = 0;
   }
 

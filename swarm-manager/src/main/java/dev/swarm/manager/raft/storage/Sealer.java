@@ -48,9 +48,9 @@ public final class Sealer {
    */
   public byte[] seal(byte[] plain, byte[] context) {
     Cipher cipher = take();
-    byte[] sealed = seal(cipher, keys.newest(), random, plain, context);
+    byte[] encrypted = encrypt(cipher, keys.newest(), random, plain, context);
     idle.add(cipher);
-    return sealed;
+    return encrypted;
   }
 
   /**
@@ -58,9 +58,9 @@ public final class Sealer {
    *
    * @throws UnsealException if the data was modified, or the context or key is wrong
    */
-  public byte[] open(byte[] sealed, byte[] context, String what) throws UnsealException {
+  public byte[] open(byte[] encrypted, byte[] context, String what) throws UnsealException {
     Cipher cipher = take();
-    byte[] plain = open(cipher, keys::find, sealed, context, what);
+    byte[] plain = open(cipher, keys::find, encrypted, context, what);
     idle.add(cipher);
     return plain;
   }
@@ -70,33 +70,33 @@ public final class Sealer {
     return kept == null ? newCipher() : kept;
   }
 
-  static byte[] seal(
+  static byte[] encrypt(
       Cipher cipher, DataKey key, SecureRandom random, byte[] plain, byte[] context) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
-    ByteBuffer sealed = ByteBuffer.allocate(OVERHEAD_BYTES + plain.length);
-    sealed.put(FORMAT).putLong(key.id()).put(nonce);
+    ByteBuffer encrypted = ByteBuffer.allocate(OVERHEAD_BYTES + plain.length);
+    encrypted.put(FORMAT).putLong(key.id()).put(nonce);
     try {
       cipher.init(Cipher.ENCRYPT_MODE, key.secret(), parameters(nonce));
       authenticate(cipher, key.id(), context);
-      cipher.doFinal(ByteBuffer.wrap(plain), sealed);
+      cipher.doFinal(ByteBuffer.wrap(plain), encrypted);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-256-GCM is unavailable or failed in this JDK", e);
     }
-    return sealed.array();
+    return encrypted.array();
   }
 
   static byte[] open(
       Cipher cipher,
       LongFunction<Optional<DataKey>> find,
-      byte[] sealed,
+      byte[] encrypted,
       byte[] context,
       String what)
       throws UnsealException {
-    if (sealed.length < OVERHEAD_BYTES) {
+    if (encrypted.length < OVERHEAD_BYTES) {
       throw new UnsealException(what, "the data is too short to be valid encrypted data");
     }
-    ByteBuffer in = ByteBuffer.wrap(sealed);
+    ByteBuffer in = ByteBuffer.wrap(encrypted);
     byte format = in.get();
     if (format != FORMAT) {
       throw new UnsealException(what, "encryption format " + format + " is not known");
@@ -108,7 +108,7 @@ public final class Sealer {
     try {
       cipher.init(Cipher.DECRYPT_MODE, key.secret(), parameters(nonce));
       authenticate(cipher, id, context);
-      return cipher.doFinal(sealed, HEADER_BYTES, sealed.length - HEADER_BYTES);
+      return cipher.doFinal(encrypted, HEADER_BYTES, encrypted.length - HEADER_BYTES);
     } catch (AEADBadTagException e) {
       throw new UnsealException(
           what, "the encrypted data is corrupt or was changed since it was written");

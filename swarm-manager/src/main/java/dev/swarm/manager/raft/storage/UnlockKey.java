@@ -48,14 +48,14 @@ public class UnlockKey {
   }
 
   byte[] seal(byte[] plain, byte[] context, SecureRandom random) {
-    return Sealer.seal(Sealer.newCipher(), key, random, plain, context);
+    return Sealer.encrypt(Sealer.newCipher(), key, random, plain, context);
   }
 
-  byte[] open(byte[] sealed, byte[] context, String what) throws UnsealException {
+  byte[] open(byte[] encrypted, byte[] context, String what) throws UnsealException {
     return Sealer.open(
         Sealer.newCipher(),
         id -> id == ID ? Optional.of(key) : Optional.empty(),
-        sealed,
+        encrypted,
         context,
         what);
   }

@@ -109,7 +109,7 @@ class DataKeysFileTest {
     file().prepare(keys, after);
     assertOpens(after);
     assertFalse(Files.exists(next()), what);
-    assertSealedWithOnly(after);
+    assertEncryptedWithOnly(after);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -120,10 +120,10 @@ class DataKeysFileTest {
     file().prepare(keys, after);
     file().finish();
     assertFalse(Files.exists(next()), what);
-    assertSealedWithOnly(after);
+    assertEncryptedWithOnly(after);
   }
 
-  private void assertSealedWithOnly(Optional<UnlockKey> key) throws IOException {
+  private void assertEncryptedWithOnly(Optional<UnlockKey> key) throws IOException {
     assertOpens(key);
     assertReadable(path(), key.isEmpty());
     if (key.isPresent()) {

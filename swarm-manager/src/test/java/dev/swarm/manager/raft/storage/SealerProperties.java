@@ -27,32 +27,33 @@ class SealerProperties {
 
   @Property(tries = 200)
   void encryptedDataDecryptsEvenAfterKeyRotation(@ForAll byte[] plain) throws IOException {
-    byte[] sealed = sealer.seal(plain, CONTEXT);
-    assertEquals(plain.length + Sealer.OVERHEAD_BYTES, sealed.length);
-    assertArrayEquals(plain, sealer.open(sealed, CONTEXT, "it"));
+    byte[] encrypted = sealer.seal(plain, CONTEXT);
+    assertEquals(plain.length + Sealer.OVERHEAD_BYTES, encrypted.length);
+    assertArrayEquals(plain, sealer.open(encrypted, CONTEXT, "it"));
     var later = new Sealer(keys.rotated(random), random);
-    assertArrayEquals(plain, later.open(sealed, CONTEXT, "it"));
+    assertArrayEquals(plain, later.open(encrypted, CONTEXT, "it"));
   }
 
   @Property(tries = 300)
   void modifiedCiphertextIsRejected(
       @ForAll @Size(max = 100) byte[] plain, @ForAll @IntRange(max = 10_000) int where) {
-    byte[] sealed = sealer.seal(plain, CONTEXT);
-    sealed[where % sealed.length] ^= (byte) (1 << (where % 8));
+    byte[] encrypted = sealer.seal(plain, CONTEXT);
+    encrypted[where % encrypted.length] ^= (byte) (1 << (where % 8));
     var failure =
-        assertThrows(UnsealException.class, () -> sealer.open(sealed, CONTEXT, "entry 7"));
+        assertThrows(UnsealException.class, () -> sealer.open(encrypted, CONTEXT, "entry 7"));
     assertTrue(failure.toString().contains("entry 7"), failure.toString());
   }
 
   @Property(tries = 100)
   void decryptionFailsWithWrongContextWrongKeyOrTruncatedData(
       @ForAll @Size(max = 50) byte[] plain, @ForAll @IntRange(max = 100) int length) {
-    byte[] sealed = sealer.seal(plain, CONTEXT);
-    assertThrows(UnsealException.class, () -> sealer.open(sealed, new byte[] {1, 2, 3, 4}, "it"));
-    byte[] cut = Arrays.copyOf(sealed, Math.min(length, sealed.length - 1));
+    byte[] encrypted = sealer.seal(plain, CONTEXT);
+    assertThrows(
+        UnsealException.class, () -> sealer.open(encrypted, new byte[] {1, 2, 3, 4}, "it"));
+    byte[] cut = Arrays.copyOf(encrypted, Math.min(length, encrypted.length - 1));
     assertThrows(UnsealException.class, () -> sealer.open(cut, CONTEXT, "it"));
     var stranger = new Sealer(DataKeys.create(random), random);
-    assertThrows(UnsealException.class, () -> stranger.open(sealed, CONTEXT, "it"));
+    assertThrows(UnsealException.class, () -> stranger.open(encrypted, CONTEXT, "it"));
   }
 
   @Property(tries = 50)
@@ -61,15 +62,15 @@ class SealerProperties {
       @ForAll @IntRange(min = 1, max = 100_000) int step)
       throws IOException {
     byte[] plain = pattern(length);
-    assertArrayEquals(plain, input(sealed(plain, step)).readAllBytes());
+    assertArrayEquals(plain, input(encrypted(plain, step)).readAllBytes());
   }
 
   @Property(tries = 50)
   void streamTruncatedAtAFrameBoundaryIsRejected(@ForAll @IntRange(min = 1, max = 3) int frames)
       throws IOException {
     int frame = Integer.BYTES + SealedOutput.FRAME_BYTES + Sealer.OVERHEAD_BYTES;
-    byte[] sealed = sealed(pattern(3 * SealedOutput.FRAME_BYTES + 10), 1000);
-    byte[] cut = Arrays.copyOf(sealed, frames * frame);
+    byte[] encrypted = encrypted(pattern(3 * SealedOutput.FRAME_BYTES + 10), 1000);
+    byte[] cut = Arrays.copyOf(encrypted, frames * frame);
     assertThrows(UnsealException.class, () -> input(cut).readAllBytes());
     assertThrows(UnsealException.class, () -> input(new byte[0]).readAllBytes());
   }
@@ -77,18 +78,18 @@ class SealerProperties {
   @Property(tries = 100)
   void streamModifiedAtAnyPositionIsRejected(@ForAll @IntRange(max = 200_000) int where)
       throws IOException {
-    byte[] sealed = sealed(pattern(150_000), 4096);
-    sealed[where % sealed.length] ^= 4;
-    assertThrows(UnsealException.class, () -> input(sealed).readAllBytes());
+    byte[] encrypted = encrypted(pattern(150_000), 4096);
+    encrypted[where % encrypted.length] ^= 4;
+    assertThrows(UnsealException.class, () -> input(encrypted).readAllBytes());
   }
 
   @Example
   void streamWithSwappedFramesIsRejected() throws IOException {
     int frame = Integer.BYTES + SealedOutput.FRAME_BYTES + Sealer.OVERHEAD_BYTES;
-    byte[] sealed = sealed(pattern(3 * SealedOutput.FRAME_BYTES), 4096);
-    byte[] swapped = sealed.clone();
-    System.arraycopy(sealed, 0, swapped, frame, frame);
-    System.arraycopy(sealed, frame, swapped, 0, frame);
+    byte[] encrypted = encrypted(pattern(3 * SealedOutput.FRAME_BYTES), 4096);
+    byte[] swapped = encrypted.clone();
+    System.arraycopy(encrypted, 0, swapped, frame, frame);
+    System.arraycopy(encrypted, frame, swapped, 0, frame);
     assertThrows(UnsealException.class, () -> input(swapped).readAllBytes());
   }
 
@@ -110,7 +111,7 @@ class SealerProperties {
     return java.util.HexFormat.of().formatHex(bytes);
   }
 
-  private byte[] sealed(byte[] plain, int step) throws IOException {
+  private byte[] encrypted(byte[] plain, int step) throws IOException {
     var bytes = new ByteArrayOutputStream();
     var out = new SealedOutput(bytes, sealer, CONTEXT);
     for (int from = 0; from < plain.length; from += step) {
@@ -120,8 +121,8 @@ class SealerProperties {
     return bytes.toByteArray();
   }
 
-  private SealedInput input(byte[] sealed) {
-    return new SealedInput(new ByteArrayInputStream(sealed), sealer, CONTEXT, "a stream");
+  private SealedInput input(byte[] encrypted) {
+    return new SealedInput(new ByteArrayInputStream(encrypted), sealer, CONTEXT, "a stream");
   }
 
   private static byte[] pattern(int length) {

@@ -116,14 +116,14 @@ public final class AttachmentEngine implements Engine {
     CompletableFuture<ContainerNetwork> made = async(() -> networks.reserve(task));
     var unused =
         made.whenComplete(
-            (place, error) -> {
+            (attachment, error) -> {
               if (error == null) {
-                mine.ready.complete(place);
+                mine.ready.complete(attachment);
               } else if (!EngineCallRunner.isAway(error)) {
                 mine.ready.completeExceptionally(error);
               }
             });
-    return made.thenApply(place -> Unit.NONE);
+    return made.thenApply(attachment -> Unit.NONE);
   }
 
   @Override
@@ -185,9 +185,9 @@ public final class AttachmentEngine implements Engine {
     // Read the flags first: a list that predates the container does not prove that it is gone.
     boolean due = mine.claimed || mine.expired;
     try {
-      ContainerNetwork place = networks.attachments(task).getFirst();
-      Optional<String> holder = holder(place);
-      if (holder.isPresent() && place.address().isEmpty()) {
+      ContainerNetwork attachment = networks.attachments(task).getFirst();
+      Optional<String> holder = holder(attachment);
+      if (holder.isPresent() && attachment.address().isEmpty()) {
         mine.claimed = true;
         // Otherwise one long-lived container would keep the attachments of all that came and went.
         if (mine.expired && isRedundant(task)) {
@@ -198,7 +198,7 @@ public final class AttachmentEngine implements Engine {
         networks.endReservation(task.getId());
         synchronized (mine) { // keeps notifications in the order of the inspections
           latecomers.ifPresent(
-              late -> notifyLateContainer(late, task, place, inspect(holder.get())));
+              late -> notifyLateContainer(late, task, attachment, inspect(holder.get())));
         }
       } else if (due) {
         end(mine, task);
@@ -227,13 +227,17 @@ public final class AttachmentEngine implements Engine {
   }
 
   private static void notifyLateContainer(
-      Latecomers late, Task task, ContainerNetwork place, JsonNode container) {
+      Latecomers late, Task task, ContainerNetwork attachment, JsonNode container) {
     long pid = container.at("/State/Pid").asLong();
     List<String> asked =
         container.at("/HostConfig/Dns").valueStream().map(JsonNode::asText).toList();
-    if (pid > 0 && place.resolver().filter(node -> !asked.contains(node.toString())).isPresent()) {
+    if (pid > 0
+        && attachment.resolver().filter(node -> !asked.contains(node.toString())).isPresent()) {
       late.runs(
-          task.getId(), pid, task.getNetworks(0).getNetwork().getId(), Ipv4.of(place.address()));
+          task.getId(),
+          pid,
+          task.getNetworks(0).getNetwork().getId(),
+          Ipv4.of(attachment.address()));
     } else {
       late.isGone(task.getId());
     }
@@ -243,11 +247,11 @@ public final class AttachmentEngine implements Engine {
    * Returns the ID of the container that uses the attachment's address or, on a node-local network,
    * of any standalone container.
    */
-  private Optional<String> holder(ContainerNetwork place) {
+  private Optional<String> holder(ContainerNetwork attachment) {
     return networks
-        .containers(place.network())
+        .containers(attachment.network())
         .valueStream()
-        .filter(container -> holds(container, place.address()))
+        .filter(container -> holds(container, attachment.address()))
         .map(container -> container.path("Id").asText())
         .findFirst();
   }
@@ -266,15 +270,16 @@ public final class AttachmentEngine implements Engine {
     networks.endReservation(task.getId());
     return async(
         () -> {
-          findPlace(task)
-              .filter(place -> !place.address().isEmpty())
+          findAttachment(task)
+              .filter(attachment -> !attachment.address().isEmpty())
               .ifPresent(
-                  place -> holder(place).ifPresent(container -> disconnect(container, place)));
+                  attachment ->
+                      holder(attachment).ifPresent(container -> disconnect(container, attachment)));
           return Unit.NONE;
         });
   }
 
-  private Optional<ContainerNetwork> findPlace(Task task) {
+  private Optional<ContainerNetwork> findAttachment(Task task) {
     try {
       return networks.attachments(task).stream().findFirst();
     } catch (EngineException impossible) {
@@ -282,11 +287,11 @@ public final class AttachmentEngine implements Engine {
     }
   }
 
-  private void disconnect(String container, ContainerNetwork place) {
+  private void disconnect(String container, ContainerNetwork attachment) {
     ObjectNode body = EngineApi.JSON.createObjectNode();
     body.put("Container", container).put("Force", true);
     try {
-      api.post("/networks/" + EngineApi.escape(place.network()) + "/disconnect", body);
+      api.post("/networks/" + EngineApi.escape(attachment.network()) + "/disconnect", body);
     } catch (ApiException e) {
       if (e.status() != 404) {
         throw e;

@@ -33,10 +33,10 @@ final class ContainerCreateRequest {
   /**
    * Returns the body of {@code POST /containers/create}.
    *
-   * @param places the task's network attachments; the container is created with the first
+   * @param attachments the task's network attachments; the container is created with the first
    * @throws EngineException if the task's spec is invalid or unsupported
    */
-  static ObjectNode of(Task task, List<FileMount> files, List<ContainerNetwork> places) {
+  static ObjectNode of(Task task, List<FileMount> files, List<ContainerNetwork> attachments) {
     ContainerSpec spec = task.getSpec().getContainer();
     if (spec.getImage().isEmpty()) {
       throw new EngineException("dockerexec: image required");
@@ -57,21 +57,24 @@ final class ContainerCreateRequest {
       body.set("Healthcheck", healthcheck(spec.getHealthcheck()));
     }
     ObjectNode host = hostConfig(task, spec, files);
-    List<Ipv4> resolvers = places.stream().flatMap(place -> place.resolver().stream()).toList();
+    List<Ipv4> resolvers =
+        attachments.stream().flatMap(attachment -> attachment.resolver().stream()).toList();
     if (!resolvers.isEmpty()) {
       ContainerDns dns = ContainerDns.of(resolvers, spec.getDnsConfig().getOptionsList());
       strings(host, "Dns", dns.servers());
       strings(host, "DnsOptions", dns.options());
     }
-    Optional<ContainerNetwork> main = places.stream().findFirst();
-    main.ifPresent(place -> host.put("NetworkMode", place.network()));
+    Optional<ContainerNetwork> main = attachments.stream().findFirst();
+    main.ifPresent(attachment -> host.put("NetworkMode", attachment.network()));
     main.filter(
-            place -> !place.predefined() || !(place.isHost() || place.driverOptions().isEmpty()))
+            attachment ->
+                !attachment.predefined()
+                    || !(attachment.isHost() || attachment.driverOptions().isEmpty()))
         .ifPresent(
-            place ->
+            attachment ->
                 body.putObject("NetworkingConfig")
                     .putObject("EndpointsConfig")
-                    .set(place.network(), place.endpoint()));
+                    .set(attachment.network(), attachment.endpoint()));
     if (main.isEmpty() || !main.get().network().equals("host")) {
       PortBindingConverter.publish(task, body, host);
     }

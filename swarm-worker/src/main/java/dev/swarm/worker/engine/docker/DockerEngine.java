@@ -371,7 +371,7 @@ public final class DockerEngine implements Engine {
   private void createOrAdopt(Task task, List<FileMount> mounts, TaskHandle taskHandle) {
     try {
       taskHandle.containerId =
-          networks.joining(task, places -> containers.create(task, mounts, places));
+          networks.joining(task, attachments -> containers.create(task, mounts, attachments));
       taskHandle.fresh = true;
     } catch (ApiException e) {
       // A name conflict can mean that the container was created before a daemon restart.
@@ -382,9 +382,9 @@ public final class DockerEngine implements Engine {
       }
       networks.joining(
           task,
-          places -> {
-            containers.connect(task, earlier.get(), places);
-            return places;
+          attachments -> {
+            containers.connect(task, earlier.get(), attachments);
+            return attachments;
           });
     }
   }

@@ -48,9 +48,9 @@ record DockerImageStore(
 
   private ImageLookup lookUp(String image, String auth) {
     // Both values become part of an HTTP request.
-    Optional<String> flaw = ImageReference.flaw(image);
-    if (flaw.isPresent() || !BASE64.matcher(auth).matches()) {
-      return failed(flaw.orElse("the registry credentials are not in Base64"));
+    Optional<String> problem = ImageReference.flaw(image);
+    if (problem.isPresent() || !BASE64.matcher(auth).matches()) {
+      return failed(problem.orElse("the registry credentials are not in Base64"));
     }
     try {
       return lookup(

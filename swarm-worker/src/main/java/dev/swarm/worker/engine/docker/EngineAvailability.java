@@ -14,8 +14,8 @@ final class EngineAvailability {
   private volatile Runnable changed = () -> {};
 
   // Guarded by this:
-  private boolean silent;
-  private long silentSince;
+  private boolean unresponsive;
+  private long unresponsiveSince;
   private boolean away;
 
   EngineAvailability(Clock clock) {
@@ -34,7 +34,7 @@ final class EngineAvailability {
     boolean back;
     synchronized (this) {
       back = away;
-      silent = false;
+      unresponsive = false;
       away = false;
     }
     if (back) {
@@ -50,11 +50,11 @@ final class EngineAvailability {
     boolean gone = false;
     synchronized (this) {
       long now = clock.nanoTime();
-      if (!silent) {
-        silent = true;
-        silentSince = now;
+      if (!unresponsive) {
+        unresponsive = true;
+        unresponsiveSince = now;
       }
-      if (!away && now - silentSince >= AWAY_AFTER.toNanos()) {
+      if (!away && now - unresponsiveSince >= AWAY_AFTER.toNanos()) {
         away = true;
         gone = true;
       }

@@ -21,7 +21,7 @@ final class EngineEventReader implements AutoCloseable {
   private final EngineApi api;
   private final String path;
   private final Runnable opened;
-  private final Runnable silent;
+  private final Runnable onNoResponse;
   private final Consumer<JsonNode> event;
   private volatile @Nullable EngineConnection stream;
   private volatile boolean closed;
@@ -32,14 +32,18 @@ final class EngineEventReader implements AutoCloseable {
    * @param filters the event filters, as JSON
    * @param opened called after each connect, since events may have been missed; runs on the
    *     stream's thread, like {@code event}
-   * @param silent called for each attempt that the engine does not answer
+   * @param onNoResponse called for each attempt that the engine does not answer
    */
   EngineEventReader(
-      EngineApi api, String filters, Runnable opened, Runnable silent, Consumer<JsonNode> event) {
+      EngineApi api,
+      String filters,
+      Runnable opened,
+      Runnable onNoResponse,
+      Consumer<JsonNode> event) {
     this.api = api;
     this.path = "/events?filters=" + EngineApi.escape(filters);
     this.opened = opened;
-    this.silent = silent;
+    this.onNoResponse = onNoResponse;
     this.event = event;
   }
 
@@ -68,7 +72,7 @@ final class EngineEventReader implements AutoCloseable {
               e.getMessage());
         }
         if (!(e instanceof ApiException refusal) || refusal.isUnanswered()) {
-          silent.run();
+          onNoResponse.run();
         }
       } catch (RuntimeException e) {
         LOG.error("internal error while reading Docker Engine's events; reconnecting", e);

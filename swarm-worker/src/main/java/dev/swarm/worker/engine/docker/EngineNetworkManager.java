@@ -93,18 +93,18 @@ final class EngineNetworkManager {
    * Adds the subnets of the task's node-local networks to its ingress attachment. Only the engine
    * knows them all, because each node can have its own.
    */
-  private List<ContainerNetwork> withLocalSubnets(Task task, List<ContainerNetwork> places) {
+  private List<ContainerNetwork> withLocalSubnets(Task task, List<ContainerNetwork> attachments) {
     if (!PortBindingConverter.isOnIngress(task)) {
-      return places;
+      return attachments;
     }
     List<Ipv4Prefix> subnets =
-        places.stream()
-            .filter(place -> place.address().isEmpty() && !place.predefined())
-            .map(place -> api.get("/networks/" + EngineApi.escape(place.network())))
+        attachments.stream()
+            .filter(attachment -> attachment.address().isEmpty() && !attachment.predefined())
+            .map(attachment -> api.get("/networks/" + EngineApi.escape(attachment.network())))
             .flatMap(network -> network.at("/IPAM/Config").valueStream())
             .flatMap(config -> Ipv4Prefix.parse(config.path("Subnet").asText()).stream())
             .toList();
-    List<ContainerNetwork> all = new ArrayList<>(places);
+    List<ContainerNetwork> all = new ArrayList<>(attachments);
     for (int i = 0; i < all.size(); i++) {
       if (task.getNetworks(i).getNetwork().getSpec().getIngress()) {
         Map<String, String> options = new TreeMap<>(all.get(i).driverOptions());
@@ -124,11 +124,11 @@ final class EngineNetworkManager {
   ContainerNetwork reserve(Task task) {
     return joining(
         task,
-        places -> {
+        attachments -> {
           reserved.put(
               task.getId(),
-              places.stream().map(ContainerNetwork::network).collect(Collectors.toSet()));
-          return places.getFirst();
+              attachments.stream().map(ContainerNetwork::network).collect(Collectors.toSet()));
+          return attachments.getFirst();
         });
   }
 
@@ -208,28 +208,28 @@ final class EngineNetworkManager {
   }
 
   private List<ContainerNetwork> resolve(Task task, Function<Network, String> nameHere) {
-    List<ContainerNetwork> places = new ArrayList<>();
+    List<ContainerNetwork> attachments = new ArrayList<>();
     List<String> nameservers = task.getSpec().getContainer().getDnsConfig().getNameserversList();
-    for (ContainerNetwork place : TaskNetworkMapper.of(task)) {
-      if (place.predefined()) {
-        places.add(place);
+    for (ContainerNetwork attachment : TaskNetworkMapper.of(task)) {
+      if (attachment.predefined()) {
+        attachments.add(attachment);
       } else {
-        Network network = described(task, place);
-        ContainerNetwork here = place.on(nameHere.apply(network));
-        places.add(
+        Network network = described(task, attachment);
+        ContainerNetwork here = attachment.on(nameHere.apply(network));
+        attachments.add(
             addresses
                 .on(network.getId())
                 .map(node -> here.resolvedBy(node, nameservers))
                 .orElse(here));
       }
     }
-    return places;
+    return attachments;
   }
 
-  private static Network described(Task task, ContainerNetwork place) {
+  private static Network described(Task task, ContainerNetwork attachment) {
     return task.getNetworksList().stream()
         .map(NetworkAttachment::getNetwork)
-        .filter(n -> n.getSpec().getAnnotations().getName().equals(place.network()))
+        .filter(n -> n.getSpec().getAnnotations().getName().equals(attachment.network()))
         .findFirst()
         .orElseThrow();
   }

@@ -6,8 +6,8 @@ import dev.swarm.core.PublicApi;
 @FunctionalInterface
 @PublicApi
 public interface ImagePulls {
-  ImagePulls UNWATCHED = (there, nanos) -> {};
+  ImagePulls UNWATCHED = (succeeded, nanos) -> {};
 
-  /** Records a finished pull that took {@code nanos}; {@code there} is true if it succeeded. */
-  void pulled(boolean there, long nanos);
+  /** Records a finished pull that took {@code nanos}; {@code succeeded} is true if it succeeded. */
+  void pulled(boolean succeeded, long nanos);
 }

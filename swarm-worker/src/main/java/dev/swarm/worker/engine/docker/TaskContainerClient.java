@@ -39,7 +39,7 @@ final class TaskContainerClient {
   }
 
   /** Creates the task's container, connects it to its networks and returns its ID. */
-  String create(Task task, List<FileMount> files, List<ContainerNetwork> places) {
+  String create(Task task, List<FileMount> files, List<ContainerNetwork> attachments) {
     String id =
         logs.create(
             task,
@@ -48,32 +48,35 @@ final class TaskContainerClient {
                         "/containers/create?name="
                             + EngineApi.escape(ContainerCreateRequest.name(task)),
                         ContainerCreateRequest.of(
-                            dns.withDefaultOptions(freePorts.assign(limited), places),
+                            dns.withDefaultOptions(freePorts.assign(limited), attachments),
                             files,
-                            dns.withHostsFileOptions(task, HostsFile.ANY_CONTAINER, places)))
+                            dns.withHostsFileOptions(task, HostsFile.ANY_CONTAINER, attachments)))
                     .path("Id")
                     .asText());
-    connect(task, id, places, network -> false);
+    connect(task, id, attachments, network -> false);
     return id;
   }
 
   /** Connects a container from an interrupted attempt to the networks that it lacks. */
-  void connect(Task task, String containerId, List<ContainerNetwork> places) {
-    connect(task, containerId, places, network -> inspect(containerId).isOn(network));
+  void connect(Task task, String containerId, List<ContainerNetwork> attachments) {
+    connect(task, containerId, attachments, network -> inspect(containerId).isOn(network));
   }
 
   /** Older engines accept only the first network at creation. */
   private void connect(
-      Task task, String containerId, List<ContainerNetwork> places, Predicate<String> isConnected) {
-    for (ContainerNetwork place :
-        dns.withHostsFileOptions(task, containerId, places).stream().skip(1).toList()) {
-      if (!place.isHost() && !isConnected.test(place.network())) {
+      Task task,
+      String containerId,
+      List<ContainerNetwork> attachments,
+      Predicate<String> isConnected) {
+    for (ContainerNetwork attachment :
+        dns.withHostsFileOptions(task, containerId, attachments).stream().skip(1).toList()) {
+      if (!attachment.isHost() && !isConnected.test(attachment.network())) {
         api.post(
-            "/networks/" + EngineApi.escape(place.network()) + "/connect",
+            "/networks/" + EngineApi.escape(attachment.network()) + "/connect",
             EngineApi.JSON
                 .createObjectNode()
                 .put("Container", containerId)
-                .set("EndpointConfig", place.endpoint()));
+                .set("EndpointConfig", attachment.endpoint()));
       }
     }
   }

@@ -24,8 +24,8 @@ final class TaskNetworkMapper {
         .map(
             attachment ->
                 attachment.getNetwork().getSpec().getIngress()
-                    ? onIngress(place(attachment), task)
-                    : place(attachment).withOptions(attachment.getDriverAttachmentOptsMap()))
+                    ? onIngress(attachment(attachment), task)
+                    : attachment(attachment).withOptions(attachment.getDriverAttachmentOptsMap()))
         .toList();
   }
 
@@ -52,7 +52,7 @@ final class TaskNetworkMapper {
         .toList();
   }
 
-  private static ContainerNetwork place(NetworkAttachment attachment) {
+  private static ContainerNetwork attachment(NetworkAttachment attachment) {
     docker.swarmkit.v1.Network network = attachment.getNetwork();
     String name = network.getSpec().getAnnotations().getName();
     if (isPredefined(network)) {

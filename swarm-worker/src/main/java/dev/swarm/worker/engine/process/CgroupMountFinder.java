@@ -42,17 +42,17 @@ final class CgroupMountFinder {
   static List<Path> hierarchies(List<String> mounts, List<String> own) {
     List<Path> found = new ArrayList<>();
     for (String mount : mounts) {
-      place(mount, "cgroup2", "", own).ifPresent(found::add);
+      cgroupDirectory(mount, "cgroup2", "", own).ifPresent(found::add);
     }
     for (String controller : CONTROLLERS) {
       for (String mount : mounts) {
-        place(mount, "cgroup", controller, own).ifPresent(found::add);
+        cgroupDirectory(mount, "cgroup", controller, own).ifPresent(found::add);
       }
     }
     return found.stream().distinct().toList();
   }
 
-  private static Optional<Path> place(
+  private static Optional<Path> cgroupDirectory(
       String mount, String type, String controller, List<String> own) {
     String[] halves = mount.split(" - ", 2);
     String[] left = halves[0].split(" ", -1);

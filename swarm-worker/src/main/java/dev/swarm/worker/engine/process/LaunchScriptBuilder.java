@@ -22,7 +22,7 @@ final class LaunchScriptBuilder {
               + "|OPTIND|PIPESTATUS|S?RANDOM|SECONDS|SHELLOPTS|SHLVL|USER_ID");
 
   static final int NO_ENTRY = 3;
-  static final int NO_PROGRAM = 4;
+  static final int NO_EXECUTABLE = 4;
 
   private LaunchScriptBuilder() {}
 
@@ -78,11 +78,11 @@ final class LaunchScriptBuilder {
 
   /**
    * Returns a script that exits with {@link #NO_ENTRY} if its user cannot enter {@code directory},
-   * or with {@link #NO_PROGRAM} if its user cannot execute {@code program}.
+   * or with {@link #NO_EXECUTABLE} if its user cannot execute {@code executable}.
    */
-  static String accessCheck(String directory, String program) {
+  static String accessCheck(String directory, String executable) {
     return "{ cd %s || exit %d; [ -x %s ] || exit %d; exit 0; }\n"
-        .formatted(quoted(directory), NO_ENTRY, quoted(program), NO_PROGRAM);
+        .formatted(quoted(directory), NO_ENTRY, quoted(executable), NO_EXECUTABLE);
   }
 
   /** Rejects a variable for a secret if its value would be on a command line. */

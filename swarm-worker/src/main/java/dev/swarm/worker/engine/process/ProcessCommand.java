@@ -125,14 +125,14 @@ record ProcessCommand(
     throw new EngineException(TaskPhrase.NO_EXECUTABLE.text("in PATH: " + name));
   }
 
-  private static String check(Path program) {
-    if (!Files.isRegularFile(program)) {
-      throw new EngineException("no such program on this node: " + program);
+  private static String check(Path executable) {
+    if (!Files.isRegularFile(executable)) {
+      throw new EngineException("no such program on this node: " + executable);
     }
-    if (!Files.isExecutable(program)) {
-      throw new EngineException("the task's program is not executable: " + program);
+    if (!Files.isExecutable(executable)) {
+      throw new EngineException("the task's program is not executable: " + executable);
     }
-    return program.toString();
+    return executable.toString();
   }
 
   private static String signal(String name) {

@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ProcessEngine implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessEngine.class);
-  private static final long TEND_MILLIS = 200;
-  private static final long TEND_BUSY_MILLIS = 50;
+  private static final long POLL_MILLIS = 200;
+  private static final long POLL_BUSY_MILLIS = 50;
 
   private final ProcessSettings settings;
   private final ProcessEngineContext host;
@@ -97,7 +97,7 @@ public final class ProcessEngine implements Engine {
     return locked(
         task.getId(),
         process -> {
-          process.prepare(program(task), SecretEnvironment.resolve(task, dependencies));
+          process.prepare(processCommand(task), SecretEnvironment.resolve(task, dependencies));
           return Unit.NONE;
         });
   }
@@ -107,7 +107,7 @@ public final class ProcessEngine implements Engine {
     return locked(
         task.getId(),
         process -> {
-          process.start(task, program(task));
+          process.start(task, processCommand(task));
           return unit(task, process.directory());
         });
   }
@@ -159,7 +159,7 @@ public final class ProcessEngine implements Engine {
           if (!process.directory().exists()) {
             return Unit.NONE;
           }
-          process.stop(program(task));
+          process.stop(processCommand(task));
           return unit(task, process.directory());
         });
   }
@@ -243,7 +243,7 @@ public final class ProcessEngine implements Engine {
         }
       }
       try {
-        Thread.sleep(busy ? TEND_BUSY_MILLIS : TEND_MILLIS);
+        Thread.sleep(busy ? POLL_BUSY_MILLIS : POLL_MILLIS);
       } catch (InterruptedException e) {
         return;
       }
@@ -261,7 +261,7 @@ public final class ProcessEngine implements Engine {
                 new ProcessLog(directory, settings.logBytesMax(), host.clock()::now)));
   }
 
-  private ProcessCommand program(Task task) {
+  private ProcessCommand processCommand(Task task) {
     return ProcessCommand.of(task, settings.users());
   }
 

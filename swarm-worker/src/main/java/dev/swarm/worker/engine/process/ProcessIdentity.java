@@ -29,11 +29,11 @@ record ProcessIdentity(long pid, String startStamp) {
         return Optional.empty();
       }
       long pid = Long.parseLong(lines.getFirst().strip());
-      String birth =
+      String start =
           lines.size() < 3 || lines.get(2).isEmpty()
               ? ""
               : lines.get(1).strip() + " " + startTime(lines.get(2));
-      return Optional.of(new ProcessIdentity(pid, birth));
+      return Optional.of(new ProcessIdentity(pid, start));
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (IOException | NumberFormatException e) {

@@ -34,7 +34,7 @@ final class SupervisorScriptRunner {
   private static final int READ_BYTES = 4096;
   // How many sleeps the supervisor waits for a segment to be read before discarding it.
   private static final String SEGMENT_WAIT_POLLS = "100";
-  private static final String NAP_SECONDS = "0.02";
+  private static final String SLEEP_SECONDS = "0.02";
 
   private static final String PRINT_IDENTITY =
       "{ echo $$; read -r b </proc/sys/kernel/random/boot_id; echo \"$b\";"
@@ -68,7 +68,7 @@ final class SupervisorScriptRunner {
           + " while [ -e \"$d/$1.$((n-2))\" ] && [ $i -lt "
           + SEGMENT_WAIT_POLLS
           + " ]; do @sleep@ "
-          + NAP_SECONDS
+          + SLEEP_SECONDS
           + "; i=$((i+1)); done; @rm@ -f \"$d/$1.$((n-2))\"; done; @rm@ -f \"$d/$1.$n\"; }; ";
   // $1 is the task's directory, $2 and $3 the supervisors' and the task's cgroups, $4 is CHILD.
   // Unlike an ignored signal, a trap with a command is reset in child processes. The daemon never
@@ -209,7 +209,7 @@ final class SupervisorScriptRunner {
           Optional.of(
               "cannot enter the directory %s on this node as %s: permission denied on that directory or on a parent directory (chmod o+x)"
                   .formatted(work, who));
-      case LaunchScriptBuilder.NO_PROGRAM ->
+      case LaunchScriptBuilder.NO_EXECUTABLE ->
           Optional.of("cannot run %s on this node as %s: permission denied".formatted(file, who));
       default -> Optional.empty();
     };
@@ -224,17 +224,17 @@ final class SupervisorScriptRunner {
   /**
    * Waits for a process that checks paths, and kills it after {@code limit}.
    *
-   * @param places the paths, for the error message
+   * @param paths the paths, for the error message
    */
-  static int exitCode(Process look, String places, Duration limit)
+  static int exitCode(Process check, String paths, Duration limit)
       throws IOException, InterruptedException {
-    if (!look.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-      look.destroyForcibly();
+    if (!check.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+      check.destroyForcibly();
       throw new IOException(
           "cannot access %s on this node within %d s: check for a hung mount"
-              .formatted(places, limit.toSeconds()));
+              .formatted(paths, limit.toSeconds()));
     }
-    return look.exitValue();
+    return check.exitValue();
   }
 
   private static String work(ProcessCommand processCommand, TaskDirectory directory) {

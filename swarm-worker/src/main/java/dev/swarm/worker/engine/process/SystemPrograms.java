@@ -52,11 +52,11 @@ public record SystemPrograms(
 
   private static Path find(String name, List<Path> directories) throws IOException {
     for (Path directory : directories) {
-      Path program = directory.resolve(name);
-      if (Files.isRegularFile(program) && Files.isExecutable(program)) {
-        check(program);
-        check(program.toRealPath());
-        return program;
+      Path executable = directory.resolve(name);
+      if (Files.isRegularFile(executable) && Files.isExecutable(executable)) {
+        check(executable);
+        check(executable.toRealPath());
+        return executable;
       }
     }
     throw new IOException(
@@ -69,8 +69,8 @@ public record SystemPrograms(
   }
 
   /** Rejects a program if a non-root user can modify it or any of its parent directories. */
-  private static void check(Path program) throws IOException {
-    for (Path each = program; each != null; each = each.getParent()) {
+  private static void check(Path executable) throws IOException {
+    for (Path each = executable; each != null; each = each.getParent()) {
       Map<String, Object> facts =
           Files.readAttributes(each, "unix:uid,gid,mode,isSymbolicLink", LinkOption.NOFOLLOW_LINKS);
       int mode = facts.get("mode") instanceof Integer bits ? bits : 0;
@@ -81,7 +81,7 @@ public record SystemPrograms(
       if (!Integer.valueOf(0).equals(facts.get("uid")) || writable) {
         throw new IOException(
             "the process runtime will not use "
-                + program
+                + executable
                 + ", because users other than root can modify "
                 + each);
       }

@@ -48,7 +48,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
   private static final Duration TICK = Duration.ofMillis(GossipMember.TICK_MILLIS);
   private static final Duration BEGIN_AGAIN_AFTER = Duration.ofSeconds(5);
-  private static final Duration FAREWELL = Duration.ofSeconds(1);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
   private static final int ANSWERED_WITHIN_SECONDS = 5;
   private static final int NAME_BYTES = 6;
 
@@ -82,7 +82,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
   private record Subscription(
       Set<MemberAddress> partners,
       boolean everywhere,
-      Consumer<SortedMap<String, List<TableRow>>> heard) {}
+      Consumer<SortedMap<String, List<TableRow>>> listener) {}
 
   private record ActiveMember(GossipMember member, GossipTransport port, MemberAddress address) {
     void send(List<Sending> sendings) {
@@ -139,26 +139,27 @@ public final class Gossip implements Hearsay, AutoCloseable {
 
   @Override
   public boolean listen(
-      Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> heard) {
+      Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> listener) {
     Set<MemberAddress> managers = new TreeSet<>();
     hosts.stream()
         .flatMap(host -> IpAddress.parse(host).stream())
         .map(MemberAddress::at)
         .forEach(managers::add);
-    take(Optional.of(new Subscription(managers, true, heard)));
+    take(Optional.of(new Subscription(managers, true, listener)));
     return true;
   }
 
   @Override
-  public void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> heard) {
-    overhearHosts(Set.copyOf(stock), heard);
+  public void overhear(
+      Set<Ipv4> dockerEngineNodes, Consumer<SortedMap<String, List<TableRow>>> listener) {
+    overhearHosts(Set.copyOf(dockerEngineNodes), listener);
   }
 
   @Override
   public void overhearHosts(
-      Set<IpAddress> hosts, Consumer<SortedMap<String, List<TableRow>>> heard) {
+      Set<IpAddress> hosts, Consumer<SortedMap<String, List<TableRow>>> listener) {
     Set<MemberAddress> partners = hosts.stream().map(MemberAddress::at).collect(Collectors.toSet());
-    take(Optional.of(new Subscription(partners, false, heard)));
+    take(Optional.of(new Subscription(partners, false, listener)));
   }
 
   @Override
@@ -251,7 +252,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
     if (activeMember != null && !closed) {
       GossipMember member = activeMember.member();
       activeMember.send(member.tick(now()));
-      listening.ifPresent(to -> member.news().ifPresent(to.heard()));
+      listening.ifPresent(to -> member.news().ifPresent(to.listener()));
       next = loop.schedule(TICK, this::tick);
     }
   }
@@ -265,7 +266,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
     leaving = true;
     var unusedCancellable =
         loop.schedule(
-            FAREWELL,
+            LEAVE_TIMEOUT,
             () -> {
               last.port().close();
               leaving = false;
@@ -276,7 +277,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
 
   private final class Inbox implements GossipTransport.Inbox {
     private final GossipMember member;
-    private final Semaphore room = new Semaphore(WAITING_MAX);
+    private final Semaphore capacity = new Semaphore(WAITING_MAX);
 
     private Inbox(GossipMember member) {
       this.member = member;
@@ -284,12 +285,12 @@ public final class Gossip implements Hearsay, AutoCloseable {
 
     @Override
     public void received(Message message, MemberAddress from) {
-      if (!room.tryAcquire()) {
+      if (!capacity.tryAcquire()) {
         return;
       }
       loop.execute(
           () -> {
-            room.release();
+            capacity.release();
             try {
               send(member.received(message, from, now()));
             } catch (MalformedException e) {

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
  * use.
  */
 final class GossipStreamCodec {
-  private static final int BYTES_AT_ONCE = 2 * MessageCodec.BYTES_MAX;
+  private static final int BUFFERED_BYTES_MAX = 2 * MessageCodec.BYTES_MAX;
 
-  private final Semaphore bytes = new Semaphore(BYTES_AT_ONCE);
+  private final Semaphore bytes = new Semaphore(BUFFERED_BYTES_MAX);
   private final Supplier<byte[]> nonces;
 
   GossipStreamCodec(Supplier<byte[]> nonces) {
@@ -40,11 +40,11 @@ final class GossipStreamCodec {
               + " data");
     }
     try {
-      byte[] sealed = in.readNBytes(length);
-      if (sealed.length < length) {
+      byte[] encrypted = in.readNBytes(length);
+      if (encrypted.length < length) {
         throw new EOFException("the gossip peer closed the connection in the middle of a message");
       }
-      return MessageCodec.stream(keys.openStream(head, sealed));
+      return MessageCodec.stream(keys.openStream(head, encrypted));
     } finally {
       bytes.release(length);
     }

@@ -130,8 +130,8 @@ final class GossipTransport implements AutoCloseable {
       try {
         buffer.clear();
         if (datagrams.receive(buffer) instanceof InetSocketAddress from) {
-          byte[] sealed = Arrays.copyOf(buffer.array(), buffer.position());
-          read(sealed, new MemberAddress(IpAddress.of(from.getAddress()), from.getPort()));
+          byte[] encrypted = Arrays.copyOf(buffer.array(), buffer.position());
+          read(encrypted, new MemberAddress(IpAddress.of(from.getAddress()), from.getPort()));
         }
       } catch (IOException e) {
         LOG.debug("cannot receive a gossip datagram: {}", Reason.of(e));
@@ -141,8 +141,8 @@ final class GossipTransport implements AutoCloseable {
     }
   }
 
-  private void read(byte[] sealed, MemberAddress from) throws MalformedException {
-    for (Message message : MessageCodec.datagram(keys.get().open(sealed))) {
+  private void read(byte[] encrypted, MemberAddress from) throws MalformedException {
+    for (Message message : MessageCodec.datagram(keys.get().open(encrypted))) {
       if (message instanceof Message.Ping ping) {
         GossipMember.answer(name, ping, from).ifPresent(this::send);
       } else {
@@ -230,9 +230,9 @@ final class GossipTransport implements AutoCloseable {
         }
       }
       case Sending.Telling telling ->
-          workers.execute(() -> speak(telling.to(), telling.message(), false));
+          workers.execute(() -> sendOverTcp(telling.to(), telling.message(), false));
       case Sending.Asking asking ->
-          workers.execute(() -> speak(asking.to(), asking.message(), true));
+          workers.execute(() -> sendOverTcp(asking.to(), asking.message(), true));
     }
   }
 
@@ -240,14 +240,14 @@ final class GossipTransport implements AutoCloseable {
     return new InetSocketAddress(address.ip().toInetAddress(), address.port());
   }
 
-  private void speak(MemberAddress to, Message message, boolean asks) {
+  private void sendOverTcp(MemberAddress to, Message message, boolean expectsReply) {
     Socket socket = new Socket();
     var deadline = deadlines.schedule(STREAM_ENDS_AFTER, () -> end(socket));
     try (socket) {
       socket.bind(new InetSocketAddress(host, 0));
       socket.connect(socketAddress(to));
       gossipStreamCodec.write(socket.getOutputStream(), message, keys.get());
-      if (asks) {
+      if (expectsReply) {
         gossipStreamCodec
             .read(socket.getInputStream(), keys.get())
             .ifPresent(answer -> inbox.answered(answer, to));

@@ -134,7 +134,7 @@ final class DnsListener implements AutoCloseable {
       while (streams.isOpen()) {
         SocketChannel connection = streams.accept();
         admit(connection);
-        workers.execute(() -> converse(connection));
+        workers.execute(() -> serveConnection(connection));
       }
     } catch (IOException ended) {
       close();
@@ -158,7 +158,7 @@ final class DnsListener implements AutoCloseable {
     }
   }
 
-  private void converse(SocketChannel connection) {
+  private void serveConnection(SocketChannel connection) {
     try (Socket socket = connection.socket()) {
       socket.setSoTimeout(Math.toIntExact(IDLE.toMillis()));
       InputStream in = socket.getInputStream();

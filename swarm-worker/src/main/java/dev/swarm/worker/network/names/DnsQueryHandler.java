@@ -88,8 +88,8 @@ final class DnsQueryHandler {
     Answer answer;
     try {
       answer = lookup.answer(network, asking, question, random.nextInt());
-    } catch (RuntimeException fault) {
-      LOG.error("cannot answer DNS query {}", question, fault);
+    } catch (RuntimeException failure) {
+      LOG.error("cannot answer DNS query {}", question, failure);
       return new Outcome.Reply(DnsResponseEncoder.failure(dnsQuery, DnsWire.SERVFAIL));
     }
     if (answer instanceof Answer.Elsewhere elsewhere) {

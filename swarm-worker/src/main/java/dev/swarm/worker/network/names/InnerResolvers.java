@@ -69,7 +69,7 @@ public final class InnerResolvers implements Latecomers {
   private final KernelPrograms programs;
   private final Supplier<Names> names;
   private final RandomGenerator random;
-  private final Map<String, ContainerAttachment> places = new ConcurrentSkipListMap<>();
+  private final Map<String, ContainerAttachment> attachments = new ConcurrentSkipListMap<>();
   private final Map<Long, ContainerResolver> byProcess = new HashMap<>();
 
   /**
@@ -98,7 +98,8 @@ public final class InnerResolvers implements Latecomers {
     ContainerAttachment containerAttachment = new ContainerAttachment(pid, network, address);
     loop.execute(
         () -> {
-          Optional.ofNullable(places.put(attachment, containerAttachment)).ifPresent(this::release);
+          Optional.ofNullable(attachments.put(attachment, containerAttachment))
+              .ifPresent(this::release);
           if (!byProcess.containsKey(pid)) {
             enter(containerAttachment);
           }
@@ -107,11 +108,13 @@ public final class InnerResolvers implements Latecomers {
 
   @Override
   public void isGone(String attachment) {
-    loop.execute(() -> Optional.ofNullable(places.remove(attachment)).ifPresent(this::release));
+    loop.execute(
+        () -> Optional.ofNullable(attachments.remove(attachment)).ifPresent(this::release));
   }
 
-  private Stream<ContainerAttachment> placesOf(long pid) {
-    return places.values().stream().filter(containerAttachment -> containerAttachment.pid() == pid);
+  private Stream<ContainerAttachment> attachmentsOf(long pid) {
+    return attachments.values().stream()
+        .filter(containerAttachment -> containerAttachment.pid() == pid);
   }
 
   private void enter(ContainerAttachment containerAttachment) {
@@ -131,7 +134,7 @@ public final class InnerResolvers implements Latecomers {
 
   private void release(ContainerAttachment left) {
     ContainerResolver containerResolver = byProcess.get(left.pid());
-    if (containerResolver != null && placesOf(left.pid()).findAny().isEmpty()) {
+    if (containerResolver != null && attachmentsOf(left.pid()).findAny().isEmpty()) {
       containerResolver.close();
     }
   }
@@ -166,7 +169,7 @@ public final class InnerResolvers implements Latecomers {
     }
 
     private Answer answer(String network, Ipv4 asking, Question question, int turn) {
-      return placesOf(pid)
+      return attachmentsOf(pid)
           .map(
               containerAttachment ->
                   names

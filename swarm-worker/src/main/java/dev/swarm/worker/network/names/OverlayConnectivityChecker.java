@@ -22,7 +22,7 @@ import java.util.Optional;
  * except SERVFAIL, even a refusal, counts as a working path.
  */
 final class OverlayConnectivityChecker {
-  static final int NODES_AT_ONCE = 16;
+  static final int NODES_PER_ROUND = 16;
 
   /** The number of consecutive lost probes after which a path is reported. */
   static final int MISSES = 3;
@@ -34,11 +34,11 @@ final class OverlayConnectivityChecker {
 
   private final DnsForwarder dnsForwarder;
   private final int port;
-  private final Map<NodeId, PathStatus> ways = new HashMap<>();
-  private long looks;
+  private final Map<NodeId, PathStatus> paths = new HashMap<>();
+  private long rounds;
 
   /** The path to one node, with the counts of consecutive lost small and large probes. */
-  private record PathStatus(IpAddress to, long lookedAt, int small, int large) {}
+  private record PathStatus(IpAddress to, long lastProbeRound, int small, int large) {}
 
   record CheckedNetwork(NetworkState network, NodeFacts facts) {
     private List<NetworkNode> others() {
@@ -65,15 +65,18 @@ final class OverlayConnectivityChecker {
    * @return a message for the operator about each node that overlay traffic does not reach
    */
   synchronized List<String> probeRound(CheckedNetwork checkedNetwork) {
-    looks++;
+    rounds++;
     List<NetworkNode> others = checkedNetwork.others();
-    ways.keySet().retainAll(others.stream().map(NetworkNode::id).toList());
+    paths.keySet().retainAll(others.stream().map(NetworkNode::id).toList());
     others.stream()
-        .sorted(Comparator.comparing(this::isInDoubt).reversed().thenComparingLong(this::lookedAt))
-        .limit(NODES_AT_ONCE)
-        .forEach(node -> ways.put(node.id(), ask(node, checkedNetwork)));
+        .sorted(
+            Comparator.comparing(this::isSuspect)
+                .reversed()
+                .thenComparingLong(this::lastProbeRound))
+        .limit(NODES_PER_ROUND)
+        .forEach(node -> paths.put(node.id(), ask(node, checkedNetwork)));
     List<String> blocked = new ArrayList<>();
-    for (PathStatus pathStatus : ways.values()) {
+    for (PathStatus pathStatus : paths.values()) {
       if (!pathStatus.to().sameFamily(checkedNetwork.facts().dataPath())) {
         blocked.add(
             ("overlay network traffic cannot get from %s to %s: all nodes must use the same IP"
@@ -111,28 +114,28 @@ final class OverlayConnectivityChecker {
     return blocked;
   }
 
-  private boolean isInDoubt(NetworkNode node) {
-    PathStatus pathStatus = ways.get(node.id());
+  private boolean isSuspect(NetworkNode node) {
+    PathStatus pathStatus = paths.get(node.id());
     return pathStatus != null && pathStatus.small() + pathStatus.large() > 0;
   }
 
-  private long lookedAt(NetworkNode node) {
-    PathStatus pathStatus = ways.get(node.id());
-    return pathStatus == null ? 0 : pathStatus.lookedAt();
+  private long lastProbeRound(NetworkNode node) {
+    PathStatus pathStatus = paths.get(node.id());
+    return pathStatus == null ? 0 : pathStatus.lastProbeRound();
   }
 
   private PathStatus ask(NetworkNode node, CheckedNetwork checkedNetwork) {
     PathStatus before =
-        ways.getOrDefault(node.id(), new PathStatus(node.tunnelEndpoint(), 0, 0, 0));
+        paths.getOrDefault(node.id(), new PathStatus(node.tunnelEndpoint(), 0, 0, 0));
     Server server =
         new Server(
             new InetSocketAddress(node.address().orElseThrow().toString(), port),
             Optional.of(checkedNetwork.network().shape().id()));
     if (!arrives(server, 0)) {
-      return new PathStatus(node.tunnelEndpoint(), looks, before.small() + 1, before.large());
+      return new PathStatus(node.tunnelEndpoint(), rounds, before.small() + 1, before.large());
     }
     boolean large = arrives(server, checkedNetwork.packetBytes() - IP_AND_UDP_BYTES);
-    return new PathStatus(node.tunnelEndpoint(), looks, 0, large ? 0 : before.large() + 1);
+    return new PathStatus(node.tunnelEndpoint(), rounds, 0, large ? 0 : before.large() + 1);
   }
 
   private boolean arrives(Server server, int bytes) {

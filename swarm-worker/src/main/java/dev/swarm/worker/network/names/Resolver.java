@@ -41,22 +41,22 @@ import org.slf4j.LoggerFactory;
  */
 public final class Resolver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Resolver.class);
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CHECK_EVERY = Duration.ofSeconds(15);
-  private static final Duration CHECK_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
 
   private record DesiredListener(Path namespace, Ipv4 address) {}
 
   private record ListenerBinding(Object namespace, Ipv4 address) {}
 
-  private record OpenListener(ListenerBinding place, DnsListener listener) {}
+  private record OpenListener(ListenerBinding binding, DnsListener listener) {}
 
   private final EventLoop loop;
   private final Executor workers;
   private final Path namespaces;
   private final DnsQueryHandler dnsQueryHandler;
   private final Map<String, OpenListener> open = new HashMap<>();
-  private final Set<String> complained = new HashSet<>();
+  private final Set<String> warned = new HashSet<>();
 
   private volatile Names names = Names.none(new NodeId(""));
   private volatile Map<String, DesiredListener> wanted = Map.of();
@@ -107,10 +107,10 @@ public final class Resolver implements AutoCloseable {
             random);
     paths =
         new OverlayConnectivityChecker(
-            new DnsForwarder(new UpstreamSockets(), random, CHECK_PATIENCE), DnsListener.PORT);
+            new DnsForwarder(new UpstreamSockets(), random, CHECK_TIMEOUT), DnsListener.PORT);
     encryptedPaths =
         new OverlayConnectivityChecker(
-            new DnsForwarder(new UpstreamSockets(), random, CHECK_PATIENCE), DnsListener.PORT);
+            new DnsForwarder(new UpstreamSockets(), random, CHECK_TIMEOUT), DnsListener.PORT);
     nextCheck = loop.schedule(CHECK_EVERY, this::check);
   }
 
@@ -227,33 +227,33 @@ public final class Resolver implements AutoCloseable {
     next.cancel();
     shutAllBut(wanted.keySet());
     wanted.forEach(this::keepOpen);
-    next = loop.schedule(LOOK_EVERY, this::reconcileListeners);
+    next = loop.schedule(CHECK_INTERVAL, this::reconcileListeners);
   }
 
   private void shut(String network) {
     Optional.ofNullable(open.remove(network)).ifPresent(gone -> gone.listener().close());
   }
 
-  private void keepOpen(String network, DesiredListener there) {
+  private void keepOpen(String network, DesiredListener desired) {
     try {
       ListenerBinding listenerBinding =
-          new ListenerBinding(NamespaceSockets.identity(there.namespace()), there.address());
+          new ListenerBinding(NamespaceSockets.identity(desired.namespace()), desired.address());
       OpenListener now = open.get(network);
-      if (now != null && now.place().equals(listenerBinding) && now.listener().isOpen()) {
+      if (now != null && now.binding().equals(listenerBinding) && now.listener().isOpen()) {
         return;
       }
       shut(network);
       DnsListener dnsListener =
           NamespaceSockets.in(
-              there.namespace(),
-              () -> DnsListener.open(network, there.address(), dnsQueryHandler, workers));
+              desired.namespace(),
+              () -> DnsListener.open(network, desired.address(), dnsQueryHandler, workers));
       open.put(network, new OpenListener(listenerBinding, dnsListener));
       dnsListener.start();
-      complained.remove(network);
+      warned.remove(network);
     } catch (IOException e) {
       // An open socket would keep a deleted namespace and its VXLAN device alive.
       shut(network);
-      if (complained.add(network)) {
+      if (warned.add(network)) {
         LOG.warn("cannot serve DNS on network {}, retrying: {}", network, e.toString());
       }
     }
@@ -286,11 +286,11 @@ public final class Resolver implements AutoCloseable {
       if (server.network().isEmpty()) {
         return opening.open();
       }
-      DesiredListener there = wanted.get(server.network().get());
-      if (there == null) {
+      DesiredListener desired = wanted.get(server.network().get());
+      if (desired == null) {
         throw new IOException("this node has no address on network " + server.network().get());
       }
-      return NamespaceSockets.by(loop, there.namespace(), opening);
+      return NamespaceSockets.by(loop, desired.namespace(), opening);
     }
   }
 }

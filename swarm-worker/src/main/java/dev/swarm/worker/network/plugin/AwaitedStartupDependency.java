@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
  * has yet to create. Calls wait at most 5 s, because they delay Docker Engine's start.
  */
 final class AwaitedStartupDependency<T> {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private volatile CompletableFuture<T> value = new CompletableFuture<>();
 
@@ -49,7 +49,7 @@ final class AwaitedStartupDependency<T> {
 
   T await() throws KernelException {
     try {
-      return value.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      return value.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw new KernelException(Reason.of(e));
     } catch (TimeoutException e) {

@@ -140,8 +140,8 @@ public final class NetworkPlugin {
    * Builds an error response. The engine reads {@code Err} from network drivers and {@code Error}
    * from IPAM drivers.
    */
-  public static JsonNode refusal(String sentence) {
-    return empty().put("Err", sentence).put("Error", sentence);
+  public static JsonNode refusal(String message) {
+    return empty().put("Err", message).put("Error", message);
   }
 
   private JsonNode answer(String name, PluginRequest call) throws KernelException {

@@ -4,7 +4,7 @@ package dev.swarm.worker.network.plugin;
 final class PluginCallException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  PluginCallException(String sentence) {
-    super(sentence, null, false, false);
+  PluginCallException(String message) {
+    super(message, null, false, false);
   }
 }

@@ -33,7 +33,9 @@ final class PluginDataPlaneAdapter implements Cables, HostPorts {
 
   @Override
   public void unplug(String network, Ipv4 address, String suffix) {
-    networks.getIfPresent().ifPresent(there -> there.cables().unplug(network, address, suffix));
+    networks
+        .getIfPresent()
+        .ifPresent(connected -> connected.cables().unplug(network, address, suffix));
   }
 
   @Override
@@ -44,6 +46,6 @@ final class PluginDataPlaneAdapter implements Cables, HostPorts {
 
   @Override
   public void revoke(String network, Ipv4 address) {
-    networks.getIfPresent().ifPresent(there -> there.ports().revoke(network, address));
+    networks.getIfPresent().ifPresent(connected -> connected.ports().revoke(network, address));
   }
 }

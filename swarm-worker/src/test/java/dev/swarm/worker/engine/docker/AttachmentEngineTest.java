@@ -29,7 +29,7 @@ class AttachmentEngineTest {
   @TempDir Path directory;
   private FakeDocker docker;
   private DockerEngine tasks;
-  private AttachmentEngine places;
+  private AttachmentEngine attachments;
 
   @BeforeEach
   void start() throws IOException {
@@ -39,12 +39,12 @@ class AttachmentEngineTest {
     tasks =
         new DockerEngine(
             docker.address(), () -> "n1", secrets, new VirtualTime(), true, Optional.empty());
-    places = tasks.attachments(Optional.empty());
+    attachments = tasks.attachments(Optional.empty());
   }
 
   @AfterEach
   void stop() throws IOException {
-    places.close();
+    attachments.close();
     tasks.close();
     docker.close();
   }
@@ -88,17 +88,17 @@ class AttachmentEngineTest {
     docker.answer =
         request -> Optional.of(Reply.ok(request.is("GET", "/networks") ? former : "[]"));
 
-    var unused = done(places.prepare(attachment(), AssignmentSet.EMPTY));
+    var unused = done(attachments.prepare(attachment(), AssignmentSet.EMPTY));
 
-    assertEquals("x-nx", done(places.place("t1")).network());
+    assertEquals("x-nx", done(attachments.place("t1")).network());
   }
 
   @Test
   void networkIsKeptWhileAttachmentReservesIt() {
-    var unused = done(places.prepare(attachment(), AssignmentSet.EMPTY));
+    var unused = done(attachments.prepare(attachment(), AssignmentSet.EMPTY));
     var ignored = tasks.remove("another").toCompletableFuture().join();
     assertEquals(List.of(), removedNetworks());
-    var unusedRemoval = places.remove("t1").toCompletableFuture().join();
+    var unusedRemoval = attachments.remove("t1").toCompletableFuture().join();
     assertEquals(List.of("/networks/b1"), removedNetworks());
   }
 
@@ -113,7 +113,7 @@ class AttachmentEngineTest {
           }
           return Optional.of(asked.complete(true) ? late.join() : Reply.ok(HOLDER));
         };
-    CompletableFuture<?> over = places.await(attachment()).toCompletableFuture();
+    CompletableFuture<?> over = attachments.await(attachment()).toCompletableFuture();
     asked.join();
     lookAgain(over);
     late.complete(Reply.ok("[]"));
@@ -121,7 +121,7 @@ class AttachmentEngineTest {
     assertFalse(over.isDone(), "its address would be given to another");
 
     docker.answer = this::answer;
-    var unused = done(places.await(attachment()));
+    var unused = done(attachments.await(attachment()));
   }
 
   private static Task bridgeAttachment(String id) {
@@ -143,22 +143,22 @@ class AttachmentEngineTest {
   @Test
   void stoppingABridgeAttachmentDisconnectsNoContainer() {
     listContainers("[{\"Id\": \"c2\", \"NetworkSettings\": {\"Networks\": {\"x\": {}}}}]");
-    var unused = done(places.stop(bridgeAttachment("t1")));
+    var unused = done(attachments.stop(bridgeAttachment("t1")));
     assertFalse(docker.requests.stream().anyMatch(request -> request.is("POST", "/networks/")));
   }
 
   @Test
   void oneContainerKeepsOnlyOneBridgeAttachment() {
     listContainers(HOLDER);
-    CompletableFuture<?> first = places.await(bridgeAttachment("t1")).toCompletableFuture();
-    CompletableFuture<?> second = places.await(bridgeAttachment("t2")).toCompletableFuture();
-    places.expire("t1");
-    places.expire("t2");
+    CompletableFuture<?> first = attachments.await(bridgeAttachment("t1")).toCompletableFuture();
+    CompletableFuture<?> second = attachments.await(bridgeAttachment("t2")).toCompletableFuture();
+    attachments.expire("t1");
+    attachments.expire("t2");
     second.join();
     assertFalse(first.isDone());
 
     listContainers("[{\"Id\": \"c2\", \"Labels\": {\"com.docker.swarm.task.id\": \"web\"}}]");
-    var unused = done(places.await(bridgeAttachment("t1")));
+    var unused = done(attachments.await(bridgeAttachment("t1")));
   }
 
   /** Triggers enough further checks that earlier replies have been processed. */
@@ -173,7 +173,7 @@ class AttachmentEngineTest {
             }
             return answer.apply(request);
           };
-      var unused = places.await(attachment());
+      var unused = attachments.await(attachment());
       CompletableFuture.anyOf(listed, over).join();
     }
     docker.answer = answer;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
 final class EngineApiTest {
-  private static final Duration PATIENCE = Duration.ofMillis(200);
+  private static final Duration TIMEOUT = Duration.ofMillis(200);
 
   @TempDir Path directory;
   private ServerSocketChannel engine;
@@ -38,7 +38,7 @@ final class EngineApiTest {
     Path socket = directory.resolve("engine.sock");
     engine = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     engine.bind(UnixDomainSocketAddress.of(socket));
-    api = new EngineApi(URI.create("unix://" + socket), PATIENCE);
+    api = new EngineApi(URI.create("unix://" + socket), TIMEOUT);
   }
 
   @AfterEach

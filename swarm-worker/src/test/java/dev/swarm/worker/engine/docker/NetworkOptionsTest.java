@@ -98,7 +98,8 @@ class NetworkOptionsTest {
     Task built = task.build();
     var unused =
         networks.joining(
-            built, places -> new TaskContainerClient(api).create(built, List.of(), places));
+            built,
+            attachments -> new TaskContainerClient(api).create(built, List.of(), attachments));
     return posted("/containers/create").getLast();
   }
 

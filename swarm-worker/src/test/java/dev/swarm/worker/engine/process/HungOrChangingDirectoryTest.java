@@ -20,13 +20,13 @@ final class HungOrChangingDirectoryTest {
   @Test
   void hungPathCheckTimesOutAndIsKilled() throws Exception {
     Process hung = new ProcessBuilder("sleep", "1000").start();
-    IOException said =
+    IOException failure =
         assertThrows(
             IOException.class,
             () -> SupervisorScriptRunner.exitCode(hung, "/mnt/far", Duration.ofMillis(1)));
     assertEquals(
         "cannot access /mnt/far on this node within 0 s: check for a hung mount",
-        said.getMessage());
+        failure.getMessage());
     assertTrue(hung.waitFor(20, TimeUnit.SECONDS));
   }
 
@@ -53,7 +53,7 @@ final class HungOrChangingDirectoryTest {
                   }
                 });
     try {
-      for (int look = 0; look < 2000; look++) {
+      for (int poll = 0; poll < 2000; poll++) {
         assertTrue(TaskCgroupManager.withGroupsBelow(directory).containsAll(lasting));
       }
     } finally {

@@ -107,8 +107,8 @@ final class ProcessPrivilegesTest {
       Files.writeString(directory.resolve("tasks/a/user"), left);
       ExecutionException refused =
           assertThrows(ExecutionException.class, () -> ProcessTaskDriver.get(engine.start(task)));
-      String said = String.valueOf(refused.getMessage());
-      assertTrue(said.contains("the task's directory on this node is missing"), said);
+      String output = String.valueOf(refused.getMessage());
+      assertTrue(output.contains("the task's directory on this node is missing"), output);
       ProcessTaskDriver.get(engine.remove("a"));
     }
     assertEquals(List.of(), ProcessTaskDriver.get(engine.list()));
@@ -152,10 +152,10 @@ final class ProcessPrivilegesTest {
   }
 
   private void assertRefused(Task task, String words) {
-    String said =
+    String output =
         String.valueOf(
             assertThrows(ExecutionException.class, () -> processTaskDriver.run(task)).getMessage());
-    assertTrue(said.contains(words), said);
+    assertTrue(output.contains(words), output);
   }
 
   /** A daemon started in the background by a script ignores SIGINT, which a shell cannot undo. */

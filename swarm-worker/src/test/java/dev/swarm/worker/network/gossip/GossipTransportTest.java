@@ -32,7 +32,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 class GossipTransportTest {
-  private static final int PATIENCE_MILLIS = 10_000;
+  private static final int TIMEOUT_MILLIS = 10_000;
   private static final Keyring KEYS =
       new Keyring(List.of(ByteString.copyFromUtf8("sixteen bytes...")));
   private static final Exchange STATE = new Exchange(true, List.of(), ByteString.EMPTY);
@@ -80,19 +80,19 @@ class GossipTransportTest {
     workers.shutdownNow();
   }
 
-  private static byte[] sealed(Message message) {
+  private static byte[] encrypted(Message message) {
     return KEYS.seal(MessageCodec.writeStream(message), new byte[Keyring.NONCE_BYTES]);
   }
 
   @Test
   void onlyAPingForThisMemberIsAcknowledged() throws IOException, MalformedException {
     try (DatagramSocket socket = new DatagramSocket(0, host)) {
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       for (byte[] words :
           List.of(
               "noise".getBytes(StandardCharsets.US_ASCII),
-              sealed(new Ping(1, "who was here before", Optional.empty(), "you")),
-              sealed(new Ping(2, "me", Optional.empty(), "you")))) {
+              encrypted(new Ping(1, "who was here before", Optional.empty(), "you")),
+              encrypted(new Ping(2, "me", Optional.empty(), "you")))) {
         socket.send(new DatagramPacket(words, words.length, host, address.port()));
       }
       DatagramPacket answer = new DatagramPacket(new byte[1500], 1500);
@@ -107,12 +107,12 @@ class GossipTransportTest {
     GossipStreamCodec gossipStreamCodec =
         new GossipStreamCodec(() -> new byte[Keyring.NONCE_BYTES]);
     try (Socket socket = new Socket(host, address.port())) {
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       gossipStreamCodec.write(socket.getOutputStream(), STATE, KEYS);
       assertEquals(Optional.of(STATE), gossipStreamCodec.read(socket.getInputStream(), KEYS));
     }
     try (Socket socket = new Socket(host, address.port())) {
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.getOutputStream().write(new byte[Keyring.STREAM_HEAD_BYTES]);
       assertEquals(-1, socket.getInputStream().read());
     }

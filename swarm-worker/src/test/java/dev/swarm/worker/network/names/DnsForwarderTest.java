@@ -83,10 +83,11 @@ class DnsForwarderTest {
 
       assertEquals("192.0.2.1", given(answer));
       assertEquals(77, answer.getSection(Section.ANSWER).get(0).getTTL());
-      byte[] heard = server.heard().remove();
+      byte[] received = server.received().remove();
       assertArrayEquals(
-          Arrays.copyOfRange(QUERY, 2, QUERY.length), Arrays.copyOfRange(heard, 2, heard.length));
-      assertFalse(Arrays.equals(QUERY, heard));
+          Arrays.copyOfRange(QUERY, 2, QUERY.length),
+          Arrays.copyOfRange(received, 2, received.length));
+      assertFalse(Arrays.equals(QUERY, received));
     }
   }
 
@@ -98,7 +99,7 @@ class DnsForwarderTest {
       nobody = gone.address();
     }
     try (FakeDnsServer failing = new FakeDnsServer(DnsForwarderTest::failing);
-        FakeDnsServer silent = new FakeDnsServer(bytes -> Optional.empty());
+        FakeDnsServer unresponsive = new FakeDnsServer(bytes -> Optional.empty());
         FakeDnsServer good =
             new FakeDnsServer(query -> Optional.of(DnsMessages.answer(query, "192.0.2.2")))) {
       assertEquals(
@@ -106,7 +107,7 @@ class DnsForwarderTest {
           given(
               ask(
                   transport,
-                  List.of(nobody, failing.address(), silent.address(), good.address()))));
+                  List.of(nobody, failing.address(), unresponsive.address(), good.address()))));
     }
   }
 
@@ -115,7 +116,7 @@ class DnsForwarderTest {
     assertEquals(Rcode.SERVFAIL, ask(Transport.UDP, List.of()).getRcode());
     try (FakeDnsServer failing = new FakeDnsServer(DnsForwarderTest::failing)) {
       assertEquals(Rcode.SERVFAIL, ask(Transport.UDP, failing, failing).getRcode());
-      assertEquals(2, failing.heard().size());
+      assertEquals(2, failing.received().size());
     }
   }
 
@@ -173,7 +174,7 @@ class DnsForwarderTest {
         FakeDnsServer next =
             new FakeDnsServer(query -> Optional.of(DnsMessages.answer(query, "192.0.2.2")))) {
       assertEquals(Rcode.FORMERR, ask(Transport.UDP, old, next).getRcode());
-      assertTrue(next.heard().isEmpty());
+      assertTrue(next.received().isEmpty());
     }
   }
 }

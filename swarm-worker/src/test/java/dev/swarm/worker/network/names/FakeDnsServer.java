@@ -20,7 +20,7 @@ final class FakeDnsServer implements AutoCloseable {
   private final DatagramSocket datagrams;
   private final ServerSocket streams;
   private final Function<byte[], Optional<byte[]>> replies;
-  private final Queue<byte[]> heard = new ConcurrentLinkedQueue<>();
+  private final Queue<byte[]> received = new ConcurrentLinkedQueue<>();
 
   /** Starts a server; {@code replies} maps each query to a response, or to empty for none. */
   FakeDnsServer(Function<byte[], Optional<byte[]>> replies) throws IOException {
@@ -35,12 +35,12 @@ final class FakeDnsServer implements AutoCloseable {
     return (InetSocketAddress) datagrams.getLocalSocketAddress();
   }
 
-  Queue<byte[]> heard() {
-    return heard;
+  Queue<byte[]> received() {
+    return received;
   }
 
   private Optional<byte[]> reply(byte[] message) {
-    heard.add(message);
+    received.add(message);
     return replies.apply(message);
   }
 

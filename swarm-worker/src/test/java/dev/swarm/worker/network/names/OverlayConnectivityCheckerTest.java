@@ -78,9 +78,9 @@ class OverlayConnectivityCheckerTest {
     try (FakeDnsServer resolver = new FakeDnsServer(OverlayConnectivityCheckerTest::refusal)) {
       assertEquals(List.of(), check(resolver).probeRound(around()));
 
-      assertEquals(2, resolver.heard().size());
-      resolver.heard().remove();
-      assertEquals(LONGEST, resolver.heard().remove().length);
+      assertEquals(2, resolver.received().size());
+      resolver.received().remove();
+      assertEquals(LONGEST, resolver.received().remove().length);
     }
   }
 
@@ -90,12 +90,12 @@ class OverlayConnectivityCheckerTest {
         new FakeDnsServer(
             question -> question.length < 600 ? refusal(question) : Optional.empty())) {
       OverlayConnectivityChecker check = check(resolver);
-      for (int look = 1; look < OverlayConnectivityChecker.MISSES; look++) {
+      for (int poll = 1; poll < OverlayConnectivityChecker.MISSES; poll++) {
         assertEquals(List.of(), check.probeRound(around()));
       }
-      String said = check.probeRound(around()).getFirst();
-      assertTrue(said.startsWith("overlay network packets of 1450 bytes"), said);
-      assertTrue(said.contains("from 192.0.2.1 to 192.0.2.2, but small ones do"), said);
+      String output = check.probeRound(around()).getFirst();
+      assertTrue(output.startsWith("overlay network packets of 1450 bytes"), output);
+      assertTrue(output.contains("from 192.0.2.1 to 192.0.2.2, but small ones do"), output);
     }
   }
 
@@ -103,7 +103,7 @@ class OverlayConnectivityCheckerTest {
   void warningForABlockedEncryptedNetworkMentionsIpsecEsp() throws Exception {
     try (FakeDnsServer resolver = new FakeDnsServer(bytes -> Optional.empty())) {
       OverlayConnectivityChecker check = check(resolver);
-      for (int look = 1; look < OverlayConnectivityChecker.MISSES; look++) {
+      for (int poll = 1; poll < OverlayConnectivityChecker.MISSES; poll++) {
         assertEquals(List.of(), check.probeRound(around(true)));
       }
       String warning = check.probeRound(around(true)).getFirst();
@@ -117,7 +117,7 @@ class OverlayConnectivityCheckerTest {
     try (FakeDnsServer resolver =
         new FakeDnsServer(question -> open[0] ? refusal(question) : Optional.empty())) {
       OverlayConnectivityChecker check = check(resolver);
-      for (int look = 1; look < OverlayConnectivityChecker.MISSES; look++) {
+      for (int poll = 1; poll < OverlayConnectivityChecker.MISSES; poll++) {
         assertEquals(List.of(), check.probeRound(around()));
       }
       assertEquals(

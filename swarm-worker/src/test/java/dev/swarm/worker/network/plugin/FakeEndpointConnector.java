@@ -12,18 +12,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 final class FakeEndpointConnector implements Cables, HostPorts {
-  final Set<String> cables = new TreeSet<>();
+  final Set<String> vethPairs = new TreeSet<>();
   final Map<String, List<PublishedPort>> ports = new TreeMap<>();
 
   @Override
   public synchronized int plug(Outlet outlet) {
-    cables.add(outlet.network() + " " + outlet.address() + " " + outlet.suffix());
+    vethPairs.add(outlet.network() + " " + outlet.address() + " " + outlet.suffix());
     return 1500;
   }
 
   @Override
   public synchronized void unplug(String network, Ipv4 address, String suffix) {
-    cables.remove(network + " " + address + " " + suffix);
+    vethPairs.remove(network + " " + address + " " + suffix);
   }
 
   @Override

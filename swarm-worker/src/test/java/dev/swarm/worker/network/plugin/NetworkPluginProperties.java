@@ -91,7 +91,7 @@ class NetworkPluginProperties {
     for (Call call : calls) {
       JsonNode answer = plugin.answer(call.name(), call.request());
       assertFalse(TEARDOWN_CALLS.contains(call.name()) && answer.has("Err"), answer::toString);
-      assertCablesAreOfEndpoints(plugin, panel);
+      assertVethPairsMatchEndpoints(plugin, panel);
     }
     takeBack(plugin);
     assertNothingIsLeft(plugin, panel, endpoints);
@@ -132,13 +132,13 @@ class NetworkPluginProperties {
     }
   }
 
-  private static void assertCablesAreOfEndpoints(
+  private static void assertVethPairsMatchEndpoints(
       NetworkPlugin plugin, FakeEndpointConnector panel) {
     Set<String> known = new TreeSet<>();
     for (Outlet endpoint : plugin.outlets()) {
       known.add(endpoint.network() + " " + endpoint.address() + " " + endpoint.suffix());
     }
-    Set<String> unknown = new TreeSet<>(panel.cables);
+    Set<String> unknown = new TreeSet<>(panel.vethPairs);
     unknown.removeAll(known);
     assertEquals(Set.of(), unknown);
   }
@@ -146,7 +146,7 @@ class NetworkPluginProperties {
   private static void assertNothingIsLeft(
       NetworkPlugin plugin, FakeEndpointConnector panel, MemoryDisk endpoints) throws IOException {
     assertEquals(List.of(), plugin.outlets());
-    assertEquals(Set.of(), panel.cables);
+    assertEquals(Set.of(), panel.vethPairs);
     assertEquals(Map.of(), panel.ports);
     assertEquals(Map.of(), endpoints.readAll());
   }

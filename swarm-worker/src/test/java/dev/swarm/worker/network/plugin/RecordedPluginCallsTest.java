@@ -97,7 +97,7 @@ class RecordedPluginCallsTest {
 
   private void assertNothingIsLeft(NetworkPlugin plugin) throws IOException {
     assertEquals(List.of(), plugin.outlets());
-    assertEquals(Set.of(), panel.cables);
+    assertEquals(Set.of(), panel.vethPairs);
     assertEquals(Map.of(), panel.ports);
     assertEquals(Map.of(), networks.readAll());
     assertEquals(Map.of(), endpoints.readAll());

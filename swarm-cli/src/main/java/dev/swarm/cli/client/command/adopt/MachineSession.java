@@ -42,7 +42,7 @@ final class MachineSession implements Closeable {
     this.session = session;
     try {
       session.sendLine(daemon + "\n" + bin);
-      installer = HostInstaller.greet(context, session);
+      installer = HostInstaller.inspectHost(context, session);
       freeKib = session.expectNumber("free");
     } catch (IOException e) {
       session.close();

@@ -19,21 +19,21 @@ final class EditConflictDetector {
    *
    * @param before the spec that both edits started from
    */
-  static Optional<String> first(JsonNode before, JsonNode ours, JsonNode theirs) {
-    return first("", before, ours, theirs);
+  static Optional<String> first(JsonNode before, JsonNode edited, JsonNode concurrent) {
+    return first("", before, edited, concurrent);
   }
 
   private static Optional<String> first(
-      String path, JsonNode before, JsonNode ours, JsonNode theirs) {
-    if (ours.equals(before) || theirs.equals(before) || ours.equals(theirs)) {
+      String path, JsonNode before, JsonNode edited, JsonNode concurrent) {
+    if (edited.equals(before) || concurrent.equals(before) || edited.equals(concurrent)) {
       return Optional.empty();
     }
-    boolean removed = ours instanceof MissingNode && !(before instanceof MissingNode);
-    if (removed || !isMap(before) || !isMap(ours) || !isMap(theirs)) {
+    boolean removed = edited instanceof MissingNode && !(before instanceof MissingNode);
+    if (removed || !isMap(before) || !isMap(edited) || !isMap(concurrent)) {
       return Optional.of(path);
     }
     Set<String> names = new TreeSet<>();
-    ours.fieldNames().forEachRemaining(names::add);
+    edited.fieldNames().forEachRemaining(names::add);
     before.fieldNames().forEachRemaining(names::add);
     names.remove(FORCE);
     for (String name : names) {
@@ -41,8 +41,8 @@ final class EditConflictDetector {
           first(
               path.isEmpty() ? name : path + "." + name,
               before.path(name),
-              ours.path(name),
-              theirs.path(name));
+              edited.path(name),
+              concurrent.path(name));
       if (clash.isPresent()) {
         return clash;
       }

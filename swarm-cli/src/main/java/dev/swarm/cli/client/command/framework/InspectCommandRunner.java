@@ -46,9 +46,9 @@ public final class InspectCommandRunner {
       PrettyFormatter prettyFormatter)
       throws IOException {
     String format = parsedFlags.text("format");
-    boolean forPeople =
+    boolean humanReadable =
         (parsedFlags.isDeclared("pretty") && parsedFlags.on("pretty")) || format.equals("pretty");
-    if (forPeople && !format.isEmpty() && !format.equals("pretty")) {
+    if (humanReadable && !format.isEmpty() && !format.equals("pretty")) {
       throw UsageError.conflict("--format cannot be combined with --pretty");
     }
     List<JsonNode> objects = new ArrayList<>();
@@ -63,7 +63,7 @@ public final class InspectCommandRunner {
                 : "Error response from daemon: " + e.getMessage());
       }
     }
-    if (!forPeople) {
+    if (!humanReadable) {
       commandContext.print(InspectOutputFormatter.render(objects, format));
     } else {
       for (JsonNode object : objects) {

@@ -109,8 +109,9 @@ public record OptimisticSpecUpdater<B extends Message.Builder>(
         : e;
   }
 
-  private void rejectConflict(JsonNode before, JsonNode ours, JsonNode theirs) throws IOException {
-    Optional<String> clash = EditConflictDetector.first(before, ours, theirs);
+  private void rejectConflict(JsonNode before, JsonNode edited, JsonNode concurrent)
+      throws IOException {
+    Optional<String> clash = EditConflictDetector.first(before, edited, concurrent);
     if (clash.isPresent()) {
       throw new IOException(
           what

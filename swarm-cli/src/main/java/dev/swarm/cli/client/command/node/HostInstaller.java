@@ -26,12 +26,12 @@ import java.util.stream.Collectors;
 /** Checks a machine and installs Swarm on it. Each method talks to one function of install.sh. */
 public final class HostInstaller {
   private final CommandContext context;
-  private final SshSession there;
+  private final SshSession session;
   private final Platform platform;
 
-  private HostInstaller(CommandContext context, SshSession there, Platform platform) {
+  private HostInstaller(CommandContext context, SshSession session, Platform platform) {
     this.context = context;
-    this.there = there;
+    this.session = session;
     this.platform = platform;
   }
 
@@ -64,28 +64,29 @@ public final class HostInstaller {
   }
 
   /** Reads the machine's description, and throws if its clock is wrong. */
-  public static HostInstaller greet(CommandContext context, SshSession there) throws IOException {
-    Platform platform = Platform.of(there.expectLine("machine"));
+  public static HostInstaller inspectHost(CommandContext context, SshSession session)
+      throws IOException {
+    Platform platform = Platform.of(session.expectLine("machine"));
     Duration ahead =
         Duration.ofSeconds(
-            there.expectNumber("clock")
+            session.expectNumber("clock")
                 - context.clientEnvironment().clock().instant().getEpochSecond());
-    Finding clock = ClockChecks.offset(there.name(), ahead);
+    Finding clock = ClockChecks.offset(session.name(), ahead);
     if (clock.status() == Finding.Status.FAILED) {
       throw new IOException(clock.text());
     }
-    return new HostInstaller(context, there, platform);
+    return new HostInstaller(context, session, platform);
   }
 
   /** Copies Swarm to the machine. From here on, the script undoes its changes when it exits. */
   public void copy() throws IOException {
     platform.requireLike(Platform.current());
     Path home = home();
-    there.expectLine("checked");
-    context.line("Copying Swarm to /opt/swarm on " + there.name() + " …");
-    there.sendLine("install");
-    copy(there, home);
-    there.expectLine("installed");
+    session.expectLine("checked");
+    context.line("Copying Swarm to /opt/swarm on " + session.name() + " …");
+    session.sendLine("install");
+    copy(session, home);
+    session.expectLine("installed");
   }
 
   /**
@@ -95,44 +96,44 @@ public final class HostInstaller {
    * @param relevant selects the report's checks
    */
   public void examine(String swarmSettings, Predicate<JsonNode> relevant) throws IOException {
-    there.sendLine(swarmSettings);
+    session.sendLine(swarmSettings);
     ObjectNode report = Json.object();
     report
         .putArray("Checks")
         .addAll(
-            Json.parse(there.expectLine("examined"))
+            Json.parse(session.expectLine("examined"))
                 .path("Checks")
                 .valueStream()
                 .filter(relevant)
                 .toList());
     List<String> failures = DoctorReportFormatter.lines(report, Finding.Status.FAILED);
     if (!failures.isEmpty()) {
-      throw new IOException(there.name() + ": " + String.join("; ", failures));
+      throw new IOException(session.name() + ": " + String.join("; ", failures));
     }
     DoctorReportFormatter.lines(report, Finding.Status.WARNING)
-        .forEach(line -> context.warn("WARNING: " + there.name() + ": " + line));
+        .forEach(line -> context.warn("WARNING: " + session.name() + ": " + line));
   }
 
   public void start() throws IOException {
-    there.sendLine("start");
+    session.sendLine("start");
     context.line(
-        there.expectLine("started").equals("systemd")
-            ? "Started the service swarm.service on " + there.name() + "."
+        session.expectLine("started").equals("systemd")
+            ? "Started the service swarm.service on " + session.name() + "."
             : "Started 'swarm daemon' on "
-                + there.name()
+                + session.name()
                 + ". The machine does not run systemd, so the daemon will not"
                 + " start at boot.");
   }
 
   /** Sends the client's own installation directory to the machine as a tar archive. */
-  private static void copy(SshSession there, Path home) throws IOException {
+  private static void copy(SshSession session, Path home) throws IOException {
     // The files compress poorly, so a higher gzip level would cost more time than it saves.
     String[] words = {
       "tar", "-c", "-I", "gzip -1", "-f", "-", "--owner=0", "--group=0", "-C", home.toString(), "."
     };
     Process tar = new ProcessBuilder(words).redirectError(Redirect.INHERIT).start();
     try (InputStream archive = tar.getInputStream()) {
-      there.send(archive);
+      session.send(archive);
     } finally {
       tar.destroy();
     }

@@ -74,9 +74,9 @@ final class MaintenanceDriver {
       if (status.getCurrent().equals(current)) {
         poller.pause();
       } else if (MaintenanceFormatter.isDone(status, current)) {
-        say(current, "done");
+        printProgress(current, "done");
       } else if (status.getCurrent().getPhase() == Phase.RECOVERING) {
-        say(current, "availability restored");
+        printProgress(current, "availability restored");
       }
     }
     return reply;
@@ -155,7 +155,7 @@ final class MaintenanceDriver {
       return poller.retry(
           call,
           Duration.ofNanos(ApiTimeFormatter.nanos(status.getOptions().getTimeout())),
-          e -> say(status.getCurrent(), "waiting for the manager: " + Reason.of(e)));
+          e -> printProgress(status.getCurrent(), "waiting for the manager: " + Reason.of(e)));
     } catch (IOException e) {
       throw DaemonPoller.isPermanent(e)
           ? e
@@ -172,7 +172,7 @@ final class MaintenanceDriver {
     print(Printable.of(status.getCurrent().getName()) + " | " + Printable.lines(line));
   }
 
-  private void say(MaintenanceStatus.Entry node, String text) {
+  private void printProgress(MaintenanceStatus.Entry node, String text) {
     show(node.getName() + ": " + text);
   }
 

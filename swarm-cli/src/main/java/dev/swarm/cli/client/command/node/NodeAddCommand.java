@@ -83,21 +83,21 @@ public final class NodeAddCommand {
     HostInstaller.home();
     commandContext.line("Checking " + target + " …");
     String script = HostInstaller.script(NodeAddCommand.class, SCRIPT);
-    try (SshSession there =
+    try (SshSession session =
         SshSession.open(
             target.toString(),
             target,
             parsedFlags.text("identity"),
             HostInstaller.functions() + script)) {
       try {
-        HostInstaller installer = HostInstaller.greet(commandContext, there);
+        HostInstaller installer = HostInstaller.inspectHost(commandContext, session);
         installer.copy();
         installer.examine(swarm, _ -> true);
         installer.start();
-        join(there, token, parsedFlags.text("role").equals("manager"));
+        join(session, token, parsedFlags.text("role").equals("manager"));
       } catch (IOException e) {
         // Let the script make the node leave first, if it still can.
-        String undone = there.abort();
+        String undone = session.abort();
         if (!id.isEmpty()) {
           deleteOrWarn(RequestTarget.of("nodes", id).with("force", "1"));
         }
@@ -106,17 +106,17 @@ public final class NodeAddCommand {
     }
   }
 
-  private void join(SshSession there, NewJoinToken token, boolean manager) throws IOException {
+  private void join(SshSession session, NewJoinToken token, boolean manager) throws IOException {
     commandContext.line("Joining …");
     CreatedJoinToken made = JoinTokenCreateCommand.create(commandContext, token);
     try {
-      there.sendLine(made.token());
-      id = there.expectLine("joined");
+      session.sendLine(made.token());
+      id = session.expectLine("joined");
       await("ready", node -> node.getStatus().getState() == NodeStatus.State.READY);
       if (manager) {
         promote();
       }
-      there.sendLine("done");
+      session.sendLine("done");
     } finally {
       deleteOrWarn(RequestTarget.of("swarm", "join-tokens", made.id()));
     }

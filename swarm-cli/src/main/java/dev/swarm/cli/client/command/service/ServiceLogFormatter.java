@@ -105,16 +105,16 @@ public final class ServiceLogFormatter {
     String node = objectNameCache.node(details.getOrDefault(NODE, ""));
     String service = objectNameCache.service(details.getOrDefault(SERVICE, ""));
     String slot = slot(task);
-    StringBuilder speaker = new StringBuilder(Printable.of(service)).append('.').append(slot);
+    StringBuilder source = new StringBuilder(Printable.of(service)).append('.').append(slot);
     if (!parsedFlags.on("no-task-ids")) {
       boolean whole = parsedFlags.on("no-trunc") || task.length() <= SHORT_ID;
-      speaker.append('.').append(whole ? task : task.substring(0, SHORT_ID));
+      source.append('.').append(whole ? task : task.substring(0, SHORT_ID));
     }
-    speaker.append('@').append(Printable.of(node));
-    speaker.repeat(' ', Math.max(0, slotDigits - slot.length()));
-    speaker.repeat(' ', Math.max(0, nameWidth - service.length()));
-    taskPrefixes.put(task, speaker.toString());
-    return speaker.toString();
+    source.append('@').append(Printable.of(node));
+    source.repeat(' ', Math.max(0, slotDigits - slot.length()));
+    source.repeat(' ', Math.max(0, nameWidth - service.length()));
+    taskPrefixes.put(task, source.toString());
+    return source.toString();
   }
 
   /** Returns "?" for a task that was deleted from the history while its lines were on their way. */

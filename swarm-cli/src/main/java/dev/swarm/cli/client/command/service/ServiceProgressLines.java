@@ -59,14 +59,15 @@ final class ServiceProgressLines {
     }
     if (service.getBlocked()
         && service.getReplicasList().stream().allMatch(replica -> replica.getError().isEmpty())) {
-      lines.add(Line.plain("waiting", cut(service.getProgress().getMessage())));
+      lines.add(Line.plain("waiting", truncate(service.getProgress().getMessage())));
     }
     return lines;
   }
 
   private static Line line(ServiceProgress.Replica replica, boolean job) {
     if (!replica.getError().isEmpty()) {
-      return Line.plain(replica.getLabel(), cut(replica.getError() + tries(replica.getFailures())));
+      return Line.plain(
+          replica.getLabel(), truncate(replica.getError() + tries(replica.getFailures())));
     }
     String state = "%-9s".formatted(replica.getState().name().toLowerCase(Locale.ROOT));
     int steps = job ? LIFECYCLE.size() : LIFECYCLE.size() - 1;
@@ -85,7 +86,7 @@ final class ServiceProgressLines {
     };
   }
 
-  static String cut(String error) {
+  static String truncate(String error) {
     // The engine's prefix would leave no room for the path.
     String text = Printable.of(error);
     int missing = text.indexOf("bind source path does not exist");

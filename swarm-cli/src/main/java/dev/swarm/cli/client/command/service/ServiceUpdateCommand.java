@@ -19,7 +19,7 @@ import java.util.Map;
 
 /** Implements {@code swarm service update}. */
 public final class ServiceUpdateCommand {
-  private static final List<String> BESIDE_ROLLBACK =
+  private static final List<String> ALLOWED_WITH_ROLLBACK =
       List.of("rollback", "detach", "quiet", "host", "yes");
 
   private ServiceUpdateCommand() {}
@@ -42,7 +42,7 @@ public final class ServiceUpdateCommand {
     JsonNode service = commandContext.service(reference);
     if (parsedFlags.on("rollback")) {
       for (String name : parsedFlags.names()) {
-        if (!BESIDE_ROLLBACK.contains(name)) {
+        if (!ALLOWED_WITH_ROLLBACK.contains(name)) {
           throw UsageError.conflict("--rollback cannot be combined with --" + name);
         }
       }

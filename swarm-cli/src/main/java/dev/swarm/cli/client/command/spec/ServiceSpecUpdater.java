@@ -110,11 +110,11 @@ public final class ServiceSpecUpdater {
         TaskRuntimeMapping.process(task.build()).orElse(ProcessSpec.getDefaultInstance());
     ProcessSpec.Builder process = old.toBuilder().clearEnv().addAllEnv(variables(old.getEnvList()));
     if (flags.hasAny("image", "args")) {
-      String program = old.getCommandList().stream().findFirst().orElse("");
+      String executable = old.getCommandList().stream().findFirst().orElse("");
       List<String> arguments = old.getCommandList().stream().skip(1).toList();
       process
           .clearCommand()
-          .addCommand(flags.has("image") ? flags.text("image") : program)
+          .addCommand(flags.has("image") ? flags.text("image") : executable)
           .addAllCommand(flags.value("args", TextSplitter::shell).orElse(arguments));
     }
     new RuntimeFlagApplier(flags).process(task, process, resolver);

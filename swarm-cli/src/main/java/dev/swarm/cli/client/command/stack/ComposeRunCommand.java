@@ -72,7 +72,7 @@ public final class ComposeRunCommand {
     }
     // Only the job writes to standard output.
     CommandContext.ClientEnvironment own = context.clientEnvironment();
-    CommandContext aside =
+    CommandContext prepareContext =
         new CommandContext(
             context.api(),
             new CommandContext.ClientEnvironment(
@@ -84,7 +84,7 @@ public final class ComposeRunCommand {
                 own.sleeper(),
                 own.terminal()));
     Optional<ServiceSpec> service =
-        prepare(new ComposeInvocation(aside, flags), operands.getFirst());
+        prepare(new ComposeInvocation(prepareContext, flags), operands.getFirst());
     if (service.isEmpty()) {
       return 1;
     }

@@ -10,30 +10,30 @@ public final class ApiErrorException extends RuntimeException {
   private final int status;
 
   /** Creates an error with an HTTP status of 400 or above. */
-  public ApiErrorException(int status, String sentence) {
-    super(sentence, null, false, false);
+  public ApiErrorException(int status, String message) {
+    super(message, null, false, false);
     this.status = status;
   }
 
-  public static ApiErrorException badRequest(String sentence) {
-    return new ApiErrorException(400, sentence);
+  public static ApiErrorException badRequest(String message) {
+    return new ApiErrorException(400, message);
   }
 
-  public static ApiErrorException notFound(String sentence) {
-    return new ApiErrorException(404, sentence);
+  public static ApiErrorException notFound(String message) {
+    return new ApiErrorException(404, message);
   }
 
   public static ApiErrorException missingName(String kind) {
     return badRequest("the name or id of the %s is missing".formatted(kind));
   }
 
-  public static ApiErrorException conflict(String sentence) {
-    return new ApiErrorException(409, sentence);
+  public static ApiErrorException conflict(String message) {
+    return new ApiErrorException(409, message);
   }
 
   /** Returns a 503 error, for example if this node is not a manager or there is no leader. */
-  public static ApiErrorException unavailable(String sentence) {
-    return new ApiErrorException(503, sentence);
+  public static ApiErrorException unavailable(String message) {
+    return new ApiErrorException(503, message);
   }
 
   public int status() {

@@ -113,13 +113,13 @@ public final class ApiHandler extends Handler.Wrapper {
       Response response,
       Callback callback)
       throws Exception {
-    DaemonVersionAndHostInfo told = advertised.get();
-    response.getHeaders().put("Server", "Swarm/" + identity.program() + " (linux)");
-    response.getHeaders().put("Api-Version", told.apiVersion());
+    DaemonVersionAndHostInfo versionInfo = advertised.get();
+    response.getHeaders().put("Server", "Swarm/" + identity.daemonVersion() + " (linux)");
+    response.getHeaders().put("Api-Version", versionInfo.apiVersion());
     response.getHeaders().put("Ostype", "linux");
     response.getHeaders().put("Docker-Experimental", "false");
     try {
-      int apiMinor = path.apiMinor(identity, told);
+      int apiMinor = path.apiMinor(identity, versionInfo);
       requireVersion(route, apiMinor);
       requireNames(route, variables);
       ApiExchange apiExchange = new ApiExchange(caller, request, response, variables, apiMinor);

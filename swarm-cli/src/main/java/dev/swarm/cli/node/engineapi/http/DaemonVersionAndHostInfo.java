@@ -5,14 +5,14 @@ import java.util.function.Supplier;
 /**
  * Facts about this daemon and its machine that the API reports.
  *
- * @param program the daemon's version
+ * @param daemonVersion the daemon's version
  * @param apiMinorMin the oldest supported minor API version
  * @param apiMinorMax the newest supported minor API version
  * @param arch in Docker's spelling, such as {@code amd64}
  * @param host reads the facts that can change while the daemon runs
  */
 public record DaemonVersionAndHostInfo(
-    String program, int apiMinorMin, int apiMinorMax, String arch, Supplier<HostFacts> host) {
+    String daemonVersion, int apiMinorMin, int apiMinorMax, String arch, Supplier<HostFacts> host) {
   public static final int API_MINOR_MIN = 24;
   public static final int API_MINOR_MAX = 52;
 
@@ -24,7 +24,7 @@ public record DaemonVersionAndHostInfo(
   }
 
   public DaemonVersionAndHostInfo withApi(int minorMin, int minorMax) {
-    return new DaemonVersionAndHostInfo(program, minorMin, minorMax, arch, host);
+    return new DaemonVersionAndHostInfo(daemonVersion, minorMin, minorMax, arch, host);
   }
 
   public String apiVersion() {

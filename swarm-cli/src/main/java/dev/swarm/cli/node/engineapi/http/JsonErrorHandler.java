@@ -50,8 +50,8 @@ public final class JsonErrorHandler extends ErrorHandler {
   }
 
   /** Reduces a message, which may quote client input, to one line of limited length. */
-  private static String singleLine(String sentence) {
-    String line = sentence.replaceAll("\\p{Cntrl}+", " ");
+  private static String singleLine(String message) {
+    String line = message.replaceAll("\\p{Cntrl}+", " ");
     return line.length() > MESSAGE_LENGTH_MAX ? line.substring(0, MESSAGE_LENGTH_MAX) + "…" : line;
   }
 

@@ -9,7 +9,11 @@ import java.nio.ByteBuffer;
  * @param toHead whether the method is HEAD, so that the response has no body
  * @param framed whether to parse the request and response to find their ends
  * @param staysOpen whether the client wants a keep-alive connection
- * @param lengthUnsaid whether it is a POST without Content-Length or Transfer-Encoding
+ * @param lengthUnspecified whether it is a POST without Content-Length or Transfer-Encoding
  */
 public record ProxiedRequest(
-    ByteBuffer head, boolean toHead, boolean framed, boolean staysOpen, boolean lengthUnsaid) {}
+    ByteBuffer head,
+    boolean toHead,
+    boolean framed,
+    boolean staysOpen,
+    boolean lengthUnspecified) {}

@@ -61,7 +61,7 @@ public final class VerboseNetworkInspectBuilder {
             task ->
                 task.getNetworksList().stream()
                     .filter(this::isHere)
-                    .forEach(place -> task(out, task, place)));
+                    .forEach(attachment -> task(out, task, attachment)));
   }
 
   private ObjectNode service(ObjectNode out, String name, String virtualIp, Service service) {
@@ -82,7 +82,7 @@ public final class VerboseNetworkInspectBuilder {
     return entry;
   }
 
-  private void task(ObjectNode out, Task task, NetworkAttachment place) {
+  private void task(ObjectNode out, Task task, NetworkAttachment attachment) {
     // A standalone container has no service.
     Service service = services.getOrDefault(task.getServiceId(), Service.getDefaultInstance());
     ObjectNode entry =
@@ -99,15 +99,15 @@ public final class VerboseNetworkInspectBuilder {
     user.put("EndpointID", task.getId());
     user.put(
         "EndpointIP",
-        place.getAddressesList().stream()
+        attachment.getAddressesList().stream()
             .findFirst()
             .map(VerboseNetworkInspectBuilder::bare)
             .orElse(""));
     user.putObject("Info").put("Host IP", address(node)).put("Node", hostname(node));
   }
 
-  private boolean isHere(NetworkAttachment place) {
-    return place.getNetwork().getId().equals(network.getId());
+  private boolean isHere(NetworkAttachment attachment) {
+    return attachment.getNetwork().getId().equals(network.getId());
   }
 
   private Optional<String> virtualIp(Service service) {

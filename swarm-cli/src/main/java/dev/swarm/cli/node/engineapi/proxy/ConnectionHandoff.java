@@ -29,8 +29,8 @@ final class ConnectionHandoff {
 
   private enum Owner {
     OPEN,
-    OURS,
-    ENGINES
+    DAEMON,
+    ENGINE
   }
 
   private final boolean inputMayComeFirst;
@@ -55,7 +55,7 @@ final class ConnectionHandoff {
   }
 
   synchronized boolean isOwnedByDaemon() {
-    return owner == Owner.OURS;
+    return owner == Owner.DAEMON;
   }
 
   synchronized void onEngineOutput() {
@@ -68,10 +68,10 @@ final class ConnectionHandoff {
    */
   boolean tryAssignToEngine() {
     synchronized (this) {
-      if (owner == Owner.OURS) {
+      if (owner == Owner.DAEMON) {
         return false;
       }
-      owner = Owner.ENGINES;
+      owner = Owner.ENGINE;
     }
     flushPendingInput();
     return true;
@@ -121,7 +121,7 @@ final class ConnectionHandoff {
       if (owner != Owner.OPEN || !requestOver || !replyOver) {
         return;
       }
-      owner = Owner.OURS;
+      owner = Owner.DAEMON;
       ended = clientEnded;
     }
     listener.exchangeEnds(ended);
@@ -135,7 +135,7 @@ final class ConnectionHandoff {
     synchronized (this) {
       waiting = bytes;
       if (owner == Owner.OPEN && inputMayComeFirst && !engineResponded) {
-        owner = Owner.ENGINES;
+        owner = Owner.ENGINE;
       }
     }
     flushPendingInput();
@@ -147,7 +147,7 @@ final class ConnectionHandoff {
   boolean onClientEof() {
     synchronized (this) {
       clientEnded = true;
-      if (owner != Owner.OURS) {
+      if (owner != Owner.DAEMON) {
         return true;
       }
     }
@@ -166,7 +166,7 @@ final class ConnectionHandoff {
       first = waiting;
       waiting = BufferUtil.EMPTY_BUFFER;
     }
-    if (now == Owner.OURS) {
+    if (now == Owner.DAEMON) {
       listener.toDaemon(first);
     } else {
       listener.toEngine(first);

@@ -40,7 +40,7 @@ final class EngineProxyHandler extends Handler.Abstract {
     }
     Components components = request.getComponents();
     Connector connector = request.getConnectionMetaData().getConnector();
-    HttpConnectionFactory ours = connector.getConnectionFactory(HttpConnectionFactory.class);
+    HttpConnectionFactory httpFactory = connector.getConnectionFactory(HttpConnectionFactory.class);
     EndPoint client = request.getConnectionMetaData().getConnection().getEndPoint();
     request.setAttribute(
         HttpStream.UPGRADE_CONNECTION_ATTRIBUTE,
@@ -50,7 +50,7 @@ final class EngineProxyHandler extends Handler.Abstract {
             components.getByteBufferPool(),
             engine,
             ProxiedRequestEncoder.toProxiedRequest(request),
-            () -> ours.newConnection(connector, client)));
+            () -> httpFactory.newConnection(connector, client)));
     request.addHttpStreamWrapper(HijackedHttpStream::new);
     callback.succeeded();
     return true;

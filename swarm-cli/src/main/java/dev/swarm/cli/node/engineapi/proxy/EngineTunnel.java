@@ -78,11 +78,11 @@ final class EngineTunnel extends AbstractConnection
     this.proxied = proxied;
     this.nextConnection = nextConnection;
     this.client = new BlockingClientConnection(client);
-    this.handoff = new ConnectionHandoff(proxied.lengthUnsaid(), new HandoffListener());
+    this.handoff = new ConnectionHandoff(proxied.lengthUnspecified(), new HandoffListener());
   }
 
-  private static byte[] noReply(String sentence) {
-    String body = "{\"message\":\"" + sentence + "\"}\n";
+  private static byte[] noReply(String message) {
+    String body = "{\"message\":\"" + message + "\"}\n";
     return ("HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/json\r\nContent-Length: "
             + body.length()
             + "\r\nConnection: close\r\n\r\n"
@@ -269,10 +269,10 @@ final class EngineTunnel extends AbstractConnection
   private void toClient(ByteBuffer buffer) throws IOException {
     HttpMessageEndDetector reply = HttpMessageEndDetector.ofReply(proxied.toHead());
     State state = proxied.framed() ? State.UNDER_WAY : State.ENDLESS;
-    boolean silent = true;
+    boolean nothingReceived = true;
     buffer.clear();
     while (engine.read(buffer) >= 0) {
-      silent = false;
+      nothingReceived = false;
       buffer.flip();
       state = next(reply, state, buffer);
       client.deliver(buffer);
@@ -284,7 +284,7 @@ final class EngineTunnel extends AbstractConnection
     if (!handoff.onEngineEof()) {
       return;
     }
-    if (silent) {
+    if (nothingReceived) {
       client.deliver(ByteBuffer.wrap(NO_REPLY));
     }
     getEndPoint().shutdownOutput();

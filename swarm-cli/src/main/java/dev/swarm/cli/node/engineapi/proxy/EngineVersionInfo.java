@@ -30,11 +30,11 @@ public record EngineVersionInfo(
         ping);
   }
 
-  private static int minor(String version, int otherwise) {
+  private static int minor(String version, int fallback) {
     try {
-      return version.startsWith("1.") ? Integer.parseInt(version.substring(2)) : otherwise;
+      return version.startsWith("1.") ? Integer.parseInt(version.substring(2)) : fallback;
     } catch (NumberFormatException e) {
-      return otherwise;
+      return fallback;
     }
   }
 

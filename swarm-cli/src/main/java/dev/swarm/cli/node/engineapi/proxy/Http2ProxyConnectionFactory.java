@@ -83,7 +83,7 @@ final class Http2ProxyConnectionFactory extends AbstractConnectionFactory
             /* toHead= */ false,
             /* framed= */ false,
             /* staysOpen= */ false,
-            /* lengthUnsaid= */ false),
+            /* lengthUnspecified= */ false),
         () -> newConnection(connector, client));
   }
 

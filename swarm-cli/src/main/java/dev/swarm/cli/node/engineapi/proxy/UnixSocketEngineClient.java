@@ -29,7 +29,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
   /**
    * For {@link #getOr} and the first version query, which have no cached answer to fall back on.
    */
-  private static final Duration IMPATIENT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration CACHE_TTL = Duration.ofSeconds(10);
   private static final Duration FAILURE_CACHE_TTL = Duration.ofSeconds(1);
@@ -44,7 +44,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
   private final Path socket;
   private final Clock clock;
   private final EngineApi calls;
-  private final EngineApi impatientClient;
+  private final EngineApi shortTimeoutClient;
   private final EngineApi refreshClient;
   private final ReentrantLock refreshLock = new ReentrantLock();
   private volatile CachedVersionInfo cached =
@@ -55,7 +55,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
     this.clock = clock;
     URI engine = URI.create("unix://" + socket);
     calls = new EngineApi(engine);
-    impatientClient = new EngineApi(engine, IMPATIENT_TIMEOUT);
+    shortTimeoutClient = new EngineApi(engine, SHORT_TIMEOUT);
     refreshClient = new EngineApi(engine, REFRESH_TIMEOUT);
   }
 
@@ -67,7 +67,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
           @Override
           public void lifeCycleStopped(LifeCycle stopped) {
             calls.close();
-            impatientClient.close();
+            shortTimeoutClient.close();
             refreshClient.close();
           }
         });
@@ -95,7 +95,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
   }
 
   private CachedVersionInfo renewed(Optional<EngineVersionInfo> old) {
-    Optional<EngineVersionInfo> asked = ask(old.isEmpty() ? impatientClient : refreshClient);
+    Optional<EngineVersionInfo> asked = ask(old.isEmpty() ? shortTimeoutClient : refreshClient);
     return asked.isPresent()
         ? new CachedVersionInfo(asked, clock.nanoTime(), CACHE_TTL)
         : new CachedVersionInfo(old, clock.nanoTime(), FAILURE_CACHE_TTL);
@@ -122,7 +122,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
   @Override
   public JsonNode getOr(String target, Function<String, JsonNode> unanswered) {
     try {
-      return impatientClient.get(target);
+      return shortTimeoutClient.get(target);
     } catch (ApiException e) {
       if (e.isUnanswered()) {
         return unanswered.apply(engineUnreachable(e).message());

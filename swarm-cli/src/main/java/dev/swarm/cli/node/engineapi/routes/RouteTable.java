@@ -116,7 +116,7 @@ public final class RouteTable {
     DeployRoutes deploys = new DeployRoutes(client, networks);
     NetworkPruneRoute pruning = new NetworkPruneRoute(client, node, engine, clock);
     ContainerRoutes containers = new ContainerRoutes(node, engine);
-    NetworkAttachmentRoutes places = new NetworkAttachmentRoutes(node, engine);
+    NetworkAttachmentRoutes attachmentRoutes = new NetworkAttachmentRoutes(node, engine);
     EventRoutes events = new EventRoutes(swarmEventWatcher, engine, clock, serving);
     DistributionRoute registries = new DistributionRoute(advertisedApiVersions.engine());
     LogRoutes logs = new LogRoutes(client, serving);
@@ -259,9 +259,9 @@ public final class RouteTable {
         Route.of("POST", "/auth", DEPLOYER, RegistryLoginRoute::logIn),
         Route.of("GET", "/containers/json", ADMIN, containers::list),
         Route.of("GET", "/containers/{id}/json", ADMIN, containers::inspect),
-        Route.of("POST", "/containers/create", ADMIN, local(places::create)),
-        Route.of("POST", "/networks/{id}/connect", ADMIN, local(places::connect)),
-        Route.of("POST", "/networks/{id}/disconnect", ADMIN, local(places::disconnect)),
+        Route.of("POST", "/containers/create", ADMIN, local(attachmentRoutes::create)),
+        Route.of("POST", "/networks/{id}/connect", ADMIN, local(attachmentRoutes::connect)),
+        Route.of("POST", "/networks/{id}/disconnect", ADMIN, local(attachmentRoutes::disconnect)),
         Route.of("GET", "/networks", VIEWER, networks::list),
         Route.of("GET", "/networks/", VIEWER, networks::list),
         Route.of("POST", "/networks/create", DEPLOYER, networks::create),

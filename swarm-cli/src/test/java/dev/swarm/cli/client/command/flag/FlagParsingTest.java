@@ -166,11 +166,11 @@ class FlagParsingTest {
 
   @Test
   void invalidSizeCpuAndRatioErrorsDescribeTheExpectedValue() {
-    String said =
+    String output =
         String.valueOf(
             assertThrows(InvalidValueException.class, () -> NumberParser.bytes("abc"))
                 .getMessage());
-    assertTrue(said.startsWith("a size such as 512m or 2g"), said);
+    assertTrue(output.startsWith("a size such as 512m or 2g"), output);
     assertEquals(
         "a number of CPUs such as 1.5, not \"abc\"",
         assertThrows(InvalidValueException.class, () -> NumberParser.nanoCpus("abc")).getMessage());

@@ -55,28 +55,28 @@ class ConvergenceTest {
   /**
    * Runs {@code service create}.
    *
-   * @param looks the task list for each poll; the last one repeats
+   * @param polls the task list for each poll; the last one repeats
    */
-  private Outcome create(String mode, List<List<String>> looks) throws IOException {
+  private Outcome create(String mode, List<List<String>> polls) throws IOException {
     return create(
         service("x", mode)
             .replace("'TaskTemplate':{", "'TaskTemplate':{'RestartPolicy':{'Condition':'none'},"),
-        looks,
+        polls,
         "false");
   }
 
-  private Outcome create(String service, List<List<String>> looks, String command)
+  private Outcome create(String service, List<List<String>> polls, String command)
       throws IOException {
-    AtomicInteger look = new AtomicInteger();
+    AtomicInteger poll = new AtomicInteger();
     return new CommandRunner(
             folder,
             request -> {
               if (request.path().startsWith("/tasks?")) {
-                int at = Math.min(look.get(), looks.size() - 1);
-                return FakeDaemon.ok("[" + String.join(",", looks.get(at)) + "]");
+                int at = Math.min(poll.get(), polls.size() - 1);
+                return FakeDaemon.ok("[" + String.join(",", polls.get(at)) + "]");
               }
               if (request.path().equals("/nodes")) {
-                look.incrementAndGet();
+                poll.incrementAndGet();
                 return FakeDaemon.ok("[{'ID':'n1','Status':{'State':'ready'}}]");
               }
               if (request.path().startsWith("/services/create")) {
@@ -211,15 +211,15 @@ class ConvergenceTest {
 
   @Test
   void severalServicesAreAwaitedConcurrently() throws IOException {
-    AtomicInteger looks = new AtomicInteger();
+    AtomicInteger polls = new AtomicInteger();
     Outcome outcome =
         new CommandRunner(
                 folder,
                 request -> {
                   String path = request.path();
                   if (path.startsWith("/tasks?")) {
-                    int look = looks.getAndIncrement() / 2; // a poll lists tasks twice
-                    String a = look < 6 ? "preparing" : "running";
+                    int poll = polls.getAndIncrement() / 2; // a poll lists tasks twice
+                    String a = poll < 6 ? "preparing" : "running";
                     return FakeDaemon.ok(
                         "["
                             + task("t1", 1, path.contains("id-a") ? a : "running", "running", "")
@@ -317,14 +317,14 @@ class ConvergenceTest {
 
   @Test
   void rolledBackUpdateExitsWithOne() throws IOException {
-    AtomicInteger looks = new AtomicInteger();
+    AtomicInteger polls = new AtomicInteger();
     Function<FakeDaemon.Request, String> daemon =
         request ->
             switch (request.path().replaceAll("\\?.*", "")) {
               case "/services/x", "/services/id-x" ->
                   FakeDaemon.ok(
                       service("x", replicated(1)).replaceFirst("}$", "")
-                          + (looks.incrementAndGet() < 6
+                          + (polls.incrementAndGet() < 6
                               ? ",'UpdateStatus':{'State':'rollback_started','Message':'update"
                                   + " rolled back due to failure or early termination of task t7'}}"
                               : ",'UpdateStatus':{'State':'rollback_completed','Message':'rollback"

@@ -10,6 +10,6 @@ class ServiceProgressLinesTest {
     String error =
         "bind source path does not exist: /home/user/projects/customers/shop/config/nginx.conf";
     assertEquals(
-        error, ServiceProgressLines.cut("invalid mount config for type \"bind\": " + error));
+        error, ServiceProgressLines.truncate("invalid mount config for type \"bind\": " + error));
   }
 }

@@ -104,7 +104,7 @@ public interface LocalSwarmOperations extends LocalSwarmStatus {
    * Tries to release a standalone container's unused address on a swarm network. If that fails, the
    * allocation expires later.
    */
-  void releaseAttachment(ContainerAttachment place);
+  void releaseAttachment(ContainerAttachment attachment);
 
   /** Returns the manager unlock key in printable form, or an empty string if auto-lock is off. */
   String unlockKey();

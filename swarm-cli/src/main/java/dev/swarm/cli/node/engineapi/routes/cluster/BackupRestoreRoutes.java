@@ -81,10 +81,10 @@ public final class BackupRestoreRoutes {
    * tasks are missing from the backup and will be stopped.
    */
   public void describe(ApiExchange apiExchange) throws IOException {
-    DescribeRestoreResponse said =
+    DescribeRestoreResponse response =
         recovery().describeRestore(DescribeRestoreRequest.getDefaultInstance());
     List<RestoreStatus.UnknownTask> unknown =
-        said.getUnknownList().stream()
+        response.getUnknownList().stream()
             .map(
                 task ->
                     new RestoreStatus.UnknownTask(
@@ -92,7 +92,8 @@ public final class BackupRestoreRoutes {
             .toList();
     apiExchange.reply(
         200,
-        RecordJson.write(new RestoreStatus(said.getHoldsStill(), unknown, said.getWarningsList())));
+        RecordJson.write(
+            new RestoreStatus(response.getHoldsStill(), unknown, response.getWarningsList())));
   }
 
   public void finish(ApiExchange apiExchange) throws IOException {

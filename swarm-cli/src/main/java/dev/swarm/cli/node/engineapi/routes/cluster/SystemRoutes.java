@@ -135,7 +135,7 @@ public final class SystemRoutes {
       }
     }
     ObjectNode own = out.withArray("Components").addObject();
-    own.put("Name", "Swarm").put("Version", advertised.program());
+    own.put("Name", "Swarm").put("Version", advertised.daemonVersion());
     versionDetails(advertised, own.putObject("Details"));
     apiExchange.reply(200, out);
   }
@@ -144,9 +144,9 @@ public final class SystemRoutes {
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.putObject("Platform").put("Name", "Swarm");
     ObjectNode component = out.putArray("Components").addObject();
-    component.put("Name", "Engine").put("Version", identity.program());
+    component.put("Name", "Engine").put("Version", identity.daemonVersion());
     versionDetails(identity, component.putObject("Details"));
-    out.put("Version", identity.program());
+    out.put("Version", identity.daemonVersion());
     versionDetails(identity, out);
     return out;
   }
@@ -169,21 +169,21 @@ public final class SystemRoutes {
         engine
             .map(inner -> engineInfo(inner, apiExchange, status))
             .orElseGet(() -> bareInfo(status));
-    List<String> ours = new ArrayList<>();
+    List<String> swarmWarnings = new ArrayList<>();
     if (EngineChecks.isSwarmMember(out.path("Swarm").path("LocalNodeState").asText())) {
-      ours.add(dockerSwarmWarning(status));
+      swarmWarnings.add(dockerSwarmWarning(status));
     }
     ObjectNode swarmBlock = swarmInfo(status);
     out.set("Swarm", swarmBlock);
-    open.forEach(address -> ours.add(warning(address)));
-    swarmBlock.path("Warnings").forEach(warning -> ours.add(warning.asText()));
-    node.warnings().forEach(warning -> ours.add("WARNING: " + warning));
-    userPortProblem.get().ifPresent(problem -> ours.add("WARNING: " + problem));
-    if (!ours.isEmpty()) {
+    open.forEach(address -> swarmWarnings.add(warning(address)));
+    swarmBlock.path("Warnings").forEach(warning -> swarmWarnings.add(warning.asText()));
+    node.warnings().forEach(warning -> swarmWarnings.add("WARNING: " + warning));
+    userPortProblem.get().ifPresent(problem -> swarmWarnings.add("WARNING: " + problem));
+    if (!swarmWarnings.isEmpty()) {
       // An engine without warnings returns null.
       ArrayNode warnings =
           out.path("Warnings") instanceof ArrayNode own ? own : out.putArray("Warnings");
-      ours.forEach(warnings::add);
+      swarmWarnings.forEach(warnings::add);
     }
     apiExchange.reply(200, out);
   }
@@ -242,7 +242,7 @@ public final class SystemRoutes {
     out.put("Name", host.hostname());
     out.putArray("Labels");
     out.put("ExperimentalBuild", false);
-    out.put("ServerVersion", identity.program());
+    out.put("ServerVersion", identity.daemonVersion());
     out.putNull("Warnings");
     return out;
   }
@@ -278,8 +278,8 @@ public final class SystemRoutes {
   }
 
   private void clusterInfo(ObjectNode out) {
-    ListClustersResponse told = swarm.clusters();
-    out.set("Cluster", ClusterJsonMappings.CLUSTER_INFO.write(LeaderGrpcClient.cluster(told)));
+    ListClustersResponse response = swarm.clusters();
+    out.set("Cluster", ClusterJsonMappings.CLUSTER_INFO.write(LeaderGrpcClient.cluster(response)));
     List<Node> nodes =
         swarm.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
     long managers = nodes.stream().filter(Node::hasManagerStatus).count();
@@ -287,7 +287,7 @@ public final class SystemRoutes {
     out.put("Managers", managers);
     List<String> warnings =
         new ArrayList<>(
-            told.getSetAsideList().stream().map(SystemRoutes::quarantineWarning).toList());
+            response.getSetAsideList().stream().map(SystemRoutes::quarantineWarning).toList());
     if (managers == 2) {
       warnings.add(
           "WARNING: Running Swarm in a two-manager configuration. This configuration provides\n"

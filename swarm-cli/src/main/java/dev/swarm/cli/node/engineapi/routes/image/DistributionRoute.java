@@ -35,9 +35,9 @@ public record DistributionRoute(Optional<LocalEngineClient> engine) {
     }
 
     // A valid reference has no characters that could select another path of the engine.
-    Optional<String> flaw = ImageReference.flaw(image);
-    if (flaw.isPresent()) {
-      throw ApiErrorException.badRequest(flaw.get());
+    Optional<String> problem = ImageReference.flaw(image);
+    if (problem.isPresent()) {
+      throw ApiErrorException.badRequest(problem.get());
     }
     if (engine.isEmpty()) {
       throw ApiErrorException.unavailable(

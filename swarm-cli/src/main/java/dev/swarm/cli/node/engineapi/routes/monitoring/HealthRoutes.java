@@ -140,13 +140,13 @@ public final class HealthRoutes {
     manager
         .answer()
         .ifPresent(
-            said -> {
-              trial(said.read(), "Read", out);
-              trial(said.commit(), "Commit", out);
-              if (said.disk().sizeBytes() > 0) {
-                out.put("DiskFreeBytes", said.disk().freeBytes());
-                out.put("DiskSizeBytes", said.disk().sizeBytes());
-                out.put("LogBytes", said.disk().logBytes());
+            response -> {
+              trial(response.read(), "Read", out);
+              trial(response.commit(), "Commit", out);
+              if (response.disk().sizeBytes() > 0) {
+                out.put("DiskFreeBytes", response.disk().freeBytes());
+                out.put("DiskSizeBytes", response.disk().sizeBytes());
+                out.put("LogBytes", response.disk().logBytes());
               }
             });
   }
@@ -180,9 +180,11 @@ public final class HealthRoutes {
                     .put("Detail", condition.detail()));
     node.beat()
         .ifPresent(
-            beat -> {
-              out.put("LastBeatMillis", beat.ago().toMillis());
-              beat.clockAhead().ifPresent(ahead -> out.put("ClockAheadMillis", ahead.toMillis()));
+            heartbeat -> {
+              out.put("LastBeatMillis", heartbeat.ago().toMillis());
+              heartbeat
+                  .clockAhead()
+                  .ifPresent(ahead -> out.put("ClockAheadMillis", ahead.toMillis()));
             });
     node.certificateUntil()
         .ifPresent(

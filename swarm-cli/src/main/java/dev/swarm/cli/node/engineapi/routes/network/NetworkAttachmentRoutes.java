@@ -68,9 +68,9 @@ public final class NetworkAttachmentRoutes {
                         new AttachmentRequest(
                             network, container, address(endpoint), aliases(endpoint)))
                     .ifPresent(
-                        place -> {
-                          taken.add(place);
-                          rewriteNetwork(request, network, place);
+                        attachment -> {
+                          taken.add(attachment);
+                          rewriteNetwork(request, network, attachment);
                         });
               }
               configureDns(request, taken);
@@ -86,19 +86,19 @@ public final class NetworkAttachmentRoutes {
   public void connect(ApiExchange apiExchange) throws IOException {
     Optional<ObjectNode> body =
         readIfMember(apiExchange).filter(NetworkAttachmentRoutes::namesContainer);
-    Optional<ContainerAttachment> place =
+    Optional<ContainerAttachment> attachment =
         body.flatMap(request -> attachmentForConnect(apiExchange.variable("id"), request));
-    if (place.isEmpty()) {
+    if (attachment.isEmpty()) {
       apiExchange.proxyToEngine();
       return;
     }
     ObjectNode request = body.orElseThrow();
-    String target = target(apiExchange, place.get().network(), "connect");
+    String target = target(apiExchange, attachment.get().network(), "connect");
     var _ =
         releasingOnFailure(
-            List.of(place.get()),
+            List.of(attachment.get()),
             () -> {
-              configureEndpoint(object(request, "EndpointConfig"), place.get());
+              configureEndpoint(object(request, "EndpointConfig"), attachment.get());
               return engine().post(target, request);
             });
     apiExchange.reply(200);
@@ -215,16 +215,16 @@ public final class NetworkAttachmentRoutes {
     return endpoint.path("IPAMConfig").path("IPv4Address").asText();
   }
 
-  private void rewriteNetwork(ObjectNode request, String network, ContainerAttachment place) {
+  private void rewriteNetwork(ObjectNode request, String network, ContainerAttachment attachment) {
     ObjectNode host = object(request, "HostConfig");
     if (host.path("NetworkMode").asText().equals(network)) {
-      host.put("NetworkMode", place.network());
+      host.put("NetworkMode", attachment.network());
     }
     ObjectNode endpoints = object(object(request, "NetworkingConfig"), "EndpointsConfig");
     ObjectNode endpoint = object(endpoints, network);
     endpoints.remove(network);
-    configureEndpoint(endpoint, place);
-    endpoints.set(place.network(), endpoint);
+    configureEndpoint(endpoint, attachment);
+    endpoints.set(attachment.network(), endpoint);
   }
 
   /**
@@ -232,14 +232,14 @@ public final class NetworkAttachmentRoutes {
    * hides the container's aliases from the container engine, which would resolve them to local
    * containers only.
    */
-  private void configureEndpoint(ObjectNode endpoint, ContainerAttachment place) {
+  private void configureEndpoint(ObjectNode endpoint, ContainerAttachment attachment) {
     // Clients that recreate a container copy the swarm's id from it, which the engine cannot find.
     endpoint.remove("NetworkID");
-    if (!place.address().isEmpty()) {
-      object(endpoint, "IPAMConfig").put("IPv4Address", place.address());
+    if (!attachment.address().isEmpty()) {
+      object(endpoint, "IPAMConfig").put("IPv4Address", attachment.address());
       configureHostsFile(endpoint);
     }
-    if (place.resolver().isPresent()) {
+    if (attachment.resolver().isPresent()) {
       ContainerAliasRewriter.hide(endpoint);
     }
   }
@@ -260,17 +260,20 @@ public final class NetworkAttachmentRoutes {
    * Points the container's DNS at the swarm's resolvers. The user's DNS servers are saved in the
    * endpoint settings, to resolve external names.
    */
-  private static void configureDns(ObjectNode request, List<ContainerAttachment> places) {
+  private static void configureDns(ObjectNode request, List<ContainerAttachment> attachments) {
     List<Ipv4> resolvers =
-        places.stream().flatMap(place -> place.resolver().stream()).map(Ipv4::of).toList();
+        attachments.stream()
+            .flatMap(attachment -> attachment.resolver().stream())
+            .map(Ipv4::of)
+            .toList();
     if (resolvers.isEmpty()) {
       return;
     }
     ObjectNode host = object(request, "HostConfig");
     List<String> own = texts(host.path("Dns"));
     JsonNode endpoints = request.at(ENDPOINTS);
-    for (ContainerAttachment place : places) {
-      if (endpoints.get(place.network()) instanceof ObjectNode endpoint) {
+    for (ContainerAttachment attachment : attachments) {
+      if (endpoints.get(attachment.network()) instanceof ObjectNode endpoint) {
         EngineEndpoint.putNameservers(endpoint, own);
       }
     }
@@ -288,8 +291,8 @@ public final class NetworkAttachmentRoutes {
   }
 
   private static ObjectNode object(ObjectNode in, String name) {
-    if (in.get(name) instanceof ObjectNode there) {
-      return there;
+    if (in.get(name) instanceof ObjectNode existing) {
+      return existing;
     }
     ObjectNode made = JsonNodeFactory.instance.objectNode();
     in.set(name, made);

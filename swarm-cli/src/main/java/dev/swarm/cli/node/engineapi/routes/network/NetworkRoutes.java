@@ -227,14 +227,14 @@ public final class NetworkRoutes {
   public void create(ApiExchange apiExchange) throws IOException {
     JsonValueWithPath body = apiExchange.body();
     NetworkRequestFields fields = fields(body.members());
-    boolean ours = fields.isSwarmScoped();
+    boolean swarmScoped = fields.isSwarmScoped();
     Optional<Rejection> wrong = fields.check();
     if (wrong.isPresent()) {
       int status = wrong.get().kind() == Rejection.Kind.INVALID ? 400 : 403;
       throw new ApiErrorException(status, wrong.get().message());
     }
     if (apiExchange.apiMinor() >= UNIQUE_NAMES_SINCE || flag(body.members(), "CheckDuplicate")) {
-      requireUnused(text(body.members(), "Name"), ours);
+      requireUnused(text(body.members(), "Name"), swarmScoped);
     }
     if (fields.configOnly() && engine.isPresent()) {
       // Such a network has no driver, but an engine outside swarm mode rejects the name "overlay".
@@ -242,7 +242,7 @@ public final class NetworkRoutes {
       apiExchange.proxyToEngine(apiExchange.target(), request.without("Driver"));
       return;
     }
-    if (!ours) {
+    if (!swarmScoped) {
       createLocal(apiExchange, fields.driver());
       return;
     }
@@ -295,10 +295,10 @@ public final class NetworkRoutes {
   }
 
   /**
-   * Fails with 409 if a swarm network has this name. When creating a swarm network ({@code ours}),
-   * also checks the container engine's local networks.
+   * Fails with 409 if a swarm network has this name. When creating a swarm network ({@code
+   * swarmScoped}), also checks the container engine's local networks.
    */
-  private void requireUnused(String name, boolean ours) throws ApiErrorException {
+  private void requireUnused(String name, boolean swarmScoped) throws ApiErrorException {
     if (name.isEmpty() || PREDEFINED.contains(name)) {
       return;
     }
@@ -308,12 +308,12 @@ public final class NetworkRoutes {
           node.status().controlAvailable() && all().stream().anyMatch(each -> isNamed(each, name));
     } catch (StatusRuntimeException e) {
       // Creating a local network must work without a leader.
-      if (ours) {
+      if (swarmScoped) {
         throw e;
       }
     }
     if (used
-        || (ours
+        || (swarmScoped
             && localNetworks(/* engineOptional= */ true)
                 .anyMatch(each -> each.name().equals(name)))) {
       throw ApiErrorException.conflict("network with name " + name + " already exists");

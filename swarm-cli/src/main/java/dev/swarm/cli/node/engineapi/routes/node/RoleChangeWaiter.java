@@ -30,30 +30,30 @@ public final class RoleChangeWaiter {
   }
 
   /**
-   * Waits up to 20 s until a promoted or demoted node has the role {@code wished}. Returns early if
-   * that node is not ready, is removed or gets another desired role, or if the local node stops
-   * being a manager during a demotion.
+   * Waits up to 20 s until a promoted or demoted node has the role {@code desiredRole}. Returns
+   * early if that node is not ready, is removed or gets another desired role, or if the local node
+   * stops being a manager during a demotion.
    *
    * @throws ApiErrorException on timeout; the role change continues in the background
    */
-  void await(Node before, NodeRole wished) throws IOException {
-    if (hasRole(before, wished) || before.getStatus().getState() != NodeStatus.State.READY) {
+  void await(Node before, NodeRole desiredRole) throws IOException {
+    if (hasRole(before, desiredRole) || before.getStatus().getState() != NodeStatus.State.READY) {
       return;
     }
     if (!Deadline.after(TIMEOUT, POLL_INTERVAL, Sleeper.real(), "the role change")
-        .await(() -> isOver(before.getId(), wished))) {
+        .await(() -> isOver(before.getId(), desiredRole))) {
       throw ApiErrorException.unavailable(
-          wished == NodeRole.MANAGER ? notYetManager(before) : notYetWorker(before));
+          desiredRole == NodeRole.MANAGER ? notYetManager(before) : notYetWorker(before));
     }
   }
 
-  private boolean isOver(String id, NodeRole wished) {
+  private boolean isOver(String id, NodeRole desiredRole) {
     try {
       Node now =
           swarm.control().getNode(GetNodeRequest.newBuilder().setNodeId(id).build()).getNode();
-      return now.getSpec().getDesiredRole() != wished || hasRole(now, wished);
+      return now.getSpec().getDesiredRole() != desiredRole || hasRole(now, desiredRole);
     } catch (ApiErrorException e) {
-      return wished == NodeRole.WORKER; // this node itself was demoted
+      return desiredRole == NodeRole.WORKER; // this node itself was demoted
     } catch (StatusRuntimeException e) {
       // The role is unknown during an election.
       return e.getStatus().getCode() == Status.Code.NOT_FOUND;

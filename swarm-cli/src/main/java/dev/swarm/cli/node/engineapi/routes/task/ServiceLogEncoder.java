@@ -57,10 +57,10 @@ record ServiceLogEncoder(Style style) {
    * Encodes an error that interrupts a log stream. In a multiplexed stream, clients print it and
    * fail; in a raw stream, it is an ordinary line.
    */
-  byte[] error(String sentence) {
+  byte[] error(String message) {
     return frame(
         LogFrame.Stream.SYSTEM_ERROR,
-        ("Error grabbing logs: " + sentence + "\n").getBytes(StandardCharsets.UTF_8));
+        ("Error grabbing logs: " + message + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
   private byte[] frame(LogFrame.Stream stream, byte[] line) {

@@ -28,15 +28,15 @@ import java.util.stream.Stream;
  * @param lost the backup's nodes that have not reconnected
  * @param ready all Ready nodes
  */
-record NodeSuccession(Snapshot state, List<Node> lost, List<Node> ready) {
+record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready) {
   private static final Pattern PLAIN_WORD = Pattern.compile("[\\w.:-]+");
 
-  static NodeSuccession of(Snapshot state) {
+  static ReplacementNodeChooser of(Snapshot state) {
     List<Node> nodes =
         state.nodes().stream()
             .sorted(Comparator.comparing(Node::name).thenComparing(Node::id))
             .toList();
-    return new NodeSuccession(
+    return new ReplacementNodeChooser(
         state,
         nodes.stream().filter(node -> !node.isReady() && isOld(state, node)).toList(),
         nodes.stream().filter(Node::isReady).toList());
@@ -71,30 +71,30 @@ record NodeSuccession(Snapshot state, List<Node> lost, List<Node> ready) {
    * their names, those with data first.
    */
   SequencedMap<Node, Node> choose(Map<String, String> chosen) {
-    SequencedMap<Node, Node> successors = new LinkedHashMap<>();
+    SequencedMap<Node, Node> replacements = new LinkedHashMap<>();
     for (Node old : lost) {
       named(chosen.getOrDefault(old.hostname(), old.hostname()))
-          .ifPresent(next -> successors.put(old, next));
+          .ifPresent(next -> replacements.put(old, next));
     }
-    Comparator<Node> fittest =
+    Comparator<Node> bestFirst =
         Comparator.comparing((Node node) -> !VolumeGroup.canRestore(node))
             .thenComparing(node -> !node.isActive())
             .thenComparingInt(
                 node ->
-                    Collections.frequency(successors.values(), node)
+                    Collections.frequency(replacements.values(), node)
                         + (isOld(state, node) ? 1 : 0));
     lost.stream()
-        .filter(old -> !successors.containsKey(old))
+        .filter(old -> !replacements.containsKey(old))
         .sorted(Comparator.comparing(old -> Volumes.on(state, old.id()).isEmpty()))
         .toList()
-        .forEach(old -> successors.put(old, usable().min(fittest).orElseThrow()));
-    return successors;
+        .forEach(old -> replacements.put(old, usable().min(bestFirst).orElseThrow()));
+    return replacements;
   }
 
   /** Gives each successor the labels that it lacks. */
-  static List<Change> inheritLabels(Map<Node, Node> successors) {
+  static List<Change> inheritLabels(Map<Node, Node> replacements) {
     Map<NodeId, Node> labelled = new TreeMap<>();
-    successors.forEach(
+    replacements.forEach(
         (old, chosen) -> {
           Node next = labelled.getOrDefault(chosen.id(), chosen);
           NodeSpec.Builder spec = next.spec().toBuilder();
@@ -107,7 +107,7 @@ record NodeSuccession(Snapshot state, List<Node> lost, List<Node> ready) {
   }
 
   /** Explains each constraint that a successor does not meet as its lost node did. */
-  static Stream<String> changedConstraints(Snapshot labelled, Map<Node, Node> successors) {
+  static Stream<String> changedConstraints(Snapshot labelled, Map<Node, Node> replacements) {
     List<String> notes = new ArrayList<>();
     for (Service service :
         labelled.services().stream().sorted(Comparator.comparing(Service::name)).toList()) {
@@ -115,7 +115,7 @@ record NodeSuccession(Snapshot state, List<Node> lost, List<Node> ready) {
         parse(text)
             .ifPresent(
                 constraint ->
-                    successors.forEach(
+                    replacements.forEach(
                         (old, chosen) -> {
                           Node next = labelled.nodes().find(chosen.id()).orElseThrow();
                           explain(labelled, service, text, constraint, old, next)

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * Records what a new current copy means for its volume's other users, while a Raft entry is
  * applied. From {@link FeatureLevel#VOLUME_MARKS}.
  */
-record VolumeSuccession(SnapshotEditor store) {
+record VolumeTakeover(SnapshotEditor store) {
   /**
    * Follows a writer's start, and returns the IDs of the copies that other writers left with it.
    *
