@@ -99,6 +99,9 @@ public record BackupControl(String requestId) {
           request
               .getForgetVolumesList()
               .forEach(name -> plan.putForgottenVolumes(name, draft.index()));
+          if (plan.getTarget().getSeries().isEmpty()) {
+            plan.getTargetBuilder().setSeries(operation.getId());
+          }
           operation.getWorkBuilder().setRun(request);
         });
   }

@@ -88,9 +88,11 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
     }
     if (missing > 0) {
       plan.setDamage("%d of its snapshots were deleted".formatted(missing));
-      // If the operator undeletes them, they must not pass for the remains of a failed run.
-      plan.getTargetBuilder().setSeries(context.ids().next());
     }
+    // The next run draws a new tag. Otherwise a manager that is cloned or rolled back from here
+    // would
+    // take all later backups, like undeleted ones, for the remains of its own failed runs.
+    plan.getTargetBuilder().clearSeries();
     unused.retainAll(listed.keySet());
     changes.add(BackupCatalog.put(plan.clearExpiredSnapshots().addAllExpiredSnapshots(unused)));
     return changes;

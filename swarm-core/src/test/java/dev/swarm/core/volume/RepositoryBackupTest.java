@@ -3,6 +3,7 @@ package dev.swarm.core.volume;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,11 +18,14 @@ import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.move.VolumeControl;
+import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.BackupJobStatus;
+import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.BackupTarget;
 import dev.swarm.v1.EnableBackupsRequest;
@@ -306,6 +310,28 @@ class RepositoryBackupTest extends BackupScenario {
             .flatMap(List::stream)
             .map(VolumeBackup::getName)
             .toList());
+  }
+
+  private String tagOfNextRun(Snapshot state, String randomId) {
+    var verdict =
+        CONTROL
+            .run(RunBackupRequest.getDefaultInstance())
+            .decide(state, new Decision.Context(cluster.now(), state.index() + 1, () -> randomId));
+    Decision<BackupOperation> decided = (draft, context) -> verdict;
+    accept(decided);
+    return BackupSteps.job(cluster.snapshot(), operation()).getTag();
+  }
+
+  @Test
+  void rolledBackManagerOwnsTheRemainsOfItsFailedRunsButNoLaterBackup() {
+    enable();
+    backUp();
+    Snapshot disk = cluster.snapshot();
+    String original = tagOfNextRun(disk, "first");
+    accept(steps().fail("the store is unreachable"));
+    assertEquals(original, tagOfNextRun(cluster.snapshot(), "retry"));
+    accept(steps().fail("the store is unreachable"));
+    assertNotEquals(original, tagOfNextRun(disk, "rolled-back"));
   }
 
   @Test
