@@ -297,7 +297,7 @@ public final class Dispatcher implements CommitListener {
       receiver.closed(refusal.get());
       return;
     }
-    boolean resumesSession = now != null && now.isOpen() && now.id.equals(request.getSessionId());
+    boolean resumesSession = now != null && now.isResumedBy(request.getSessionId());
     NodeDescription description = request.getDescription();
     if (!registrations.permits(node, resumesSession, clock.nanoTime())) {
       if (now != null) {
@@ -356,6 +356,7 @@ public final class Dispatcher implements CommitListener {
             && (relay.equals(node) || control.isLeader(node));
     sessions.open(session);
     session.advertisesPeers = !isOurAgent;
+    session.previousId = request.getSessionId();
     session.machine = request.getMachine();
     session.acceptsRequests = request.getAcceptsRequests();
     notifier.nodeChanged(node);

@@ -287,6 +287,15 @@ class DispatcherTest {
   }
 
   @Test
+  void registrationsThatTimedOutDoNotLockTheNodeOut() {
+    SessionRequest retry = SessionRequest.newBuilder().setSessionId("before the outage").build();
+    for (int i = 0; i < 12; i++) {
+      assertEquals("", register(NODE, retry).closed);
+    }
+    assertTrue(register(NODE, retry).closed.contains("exceeded rate limit"));
+  }
+
+  @Test
   void rateLimitedNodeIsNotMarkedDown() {
     for (int i = 0; i < 3; i++) {
       register(NODE);
