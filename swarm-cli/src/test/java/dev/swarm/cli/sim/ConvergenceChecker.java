@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
@@ -17,7 +18,6 @@ import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.volume.UnfinishedInstalls;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec.Availability;
@@ -353,7 +353,10 @@ final class ConvergenceChecker {
                     copy.state() == NodeVolume.State.INCOMPLETE
                         || copy.state() == NodeVolume.State.MISSING)
         || volumes(task, node)
-            .anyMatch(name -> UnfinishedInstalls.find(now, name, node.id()).isPresent());
+            .anyMatch(
+                name ->
+                    now.table(StoredKinds.BACKUPS)
+                        .contains(BackupObject.installId(name, node.id())));
   }
 
   private static Stream<NodeVolume> listedCopies(Snapshot now, Task task, Node node) {

@@ -159,10 +159,12 @@ public final class RunHistory {
         .filter(spec -> spec.getAnnotations().getName().equals(service));
   }
 
+  /** Only a replicated job numbers its slots from 0. The proxy has no spec from a command. */
   boolean isGlobal(Container container) {
     return container.task().getSlot() == 0
-        && specs(container.service(), container.started())
-            .anyMatch(spec -> spec.hasGlobal() || spec.hasGlobalJob());
+        && (!container.isJob()
+            || specs(container.service(), container.started())
+                .anyMatch(spec -> spec.hasGlobal() || spec.hasGlobalJob()));
   }
 
   /** Whether both are the same replica or, in a global service, are on the same node. */
