@@ -4,6 +4,7 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.backup.BackupCatalog;
@@ -13,6 +14,7 @@ import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
@@ -90,6 +92,12 @@ class RepositoryRestoreTest extends BackupScenario {
         VolumeRestores.installed(steps(), operation().getWork().getRestoresList(), List.of()));
     cluster.settle();
     assertEquals(c, task("db").node(), task("db").status().err());
+    ExecTargets targets = new ExecTargets(cluster.snapshot());
+    assertContains(
+        "service db is not running",
+        assertThrows(RejectedException.class, () -> targets.select("db", ""))
+            .rejection()
+            .message());
   }
 
   @Test

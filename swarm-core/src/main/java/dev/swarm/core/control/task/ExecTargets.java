@@ -49,6 +49,7 @@ public final class ExecTargets {
             .toList();
     return placed.stream()
         .filter(ExecTargets::hasProcess)
+        .filter(task -> placed.size() == 1 || !isAbandoned(task))
         .min(preference())
         .orElseThrow(() -> notRunning(candidates, placed, on));
   }
@@ -56,6 +57,12 @@ public final class ExecTargets {
   /** A task with a health check stays in state Starting until it is healthy. */
   private static boolean hasProcess(Task task) {
     return task.state() == TaskState.RUNNING || task.state() == TaskState.STARTING;
+  }
+
+  /** Such a task keeps its last reported state. An error about its node would mislead. */
+  private boolean isAbandoned(Task task) {
+    return !task.isRunnable()
+        && snapshot.nodes().find(task.node()).filter(Node::isDown).isPresent();
   }
 
   private Comparator<Task> preference() {
