@@ -144,8 +144,9 @@ final class CloudMachinesIT {
       assertFalse(up().contains(": Pushed"));
       assertEquals(task, sh(two, "docker ps -q").line());
     }
+    // Only the small image is saved, and not again after its unchanged build.
     assertEquals(
-        2,
+        1,
         sh(one, "docker events --since=10m --until=-1s --filter=event=save").ok().lines().count());
   }
 
