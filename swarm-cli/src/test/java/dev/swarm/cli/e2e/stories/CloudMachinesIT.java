@@ -176,7 +176,7 @@ rm /usr/bin/swarm; printf '#!/bin/sh\\necho $1 as $(id -un)' >/usr/bin/swarm; ch
   }
 
   private String up() {
-    return sh(one, "cd /shop; swarm -H ssh://admin@10.89.0.2 compose up 2>&1").ok();
+    return sh(one, "cd /shop; swarm -H ssh://admin@10.89.0.2 compose up --verbose 2>&1").ok();
   }
 
   private static CommandResult sh(DisposableDebian machine, String script) {
