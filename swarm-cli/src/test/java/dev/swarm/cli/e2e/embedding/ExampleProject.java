@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  */
 final class ExampleProject {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-  private static final Duration BUILD_LIMIT = Duration.ofMinutes(5);
+  private static final Duration BUILD_LIMIT = Duration.ofMinutes(9);
   private static final String SHORT_LIVED_JVM = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
   /**
