@@ -10,12 +10,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the publishing command of CONTRIBUTING.md on a copy of the sources, into a directory. */
 @FullSuiteOnly
+@Timeout(value = 20, unit = TimeUnit.MINUTES) // longer than the command's own limit
 final class PublishingIT {
   private static final String CENTRAL =
       " -Pcentral -Dpublish.url=https://example.org/swarm -Dpublish.git=https://example.org/s.git"
