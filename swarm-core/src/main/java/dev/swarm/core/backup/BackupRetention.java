@@ -89,9 +89,8 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
     if (missing > 0) {
       plan.setDamage("%d of its snapshots were deleted".formatted(missing));
     }
-    // The next run draws a new tag. Otherwise a manager that is cloned or rolled back from here
-    // would
-    // take all later backups, like undeleted ones, for the remains of its own failed runs.
+    // The next run draws a new tag. Otherwise undeleted snapshots would pass for the remains of
+    // failed runs, as would all later backups for a manager that is cloned or rolled back.
     plan.getTargetBuilder().clearSeries();
     unused.retainAll(listed.keySet());
     changes.add(BackupCatalog.put(plan.clearExpiredSnapshots().addAllExpiredSnapshots(unused)));
