@@ -214,7 +214,7 @@ public final class MoveRunner implements CommitListener {
       // The last volume's node checks the space for all of them.
       bytes += volume.getSizeBytes();
       invitation.setRole(Role.RECEIVE).setSizeBytes(bytes).putAllLabels(volume.getLabelsMap());
-      invitation.setHasRecord(volume.getHasRecord());
+      invitation.setHasRecord(volume.getHasRecord()).setKeyedHashes(volume.getKeyedHashes());
       if (volume.getCompares()) {
         VolumeOperations.overwritten(snapshot, name, move.source(), move.destination())
             .ifPresent(invitation::setOverwrites);

@@ -122,6 +122,7 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
               .setSizeBytes(TreeSize.of(directory).bytes())
               .putAllLabels(volume.labels())
               .setCompares(true)
+              .setKeyedHashes(true)
               .setHasRecord(!record.isEmpty())
               .setMarks(true));
       if (leader.peek() == KindCase.DATA) {
@@ -162,7 +163,7 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
               .setMarks(true));
       if (invitation.getCompares()) {
         OutputStream out = leader.output();
-        receiver.describe(out);
+        receiver.describe(out, invitation.getKeyedHashes());
         out.close();
       }
       ByteString record =

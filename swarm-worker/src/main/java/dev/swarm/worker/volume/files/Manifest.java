@@ -11,11 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.List;
 import java.util.Objects;
-import java.util.zip.CRC32;
-import java.util.zip.CRC32C;
-import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +31,8 @@ final class Manifest implements AutoCloseable {
   private static final byte[] END = {};
 
   private final Path scratchDirectory;
-  private final boolean local;
-  private final List<Checksum> checksums = List.of(new CRC32C(), new CRC32());
-  private final MessageDigest blockDigest = NativeCrypto.sha256();
   private final MessageDigest digest = NativeCrypto.sha256();
+  private BlockHash hash = BlockHash.sha256();
   private @Nullable ScratchFile previous;
   private @Nullable ScratchFile next;
   private @Nullable DataInputStream in;
@@ -47,16 +41,12 @@ final class Manifest implements AutoCloseable {
   private boolean ready = true;
 
   Manifest(Path scratchDirectory) {
-    this(scratchDirectory, false);
+    this.scratchDirectory = scratchDirectory;
   }
 
-  /**
-   * @param local whether the copy stays on this node. Its blocks then get two CRCs, because SHA-256
-   *     would prolong the writers' pause. A forged collision only spoils the forger's own copy.
-   */
-  Manifest(Path scratchDirectory, boolean local) {
-    this.local = local;
-    this.scratchDirectory = scratchDirectory;
+  /** Both sides must choose the same hash, before their first pass. */
+  void hashWith(BlockHash chosen) {
+    hash = chosen;
   }
 
   void beginPass(boolean last) throws IOException {
@@ -163,17 +153,8 @@ final class Manifest implements AutoCloseable {
   byte[] block(long offset, ByteBuffer data) {
     ByteBuffer record = ByteBuffer.allocate(BLOCK_RECORD_BYTES);
     record.put(BLOCK).putLong(offset).putInt(data.remaining());
-    if (local) {
-      int start = data.position();
-      for (Checksum checksum : checksums) {
-        checksum.reset();
-        checksum.update(data.position(start));
-        record.putLong(checksum.getValue());
-      }
-      return record.array();
-    }
-    blockDigest.update(data);
-    return record.put(blockDigest.digest()).array();
+    hash.append(data, record);
+    return record.array();
   }
 
   @Override

@@ -45,6 +45,9 @@ final class PassFormat {
    */
   static final int SKIP = 8;
 
+  /** May start a description, in place of a record's length. Followed by the block hashes' key. */
+  static final int HASH_KEY = -1;
+
   private PassFormat() {}
 
   /** Closing the result ends the pass and leaves {@code out} open. */

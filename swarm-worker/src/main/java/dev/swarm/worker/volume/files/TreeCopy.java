@@ -23,9 +23,10 @@ public final class TreeCopy implements AutoCloseable {
   public TreeCopy(Path volume, Path copy, Path scratchDirectory, Clock clock, Executor threads)
       throws IOException {
     this.threads = threads;
-    receiver =
-        new TreeReceiver(copy, scratchDirectory, TreeWriter.open(copy, scratchDirectory), true);
-    sender = new TreeSender(volume, scratchDirectory, clock::now, true);
+    receiver = TreeReceiver.open(copy, scratchDirectory);
+    receiver.hashWith(BlockHash.crcs());
+    sender = new TreeSender(volume, scratchDirectory, clock::now);
+    sender.hashWith(BlockHash.crcs());
     try {
       // Lets the last pass skip unchanged files in constant time.
       ByteArrayOutputStream description = new ByteArrayOutputStream();

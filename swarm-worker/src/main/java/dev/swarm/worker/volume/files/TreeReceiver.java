@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,15 +44,10 @@ public final class TreeReceiver implements AutoCloseable {
   private TreeWriter.@Nullable Target target;
 
   private TreeReceiver(Path directory, Path scratchDirectory, TreeWriter writer) {
-    this(directory, scratchDirectory, writer, false);
-  }
-
-  /** {@code local} is as for a {@link Manifest}. */
-  TreeReceiver(Path directory, Path scratchDirectory, TreeWriter writer, boolean local) {
     this.directory = directory;
     this.scratchDirectory = scratchDirectory;
     this.writer = writer;
-    manifest = new Manifest(scratchDirectory, local);
+    manifest = new Manifest(scratchDirectory);
   }
 
   /** The scratch directory must exist. Its files never have lasting names. */
@@ -69,12 +65,28 @@ public final class TreeReceiver implements AutoCloseable {
         directory, scratchDirectory, TreeWriter.overwrite(directory, scratchDirectory));
   }
 
+  void hashWith(BlockHash hash) {
+    manifest.hashWith(hash);
+  }
+
   /**
    * Lists the directory's files and hashes for {@link TreeSender#compareWith}, and leaves {@code
    * description} open. Without this call, the first pass empties the directory.
    */
   public void describe(OutputStream description) throws IOException {
+    describe(description, false);
+  }
+
+  /** With {@code keyed}, chooses a faster hash, which an older sender does not know. */
+  public void describe(OutputStream description, boolean keyed) throws IOException {
     DataOutputStream out = PassFormat.output(description);
+    if (keyed) {
+      byte[] key = new byte[BlockHash.KEY_BYTES];
+      new SecureRandom().nextBytes(key);
+      out.writeInt(PassFormat.HASH_KEY);
+      out.write(key);
+      hashWith(BlockHash.keyed(key));
+    }
     manifest.beginPass(false);
     TreeWalker.walk(
         directory,

@@ -36,14 +36,9 @@ public final class TreeSender implements AutoCloseable {
   private boolean receiverSkips;
 
   TreeSender(Path volume, Path scratchDirectory, InstantSource clock) {
-    this(volume, scratchDirectory, clock, false);
-  }
-
-  /** {@code local} is as for a {@link Manifest}. */
-  TreeSender(Path volume, Path scratchDirectory, InstantSource clock, boolean local) {
     this.volume = volume;
     this.scratchDirectory = scratchDirectory;
-    manifest = new Manifest(scratchDirectory, local);
+    manifest = new Manifest(scratchDirectory);
     stamps = new FileStamps(scratchDirectory, clock);
   }
 
@@ -53,12 +48,24 @@ public final class TreeSender implements AutoCloseable {
     return new TreeSender(volume, scratchDirectory, new SystemClock()::now);
   }
 
+  void hashWith(BlockHash hash) {
+    manifest.hashWith(hash);
+  }
+
   /**
    * Reads a {@linkplain TreeReceiver#describe description}, so that the first pass sends only what
    * differs.
    */
   public void compareWith(InputStream description) throws IOException {
     DataInputStream in = PassFormat.input(description);
+    in.mark(Integer.BYTES);
+    if (in.readInt() == PassFormat.HASH_KEY) {
+      byte[] key = new byte[BlockHash.KEY_BYTES];
+      in.readFully(key);
+      hashWith(BlockHash.keyed(key));
+    } else {
+      in.reset();
+    }
     manifest.beginPass(false);
     for (byte[] record = Manifest.read(in); record.length > 0; record = Manifest.read(in)) {
       manifest.add(record);

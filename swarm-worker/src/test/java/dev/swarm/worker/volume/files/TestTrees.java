@@ -161,9 +161,9 @@ final class TestTrees {
     return out.toByteArray();
   }
 
-  static void compare(TreeSender sender, TreeReceiver receiver) throws IOException {
+  static void compare(TreeSender sender, TreeReceiver receiver, boolean keyed) throws IOException {
     ByteArrayOutputStream description = new ByteArrayOutputStream();
-    receiver.describe(description);
+    receiver.describe(description, keyed);
     sender.compareWith(new ByteArrayInputStream(description.toByteArray()));
   }
 

@@ -73,7 +73,7 @@ class TreeCopyProperties {
         try (TreeSender sender = TreeSender.open(volume, work);
             TreeReceiver receiver = TreeReceiver.overwrite(copy, work)) {
           if (random.nextInt(5) > 0) {
-            TestTrees.compare(sender, receiver);
+            TestTrees.compare(sender, receiver, random.nextBoolean());
           }
           for (boolean last : List.of(false, true)) {
             receiver.receivePass(new ByteArrayInputStream(TestTrees.pass(sender, last)));
