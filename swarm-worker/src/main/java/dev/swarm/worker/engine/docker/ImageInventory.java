@@ -91,6 +91,19 @@ final class ImageInventory {
         idOf(reference)
             .map(Set::of)
             .or(() -> api.find("/images/json?all=1").map(all -> forgetMissing(recorded, all)));
+    return recordUnlessIn(before, reference, pull);
+  }
+
+  /** Like {@link #track(String, Supplier)}, for an image that will have one of these IDs. */
+  Optional<PullFailure> track(
+      String reference, List<String> ids, Supplier<Optional<PullFailure>> pull) {
+    Set<String> before =
+        ids.stream().filter(id -> inspect(id).isPresent()).collect(Collectors.toSet());
+    return recordUnlessIn(Optional.of(before), reference, pull);
+  }
+
+  private Optional<PullFailure> recordUnlessIn(
+      Optional<Set<String>> before, String reference, Supplier<Optional<PullFailure>> pull) {
     Optional<PullFailure> failure = pull.get();
     if (failure.isEmpty()) {
       idOf(reference)

@@ -257,7 +257,7 @@ final class ImagePuller {
     Optional<String> found =
         !pushed.hides(image) && inventory.use(image)
             ? Optional.of(image)
-            : digest.flatMap(wanted -> local.withDigest(wanted::equals));
+            : digest.flatMap(local::withDigest);
     if (found.isEmpty()) {
       LOG.warn("cannot pull {}: {}", image, reason);
       throw new EngineException(TaskPhrase.PULL_FAILED.text(reason) + " (image " + image + ")");

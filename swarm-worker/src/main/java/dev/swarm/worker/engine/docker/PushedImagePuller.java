@@ -1,6 +1,7 @@
 package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.PushedImage;
@@ -11,8 +12,11 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.host.image.LoopbackHttpServer;
 import dev.swarm.worker.engine.EngineException;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -32,6 +36,11 @@ final class PushedImagePuller {
   private final Executor executor;
   private final Clock clock;
   private volatile Supplier<Optional<AgentLink>> session = Optional::empty;
+
+  /** The engine's names of images, by public digest. An image may have been removed since. */
+  private final Map<String, String> names = new ConcurrentHashMap<>();
+
+  private volatile boolean listed;
 
   PushedImagePuller(
       EngineApi api,
@@ -58,10 +67,19 @@ final class PushedImagePuller {
         ImageReference.parse(image)
             .digest()
             .orElseThrow(() -> failed(image, "the managers do not support pushed images"));
-    return new LocalImageFinder(api)
-        .withDigest(manifest -> PushedImage.publicDigest(manifest).equals(digest))
+    // Listing takes time for each image, and any later pushed image arrives through this class.
+    if (!listed) {
+      api.find("/images/json").ifPresent(this::remember);
+    }
+    return Optional.ofNullable(names.get(digest))
         .filter(inventory::use)
         .orElseGet(() -> pull(image, digest));
+  }
+
+  private void remember(JsonNode images) {
+    LocalImageFinder.byDigest(images)
+        .forEach((manifest, name) -> names.putIfAbsent(PushedImage.publicDigest(manifest), name));
+    listed = true;
   }
 
   private String pull(String image, String digest) {
@@ -69,16 +87,22 @@ final class PushedImagePuller {
     boolean succeeded = false;
     try (ManagerBlobs blobs = new ManagerBlobs(session, digest, clock);
         LoopbackHttpServer server = new LoopbackHttpServer()) {
-      String manifest = PushedImage.digestOf(blobs.read(digest, 0).getData());
+      ByteString content = blobs.read(digest, 0).getData();
+      String manifest = PushedImage.digestOf(content);
       if (!PushedImage.publicDigest(manifest).equals(digest)) {
         throw new IOException("the manifest does not match the image's digest");
       }
       LoopbackRegistry registry = new LoopbackRegistry(blobs::read, UUID.randomUUID().toString());
       server.start(registry, executor);
       String local = server.address() + "/" + ImageReference.parse(image).name() + "@" + manifest;
+      // The containerd store identifies an image by its manifest, and the classic one by its
+      // config.
+      String config = EngineApi.JSON.readTree(content.newInput()).at("/config/digest").asText();
       Optional<PullFailure> failure =
           inventory.track(
-              local, () -> downloads.pull(local, registry.credentials(server.address()).encoded()));
+              local,
+              List.of(manifest, config),
+              () -> downloads.pull(local, registry.credentials(server.address()).encoded()));
       if (failure.isPresent()) {
         throw failed(
             image,
@@ -92,6 +116,7 @@ final class PushedImagePuller {
                             : "")));
       }
       succeeded = true;
+      names.put(digest, local);
       return local;
     } catch (IOException e) {
       throw failed(image, Reason.of(e));

@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.model.PushedImage;
+import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
 import dev.swarm.host.registry.Credentials;
+import dev.swarm.v1.BlobChunk;
 import dev.swarm.worker.assignment.AssignmentSet;
 import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.ImageStore;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.docker.FakeDocker.Reply;
 import dev.swarm.worker.engine.docker.FakeDocker.Request;
@@ -18,6 +22,7 @@ import dev.swarm.worker.secret.SecretFiles;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
 import java.net.StandardProtocolFamily;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
@@ -28,6 +33,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -167,6 +173,59 @@ class ImagePullerTest {
     assertTrue(rejection("other@" + shown).startsWith("pull failed: unauthorized"));
     prepare(task("pushed.swarm/app:1@" + shown)).join();
     assertEquals(List.of(name), created());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pushedImagesCostOneListingAndArePulledOnlyWhenMissing(boolean builtHere) {
+    Map<String, ByteString> manifests = new HashMap<>();
+    for (String version : List.of("1", "2")) {
+      ByteString manifest =
+          ByteString.copyFromUtf8(
+              "{\"v\":%s,\"config\":{\"digest\":\"%s\"}}".formatted(version, DIGEST));
+      manifests.put(PushedImage.publicDigest(PushedImage.digestOf(manifest)), manifest);
+    }
+    AgentLink.BlobReader reader =
+        request ->
+            CompletableFuture.completedFuture(
+                BlobChunk.newBuilder().setData(manifests.get(request.getDigest())).build());
+    AgentLink link =
+        (AgentLink)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {AgentLink.class},
+                (proxy, method, arguments) ->
+                    method.getName().equals("equals") ? false : reader);
+    String details = "{\"Id\":\"" + DIGEST + "\"}";
+    local = builtHere;
+    registry =
+        request -> {
+          local = true;
+          return PULLED;
+        };
+    docker.answer =
+        request ->
+            Optional.of(
+                local && request.is("GET", "/images/") && !request.is("GET", "/images/json")
+                    ? Reply.ok(details)
+                    : answer(request));
+    ImageStore store = engine.images().orElseThrow();
+    store.fetchPushedThrough(() -> Optional.of(link));
+
+    for (String digest : manifests.keySet()) {
+      prepare(task("pushed.swarm/app:1@" + digest)).join();
+      prepare(task("pushed.swarm/app:2@" + digest)).join();
+    }
+    assertEquals(2, pulls().size());
+    assertEquals(
+        1, docker.requests.stream().filter(request -> request.is("GET", "/images/json")).count());
+    images = "[" + details + "]";
+    assertEquals(
+        !builtHere, store.listImages().toCompletableFuture().join().getImages(0).getPulled());
+
+    local = false;
+    prepare(task("pushed.swarm/app:3@" + manifests.keySet().iterator().next())).join();
+    assertEquals(3, pulls().size());
   }
 
   private List<String> created() {
