@@ -1,7 +1,6 @@
 package dev.swarm.cli.client.render;
 
 import java.math.BigDecimal;
-import java.math.MathContext;
 import java.time.Duration;
 import java.util.List;
 
@@ -56,7 +55,11 @@ public final class HumanReadableUnitFormatter {
       size /= 1024;
       unit++;
     }
-    return number(new BigDecimal(size).round(new MathContext(4))) + BINARY.get(unit);
+    // Initializing BigDecimal would cost a command 20 ms.
+    int scale = size < 10 ? 1000 : size < 100 ? 100 : size < 1000 ? 10 : 1;
+    long rounded = Math.round(size * scale);
+    String fraction = Long.toString(scale + rounded % scale).substring(1);
+    return (rounded / scale + "." + fraction).replaceFirst("\\.?0*$", "") + BINARY.get(unit);
   }
 
   /** Formats a number without trailing zeros. */

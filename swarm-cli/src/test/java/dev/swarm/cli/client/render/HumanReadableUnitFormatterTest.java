@@ -38,7 +38,13 @@ class HumanReadableUnitFormatterTest {
   @ParameterizedTest
   @CsvSource({
     "0, 0B",
+    "100, 100B",
+    "1000, 1000B",
     "1023, 1023B",
+    "1025, 1.001KiB",
+    "10291, 10.05KiB",
+    "102399, 100KiB",
+    "1048575, 1024KiB",
     "1024, 1KiB",
     "67108864, 64MiB",
     "2095874048, 1.952GiB",
