@@ -6,6 +6,7 @@ import dev.swarm.v1.WriteLayerResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Lets the leader store one chunk of a layer while the caller decrypts and decompresses the next.
@@ -15,10 +16,10 @@ final class PendingWrite implements StreamObserver<WriteLayerResponse> {
   private volatile CompletableFuture<Status> result = CompletableFuture.completedFuture(Status.OK);
 
   /** Sends a chunk once the leader has stored the previous one. */
-  void send(PushedImagesStub leader, WriteLayerRequest chunk) {
+  void send(Supplier<PushedImagesStub> leader, WriteLayerRequest chunk) {
     await();
     result = new CompletableFuture<>();
-    leader.writeLayer(chunk, this);
+    leader.get().writeLayer(chunk, this); // a stub's deadline starts with its creation
     if (chunk.getLast()) {
       await();
     }

@@ -65,7 +65,7 @@ public final class PushedImageRoutes extends LeaderRoutes<PushedImagesBlockingSt
       ImagePush.inChunks(
           layer,
           deflated ? new InflaterInputStream(body, inflater, BUFFER_BYTES) : body,
-          chunk -> pending.send(swarm.stub(PushedImagesGrpc::newStub), chunk));
+          chunk -> pending.send(() -> swarm.stub(PushedImagesGrpc::newStub), chunk));
       if (body.read() >= 0) {
         throw ApiErrorException.badRequest("the request has data after the layer's end");
       }
