@@ -70,7 +70,7 @@ public final class JobFollower {
         int code = exitCode(task.getStatus());
         return code == 0 ? NOT_RUN : code;
       }
-      warnIfAltered(task);
+      finishOutput(task);
       if (remove) {
         context.api().delete(RequestTarget.of("services", service));
       }
@@ -78,15 +78,22 @@ public final class JobFollower {
     }
   }
 
-  private synchronized void warnIfAltered(Task task) {
-    if (out.endsInLongLine() && oldNodes.contains(task.getNodeId())) {
-      context.warn(
-          "the job's output may lack a final line break: its last line exceeds 16 KiB, and the"
-              + " node's engine does not report how such a line ends; upgrade to Docker Engine 23"
-              + " or later");
+  private synchronized void finishOutput(Task task) {
+    String driver = task.getSpec().getLogDriver().getName();
+    boolean jsonFile = Set.of("", "json-file").contains(driver);
+    // An engine serves the logs of its other drivers from a cache that uses the local driver.
+    if (oldNodes.contains(task.getNodeId()) && !jsonFile && !driver.equals("journald")) {
+      out.restoreFinalLineBreak();
+      err.restoreFinalLineBreak();
+      if (out.endsInLongLine()) {
+        context.warn(
+            "the job's output may "
+                + (out.isBinary() ? "lack a" : "have an extra")
+                + " final line break: its last line exceeds 16 KiB, and the node's engine does not"
+                + " report how such a line ends; upgrade to Docker Engine 23 or later");
+      }
     }
-    if (out.hasReplacementCharacter()
-        && Set.of("", "json-file").contains(task.getSpec().getLogDriver().getName())) {
+    if (out.hasReplacementCharacter() && jsonFile) {
       context.warn(
           "the job's output may be corrupt: it contains U+FFFD, which the log driver json-file"
               + " writes in place of binary data; give the service the log driver local");

@@ -20,6 +20,7 @@ final class JobOutput {
   private boolean afterChunk;
   private boolean afterRest;
   private boolean replacement;
+  private boolean binary;
 
   JobOutput(PrintStream target) {
     this.target = target;
@@ -34,8 +35,26 @@ final class JobOutput {
     boolean open = message.length > 0 && message[message.length - 1] != '\n';
     afterRest = afterChunk && open && message.length < CHUNK_BYTES;
     afterChunk = open && message.length == CHUNK_BYTES;
-    replacement =
-        replacement || new String(message, StandardCharsets.ISO_8859_1).contains(REPLACEMENT);
+    String bytes = new String(message, StandardCharsets.ISO_8859_1);
+    replacement = replacement || bytes.contains(REPLACEMENT);
+    // UTF-8 text has neither byte, and binary formats use them for padding.
+    binary = binary || bytes.indexOf(0) >= 0 || bytes.indexOf(0xFF) >= 0;
+  }
+
+  /**
+   * Ends the output of an old engine, whose log API does not show whether a line break followed the
+   * last rest. Text usually ends in a line break and tolerates an extra one. Binary data, such as a
+   * padded tar archive, does neither.
+   */
+  void restoreFinalLineBreak() {
+    if (afterRest && !binary) {
+      target.write('\n');
+      target.flush();
+    }
+  }
+
+  boolean isBinary() {
+    return binary;
   }
 
   /** Whether an old engine would have sent the same messages if a line break had followed. */

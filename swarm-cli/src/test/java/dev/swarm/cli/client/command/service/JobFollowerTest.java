@@ -14,7 +14,6 @@ import dev.swarm.core.wire.LogCursor;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -23,9 +22,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class JobFollowerTest {
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
   private final ByteArrayOutputStream warnings = new ByteArrayOutputStream();
 
   @ParameterizedTest
@@ -33,25 +34,33 @@ final class JobFollowerTest {
   void jobSucceedsAndIsRemovedOnlyIfItsOutputWasRead(boolean readable, @TempDir Path folder)
       throws IOException {
     String log = readable ? FakeDaemon.reply("200 OK", "") : FakeDaemon.error(500, "node is down");
-    follow(folder, log, "new", readable);
+    follow(folder, log, "new", "", readable);
   }
 
   @Test
   void gapInTheLogFailsTheCommand(@TempDir Path folder) throws IOException {
-    follow(folder, log(LogFrame.Stream.ERR, LogCursor.GAP_PREFIX + "why)\n"), "new", false);
+    follow(folder, log(LogFrame.Stream.ERR, LogCursor.GAP_PREFIX + "why)\n"), "new", "", false);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"old", "new"})
-  void longLastLineIsReportedOnlyOnAnOldEngine(String node, @TempDir Path folder)
-      throws IOException {
-    follow(folder, log(LogFrame.Stream.OUT, "x".repeat(16 << 10), "x"), node, true);
-    assertEquals(node.equals("old"), warnings.toString(UTF_8).contains("final line break"));
+  @CsvSource({
+    "old, local, true",
+    "old, syslog, true",
+    "old, json-file, false",
+    "old, journald, false",
+    "new, local, false"
+  })
+  void longLastLineGetsALineBreakOnlyIfTheEngineDropsThem(
+      String node, String driver, boolean drops, @TempDir Path folder) throws IOException {
+    String chunk = "x".repeat(16 << 10);
+    follow(folder, log(LogFrame.Stream.OUT, chunk, "x"), node, driver, true);
+    assertEquals(chunk + (drops ? "x\n" : "x"), output.toString(UTF_8));
+    assertEquals(drops, warnings.toString(UTF_8).contains("final line break"));
   }
 
   @Test
   void replacedBytesAreReported(@TempDir Path folder) throws IOException {
-    follow(folder, log(LogFrame.Stream.OUT, Character.toString(0xFFFD)), "new", true);
+    follow(folder, log(LogFrame.Stream.OUT, Character.toString(0xFFFD)), "new", "", true);
     assertTrue(warnings.toString(UTF_8).contains("may be corrupt"));
   }
 
@@ -63,10 +72,12 @@ final class JobFollowerTest {
     return FakeDaemon.reply("200 OK", body.toString(UTF_8));
   }
 
-  private void follow(Path folder, String log, String node, boolean readable) throws IOException {
+  private void follow(Path folder, String log, String node, String driver, boolean readable)
+      throws IOException {
     String tasks =
-        FakeDaemon.ok("[{'ID':'t','NodeID':'" + node + "','Status':{'State':'complete'}}]");
-    PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
+        FakeDaemon.ok(
+            "[{'ID':'t','NodeID':'%s','Spec':{'LogDriver':{'Name':'%s'}},'Status':{'State':'complete'}}]"
+                .formatted(node, driver));
     try (FakeDaemon daemon =
             new FakeDaemon(folder, request -> request.path().contains("/logs") ? log : tasks);
         ApiClient api = new ApiClient(Endpoint.parse(daemon.host()))) {
@@ -74,7 +85,7 @@ final class JobFollowerTest {
           new CommandContext(
               api,
               new CommandContext.ClientEnvironment(
-                  nowhere,
+                  new PrintStream(output),
                   new PrintStream(warnings),
                   InputStream.nullInputStream(),
                   Map.of(),

@@ -8,10 +8,24 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class JobOutputTest {
   private static final int CHUNK = 16 << 10;
+
+  @ParameterizedTest
+  @CsvSource({"120, 1, true", "233, 1, true", "120, 0, false", "0, 1, false", "255, 1, false"})
+  void finalLineBreakFollowsOnlyTheRestOfALineOfText(int firstByte, int rest, boolean restored) {
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    JobOutput output = new JobOutput(new PrintStream(printed));
+    List<String> messages = List.of((char) firstByte + "\n", "x".repeat(CHUNK), "x".repeat(rest));
+    messages.stream()
+        .filter(message -> !message.isEmpty())
+        .forEach(message -> output.write(message.getBytes(ISO_8859_1)));
+    output.restoreFinalLineBreak();
+    assertEquals(String.join("", messages) + (restored ? "\n" : ""), printed.toString(ISO_8859_1));
+  }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
