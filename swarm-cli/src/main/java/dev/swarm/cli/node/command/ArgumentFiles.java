@@ -2,13 +2,13 @@ package dev.swarm.cli.node.command;
 
 import dev.swarm.cli.terminal.InvalidFlagException;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.TextDecoder;
 import java.io.File;
-import java.io.FileReader;
 import java.io.IOException;
-import java.io.LineNumberReader;
-import java.io.Reader;
 import java.io.StreamTokenizer;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,8 +18,9 @@ import java.util.Set;
  * Replaces each argument {@code @FILE} with the words in that file, which may name further files.
  *
  * <p>White space separates words, and {@code #} starts a comment. Single or double quotes enclose a
- * word, and only inside them does a backslash start an escape. An argument that names no readable
- * file stays as it is, and a leading {@code @@} stands for {@code @}.
+ * word or the value after {@code --flag=}, and only inside them does a backslash start an escape.
+ * An argument that names no readable file stays as it is, and a leading {@code @@} stands for
+ * {@code @}.
  */
 final class ArgumentFiles {
   private ArgumentFiles() {}
@@ -45,11 +46,9 @@ final class ArgumentFiles {
     }
     List<String> words = new ArrayList<>();
     if (included.add(file.getAbsoluteFile())) {
-      // LineNumberReader turns every kind of line ending into one line feed.
-      try (Reader reader = new LineNumberReader(new FileReader(file, StandardCharsets.UTF_8))) {
-        StreamTokenizer tokens = tokenizer(reader);
-        while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
-          words.addAll(expand(tokens.sval, included));
+      try {
+        for (String each : read(file)) {
+          words.addAll(expand(each, included));
         }
       } catch (IOException e) {
         throw unreadable(word, Reason.of(e));
@@ -58,10 +57,37 @@ final class ArgumentFiles {
     return words;
   }
 
-  private static StreamTokenizer tokenizer(Reader reader) {
-    StreamTokenizer tokens = new StreamTokenizer(reader);
+  private static List<String> read(File file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file.toPath());
+    try {
+      return split(TextDecoder.decode(bytes, "the file"));
+    } catch (IOException malformed) {
+      // A comment in another encoding must not keep the daemon from starting.
+      List<String> words = split(new String(bytes, StandardCharsets.UTF_8));
+      if (words.stream().anyMatch(word -> word.contains("\uFFFD"))) {
+        throw malformed;
+      }
+      return words;
+    }
+  }
+
+  private static List<String> split(String text) throws IOException {
+    List<String> words = new ArrayList<>();
+    StreamTokenizer tokens = tokenizer(text.replaceAll("\r\n?", "\n"));
+    boolean valueFollows = false;
+    while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
+      if (tokens.sval != null) {
+        words.add(valueFollows ? words.removeLast() + tokens.sval : tokens.sval);
+      }
+      valueFollows = tokens.ttype == StreamTokenizer.TT_WORD && words.getLast().matches("-.+=");
+    }
+    return words;
+  }
+
+  /** Each white space character is a token without text, which shows whether two words touch. */
+  private static StreamTokenizer tokenizer(String text) {
+    StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
     tokens.resetSyntax();
-    tokens.whitespaceChars('\0', ' ');
     tokens.wordChars('!', Character.MAX_VALUE);
     tokens.commentChar('#');
     tokens.quoteChar('\'');

@@ -51,10 +51,12 @@ final class ServerCommandRunner {
       return 0;
     }
     if (!arguments.operands().isEmpty()) {
+      String operand = arguments.operands().getFirst();
       printUsageError(
           command,
-          "'swarm %s' accepts no arguments: \"%s\""
-              .formatted(command.path(), arguments.operands().getFirst()));
+          operand.startsWith("@")
+              ? "cannot read arguments from " + operand + ": the file is missing or not readable"
+              : "'swarm %s' accepts no arguments: \"%s\"".formatted(command.path(), operand));
       return 1;
     }
     return action.run(arguments);

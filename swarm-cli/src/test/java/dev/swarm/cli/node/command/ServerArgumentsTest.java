@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.command;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -16,10 +17,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Version 0.1.0 reads these lines in the same way, except that its daemon rejects any value for a
- * switch.
+ * switch, quotes after {@code --flag=}, and files with a byte order mark.
  */
 class ServerArgumentsTest {
   @TempDir Path directory;
@@ -93,7 +95,9 @@ class ServerArgumentsTest {
         arguments("# a\nb # c\nd#e\n'#f'", List.of("b", "d", "#f")),
         arguments("\"a 'b'\" 'c \"d\"' ''", List.of("a 'b'", "c \"d\"", "")),
         arguments("a\\tb 'a\\tb\\\\\\101'", List.of("a\\tb", "a\tb\\A")),
-        arguments("--a=\"b c\"", List.of("--a=", "b c")),
+        arguments("--a=\"b c\"", List.of("--a=b c")),
+        arguments("-a='@@b' --c='' --d'e'", List.of("-a=@@b", "--c=", "--d", "e")),
+        arguments("--a= '--b' --c=# d\r'--e'", List.of("--a=", "--b", "--c=", "--e")),
         arguments("'a b\nc", List.of("a b", "c")),
         arguments("'a\\\r\nb'", List.of("a\nb")),
         arguments("@@a @ @missing", List.of("@a", "@", "@missing")));
@@ -104,6 +108,25 @@ class ServerArgumentsTest {
   void argumentFileIsSplitIntoWords(String text, List<String> words) throws IOException {
     Path file = Files.writeString(directory.resolve("file"), text);
     assertEquals(words, ArgumentFiles.expand(List.of("@" + file)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void byteOrderMarkSelectsTheEncoding(String encoding) throws IOException {
+    Path file = Files.write(directory.resolve("file"), "\uFEFF--a é\r\n".getBytes(encoding));
+    assertEquals(List.of("--a", "é"), ArgumentFiles.expand(List.of("@" + file)));
+  }
+
+  @Test
+  void malformedTextIsAcceptedOnlyInComments() throws IOException {
+    Path file = Files.writeString(directory.resolve("file"), "# café\n--a", ISO_8859_1);
+    List<String> line = List.of("@" + file);
+    assertEquals(List.of("--a"), ArgumentFiles.expand(line));
+    Files.writeString(file, "--a\n/café\n", ISO_8859_1);
+    assertEquals(
+        "cannot read arguments from @%s: the file is not UTF-8 text (line 2); save it as UTF-8"
+            .formatted(file),
+        assertThrows(InvalidFlagException.class, () -> ArgumentFiles.expand(line)).getMessage());
   }
 
   @Test

@@ -36,6 +36,7 @@ class ServerCommandRunnerTest {
   @CsvSource({
     "bogus, 1, 'swarm: ''swarm daemon'' accepts no arguments: \"bogus\"'",
     "--bogus=1, 125, swarm: unknown flag: --bogus",
+    "@no, 1, 'swarm: cannot read arguments from @no: the file is missing or not readable'",
     "@., 125, 'swarm: cannot read arguments from @.: it is a directory'",
     "-x, 125, swarm: unknown flag: -x",
     "--data-dir, 125, swarm: --data-dir needs a value",
