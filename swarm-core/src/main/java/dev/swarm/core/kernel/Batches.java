@@ -53,8 +53,7 @@ public final class Batches {
       case KernelCommand.DeleteBridgeRow row -> true;
       case KernelCommand.PutTunnelRow row -> true;
       case KernelCommand.DeleteTunnelRow row -> true;
-      case KernelCommand.ForgetFlows flows -> true;
-      case KernelCommand.DeleteFlows flows -> true;
+      case KernelCommand.Conntrack flows -> true;
       case KernelCommand.AddNamespace namespace -> false;
       case KernelCommand.DeleteNamespace namespace -> false;
       case KernelCommand.PutSetting setting -> false;
@@ -99,8 +98,7 @@ public final class Batches {
       case KernelCommand.DeleteRoute route -> new BatchTarget(Tool.IP, namespace);
       case KernelCommand.AddRule rule -> new BatchTarget(Tool.IP, namespace);
       case KernelCommand.DeleteRule rule -> new BatchTarget(Tool.IP, namespace);
-      case KernelCommand.ForgetFlows forget -> new BatchTarget(Tool.CONNTRACK, forget.namespace());
-      case KernelCommand.DeleteFlows delete -> new BatchTarget(Tool.CONNTRACK, delete.namespace());
+      case KernelCommand.Conntrack flows -> new BatchTarget(Tool.CONNTRACK, namespace);
       case KernelCommand.Nft nft -> new BatchTarget(Tool.NFT, nft.namespace());
     };
   }

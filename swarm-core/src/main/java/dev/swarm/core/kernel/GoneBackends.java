@@ -38,11 +38,8 @@ public final class GoneBackends {
                   commands.add(new KernelCommand.ForgetFlows(facts.namespaceOf(id), address));
                 }
                 for (Ipv4 address : newTombstones(old, state)) {
-                  for (String end : List.of("--reply-src ", "--orig-src ")) {
-                    commands.add(
-                        new KernelCommand.DeleteFlows(
-                            facts.namespaceOf(id), "-p tcp --state ESTABLISHED " + end + address));
-                  }
+                  commands.add(
+                      new KernelCommand.DeleteEstablishedFlows(facts.namespaceOf(id), address));
                 }
               }
             });

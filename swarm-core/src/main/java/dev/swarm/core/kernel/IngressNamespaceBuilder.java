@@ -1,5 +1,6 @@
 package dev.swarm.core.kernel;
 
+import dev.swarm.core.kernel.BalancingRule.Target;
 import dev.swarm.core.kernel.Namespace.LinkAddress;
 import dev.swarm.core.kernel.Namespace.MarkRule;
 import dev.swarm.core.kernel.Namespace.Neighbour;
@@ -276,11 +277,11 @@ final class IngressNamespaceBuilder {
         String word = port.transport().word();
         String chain = word + "_" + port.published();
         ports.put(NftTableBuilder.key(port), "goto " + chain);
-        table.chain(chain, backends(port, targets(port, endpoints)));
+        table.balancer(chain, Optional.of(port.transport()), targets(port, endpoints));
         List<NetworkEndpoint> local = endpoints.stream().filter(members::isHere).toList();
         if (!local.isEmpty() && endpoints.stream().anyMatch(this::isOnDockerEngineNode)) {
           here.put(NftTableBuilder.key(port), "goto here_" + chain);
-          table.chain("here_" + chain, backends(port, targets(port, local)));
+          table.balancer("here_" + chain, Optional.of(port.transport()), targets(port, local));
         }
       }
     }
@@ -290,7 +291,10 @@ final class IngressNamespaceBuilder {
       String chain = word + "_" + port.published();
       ports.put(NftTableBuilder.key(port), "goto " + chain);
       here.remove(NftTableBuilder.key(port));
-      table.chain(chain, backends(port, List.of(local.address() + " . " + port.target())));
+      table.balancer(
+          chain,
+          Optional.of(port.transport()),
+          List.of(new Target(local.address(), port.target())));
     }
     table.map("ports", "type inet_proto . inet_service : verdict", ports);
     table.map("here", "type inet_proto . inet_service : verdict", here);
@@ -300,7 +304,7 @@ final class IngressNamespaceBuilder {
    * Returns the DNAT address and port of each reachable task behind a published port. Tasks on
    * Docker Engine nodes are addressed at the published port, others at the target port.
    */
-  private List<String> targets(PublishedPort port, List<NetworkEndpoint> endpoints) {
+  private List<Target> targets(PublishedPort port, List<NetworkEndpoint> endpoints) {
     return endpoints.stream()
         .filter(
             endpoint ->
@@ -311,13 +315,9 @@ final class IngressNamespaceBuilder {
                         .isPresent())
         .map(
             endpoint ->
-                endpoint.address()
-                    + " . "
-                    + (isOnDockerEngineNode(endpoint) ? port.published() : port.target()))
+                new Target(
+                    endpoint.address(),
+                    isOnDockerEngineNode(endpoint) ? port.published() : port.target()))
         .toList();
-  }
-
-  private static List<String> backends(PublishedPort port, List<String> targets) {
-    return BalancingRule.chain(port.transport().word(), targets);
   }
 }

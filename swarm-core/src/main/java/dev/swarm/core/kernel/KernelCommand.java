@@ -61,18 +61,27 @@ public sealed interface KernelCommand {
   record DeleteTunnelRow(String namespace, MacAddress mac, IpAddress node)
       implements KernelCommand {}
 
+  /** A deletion of conntrack entries. */
+  sealed interface Conntrack extends KernelCommand {}
+
   /**
    * Deletes the conntrack entries of UDP flows and unanswered TCP connections that were balanced to
    * this backend.
    */
-  record ForgetFlows(String namespace, Ipv4 backend) implements KernelCommand {}
+  record ForgetFlows(String namespace, Ipv4 backend) implements Conntrack {}
+
+  /** Deletes the conntrack entries of established TCP connections from and to a task. */
+  record DeleteEstablishedFlows(String namespace, Ipv4 task) implements Conntrack {}
+
+  /** Deletes the conntrack entries of UDP flows that reached a local address without DNAT. */
+  record DeleteUntranslatedFlows(String namespace, Ipv4 local) implements Conntrack {}
 
   /**
-   * Deletes conntrack entries.
+   * Deletes conntrack entries by running {@code conntrack}, which also covers IPv6.
    *
    * @param filter arguments of {@code conntrack -D}, separated by single spaces
    */
-  record DeleteFlows(String namespace, String filter) implements KernelCommand {}
+  record DeleteFlows(String namespace, String filter) implements Conntrack {}
 
   /** An nftables command. Consecutive ones in a namespace are applied atomically. */
   sealed interface Nft extends KernelCommand {
@@ -94,6 +103,9 @@ public sealed interface KernelCommand {
   record DeleteChain(String namespace, String table, String chain) implements Nft {}
 
   record AddRuleTo(String namespace, String table, String chain, String rule) implements Nft {}
+
+  record AddBalancingRule(String namespace, String table, String chain, BalancingRule rule)
+      implements Nft {}
 
   /** Adds an element to a map, or to a set if {@code value} is empty. */
   record AddElement(String namespace, String table, String set, String key, String value)

@@ -17,16 +17,29 @@ final class KernelCommandFormatter {
     switch (command) {
       case KernelCommand.AddLink add -> addLink(add, lines);
       case KernelCommand.Nft nft -> lines.add(nft(nft));
-      case KernelCommand.ForgetFlows forget -> {
-        lines.add("-D -p udp --dst-nat --reply-src " + forget.backend());
-        lines.add("-D -p tcp --state SYN_SENT --dst-nat --reply-src " + forget.backend());
-      }
+      case KernelCommand.Conntrack flows -> lines.addAll(conntrack(flows));
       case KernelCommand.PutRoute put when put.route().link().equals(KernelNames.LOOPBACK) -> {
         lines.add("link set dev " + KernelNames.LOOPBACK + " up"); // down in a new namespace
         lines.add(line(put));
       }
       case KernelCommand other -> lines.add(line(other));
     }
+  }
+
+  private static List<String> conntrack(KernelCommand.Conntrack command) {
+    return switch (command) {
+      case KernelCommand.ForgetFlows flows ->
+          List.of(
+              "-D -p udp --dst-nat --reply-src " + flows.backend(),
+              "-D -p tcp --state SYN_SENT --dst-nat --reply-src " + flows.backend());
+      case KernelCommand.DeleteEstablishedFlows flows ->
+          List.of(
+              "-D -p tcp --state ESTABLISHED --reply-src " + flows.task(),
+              "-D -p tcp --state ESTABLISHED --orig-src " + flows.task());
+      case KernelCommand.DeleteUntranslatedFlows flows ->
+          List.of("-D -p udp --orig-dst " + flows.local() + " --reply-src " + flows.local());
+      case KernelCommand.DeleteFlows flows -> List.of("-D " + flows.filter());
+    };
   }
 
   private static String line(KernelCommand command) {
@@ -84,8 +97,7 @@ final class KernelCommandFormatter {
           "fdb replace " + put.mac() + " dev vxlan0 dst " + put.node() + " self static";
       case KernelCommand.DeleteTunnelRow delete ->
           "fdb delete " + delete.mac() + " dev vxlan0 dst " + delete.node() + " self";
-      case KernelCommand.DeleteFlows delete -> "-D " + delete.filter();
-      case KernelCommand.ForgetFlows flows -> throw new IllegalStateException("written elsewhere");
+      case KernelCommand.Conntrack flows -> throw new IllegalStateException("written elsewhere");
       case KernelCommand.AddLink link -> throw new IllegalStateException("written elsewhere");
       case KernelCommand.Nft nft -> throw new IllegalStateException("written elsewhere");
     };
@@ -181,15 +193,8 @@ final class KernelCommandFormatter {
               + add.declared().hook().map(KernelCommandFormatter::hook).orElse("");
       case KernelCommand.FlushChain flush -> "flush chain" + of + flush.chain();
       case KernelCommand.DeleteChain delete -> "delete chain" + of + delete.chain();
-      case KernelCommand.AddRuleTo add ->
-          "add rule"
-              + of
-              + add.chain()
-              + " "
-              + add.rule()
-              + " comment \""
-              + NftRuleHasher.of(add.rule())
-              + "\"";
+      case KernelCommand.AddRuleTo add -> addRule(of + add.chain(), add.rule());
+      case KernelCommand.AddBalancingRule add -> addRule(of + add.chain(), add.rule().text());
       case KernelCommand.AddElement add ->
           "add element"
               + of
@@ -201,6 +206,10 @@ final class KernelCommandFormatter {
       case KernelCommand.DeleteElement delete ->
           "delete element" + of + delete.set() + " { " + delete.key() + " }";
     };
+  }
+
+  private static String addRule(String chain, String rule) {
+    return "add rule" + chain + " " + rule + " comment \"" + NftRuleHasher.of(rule) + "\"";
   }
 
   private static String set(NftSet declared, String named) {

@@ -49,11 +49,18 @@ public record NftTable(SortedMap<String, NftSet> sets, SortedMap<String, NftChai
    * @param hook absent for a chain that is only a jump target
    * @param rules the fingerprints of its rules, in order
    * @param texts the rules' texts; empty if read from the kernel, and not compared
+   * @param balancing the same rules as values, if the chain is a load balancer's; not compared
    */
-  public record NftChain(Optional<Hook> hook, List<String> rules, List<String> texts) {
+  public record NftChain(
+      Optional<Hook> hook, List<String> rules, List<String> texts, List<BalancingRule> balancing) {
     public NftChain {
       rules = List.copyOf(rules);
       texts = List.copyOf(texts);
+      balancing = List.copyOf(balancing);
+    }
+
+    public NftChain(Optional<Hook> hook, List<String> rules, List<String> texts) {
+      this(hook, rules, texts, List.of());
     }
 
     public static NftChain of(Optional<Hook> hook, List<String> texts) {

@@ -1,9 +1,11 @@
 package dev.swarm.core.kernel;
 
+import dev.swarm.core.kernel.BalancingRule.Target;
 import dev.swarm.core.kernel.NftTable.Hook;
 import dev.swarm.core.kernel.NftTable.NftChain;
 import dev.swarm.core.kernel.NftTable.NftSet;
 import dev.swarm.core.network.PublishedPort;
+import dev.swarm.core.network.PublishedPort.Transport;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -38,6 +40,13 @@ final class NftTableBuilder {
 
   void chain(String name, List<String> rules) {
     chains.put(name, NftChain.of(Optional.empty(), rules));
+  }
+
+  void balancer(String name, Optional<Transport> protocol, List<Target> targets) {
+    List<BalancingRule> rules = BalancingRule.chain(protocol, targets);
+    NftChain plain =
+        NftChain.of(Optional.empty(), rules.stream().map(BalancingRule::text).toList());
+    chains.put(name, new NftChain(plain.hook(), plain.rules(), plain.texts(), rules));
   }
 
   NftTable build() {

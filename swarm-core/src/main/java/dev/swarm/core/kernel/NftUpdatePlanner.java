@@ -1,5 +1,6 @@
 package dev.swarm.core.kernel;
 
+import dev.swarm.core.kernel.KernelCommand.AddBalancingRule;
 import dev.swarm.core.kernel.KernelCommand.AddChain;
 import dev.swarm.core.kernel.KernelCommand.AddElement;
 import dev.swarm.core.kernel.KernelCommand.AddRuleTo;
@@ -113,7 +114,12 @@ final class NftUpdatePlanner {
     if (now != null && !now.rules().isEmpty()) {
       into.accept(new FlushChain(namespace, table, name));
     }
-    chain.texts().forEach(rule -> into.accept(new AddRuleTo(namespace, table, name, rule)));
+    if (chain.balancing().isEmpty()) {
+      chain.texts().forEach(rule -> into.accept(new AddRuleTo(namespace, table, name, rule)));
+    }
+    for (BalancingRule rule : chain.balancing()) {
+      into.accept(new AddBalancingRule(namespace, table, name, rule));
+    }
   }
 
   private void fill(String name, NftSet set, SortedMap<String, NftSet> have) {

@@ -4,8 +4,10 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.PublishedPort.Transport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -58,17 +60,14 @@ public final class UntranslatedFlows {
       ingress.nodes().find(facts.node()).flatMap(NetworkNode::address).ifPresent(local::add);
     }
     for (Ipv4 address : local) {
-      into.add(
-          new KernelCommand.DeleteFlows(
-              namespace, "-p udp --orig-dst " + address + " --reply-src " + address));
+      into.add(new KernelCommand.DeleteUntranslatedFlows(namespace, address));
     }
   }
 
   private static boolean translatesUdp(KernelCommand change, String namespace) {
-    return change instanceof KernelCommand.AddRuleTo add
+    return change instanceof KernelCommand.AddBalancingRule add
         && add.namespace().equals(namespace)
-        && add.rule().contains("l4proto udp")
-        && add.rule().contains("dnat");
+        && add.rule().protocol().equals(Optional.of(Transport.UDP));
   }
 
   /** Deletes the host's UDP flows to ports that were published or unpublished. */

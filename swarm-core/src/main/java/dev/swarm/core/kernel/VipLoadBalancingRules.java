@@ -1,5 +1,6 @@
 package dev.swarm.core.kernel;
 
+import dev.swarm.core.kernel.BalancingRule.Target;
 import dev.swarm.core.kernel.Namespace.Neighbour;
 import dev.swarm.core.kernel.NftTable.Hook;
 import dev.swarm.core.model.ServiceId;
@@ -8,6 +9,7 @@ import dev.swarm.core.network.NetworkService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -40,7 +42,8 @@ final class VipLoadBalancingRules {
       }
       String chain = "service_" + service.id().value();
       virtualIps.put(service.virtualIp().get().toString(), "goto " + chain);
-      table.chain(chain, backends(members, serving.getOrDefault(service.id(), List.of())));
+      List<NetworkEndpoint> endpoints = serving.getOrDefault(service.id(), List.of());
+      table.balancer(chain, Optional.empty(), backends(members, endpoints));
     }
     table.map("vips", "type ipv4_addr : verdict", virtualIps);
     table.set("self", "ipv4_addr . ipv4_addr", own(members));
@@ -55,15 +58,15 @@ final class VipLoadBalancingRules {
     into.tables.put(KernelNames.TABLE, table.build());
   }
 
-  private static List<String> backends(
+  private static List<Target> backends(
       SortedNetworkMembers members, List<NetworkEndpoint> endpoints) {
-    List<String> targets = new ArrayList<>();
+    List<Target> targets = new ArrayList<>();
     for (NetworkEndpoint endpoint : endpoints) {
       if (members.isHere(endpoint) || members.nodeOf(endpoint).isPresent()) {
-        targets.add(endpoint.address().toString());
+        targets.add(new Target(endpoint.address(), 0));
       }
     }
-    return BalancingRule.chain("", targets);
+    return targets;
   }
 
   /**

@@ -2,35 +2,34 @@ package dev.swarm.core.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.core.kernel.BalancingRule.Target;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.PublishedPort.Transport;
+import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 class BalancingRuleTest {
   /** Earlier releases wrote these texts, so an upgrade rewrites no rule. */
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "dnat to 10.0.1.5",
-        "dnat to numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 }",
-        "meta l4proto sctp dnat to 10.0.0.5:80",
-        "meta l4proto udp dnat ip addr . port to numgen random mod 2"
-            + " map { 0 : 10.0.0.5 . 53, 1 : 10.0.0.6 . 5353 }"
-      })
-  void parsedRuleKeepsItsFingerprint(String text) {
-    assertEquals(NftRuleHasher.of(text), BalancingRule.parse(text).orElseThrow().fingerprint());
+  @Test
+  void rulesKeepTheirReleasedTexts() {
+    assertEquals(
+        List.of(
+            "dnat to numgen random mod 2 map { 0 : 10.0.0.5, 1 : 10.0.0.6 }", "dnat to 10.0.0.5"),
+        chain(Optional.empty()));
+    assertEquals(
+        List.of(
+            "meta l4proto udp dnat ip addr . port to numgen random mod 2"
+                + " map { 0 : 10.0.0.5 . 53, 1 : 10.0.0.6 . 5353 }",
+            "meta l4proto udp dnat to 10.0.0.5:53"),
+        chain(Optional.of(Transport.UDP)));
+    assertEquals(
+        "meta l4proto sctp dnat to 10.0.0.5:53", chain(Optional.of(Transport.SCTP)).getLast());
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "counter drop",
-        "ct status dnat snat to 10.0.1.2",
-        "ip daddr @ended meta l4proto tcp dnat to 10.0.1.2:1",
-        "meta l4proto tcp dnat to 10.0.0.5",
-        "dnat to numgen random mod 3 map { 0 : 10.0.1.5, 1 : 10.0.1.6 }"
-      })
-  void otherRuleIsNotParsed(String text) {
-    assertEquals(Optional.empty(), BalancingRule.parse(text));
+  private static List<String> chain(Optional<Transport> protocol) {
+    List<Target> targets =
+        List.of(new Target(Ipv4.of("10.0.0.5"), 53), new Target(Ipv4.of("10.0.0.6"), 5353));
+    return BalancingRule.chain(protocol, targets).stream().map(BalancingRule::text).toList();
   }
 }

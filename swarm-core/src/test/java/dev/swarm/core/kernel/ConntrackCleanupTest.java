@@ -10,7 +10,6 @@ import static dev.swarm.core.kernel.NetworkFixtures.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.kernel.KernelCommand.DeleteFlows;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkService;
@@ -27,8 +26,8 @@ import org.junit.jupiter.api.Test;
 class ConntrackCleanupTest {
   private static final String INGRESS = "swarm-nodea-network0";
   private static final String BACK = "swarm-nodea-network1";
-  private static final KernelCommand UNTRANSLATED =
-      new DeleteFlows(INGRESS, "-p udp --orig-dst 169.254.66.2 --reply-src 169.254.66.2");
+  private static final String UNTRANSLATED =
+      INGRESS + " -D -p udp --orig-dst 169.254.66.2 --reply-src 169.254.66.2";
 
   /** The ingress network with UDP ports from 514. */
   private static NetworkView publishing(int ports, NetworkEndpoint... backends) {
@@ -43,12 +42,20 @@ class ConntrackCleanupTest {
         new NetworkState(state.shape(), state.endpoints(), services.build(), state.nodes()));
   }
 
-  private static List<KernelCommand> cleanup(NetworkView before, NetworkView after) {
+  /** Returns each run of conntrack as its namespace and arguments. */
+  private static List<String> lines(List<KernelCommand> commands) {
+    return Batches.of(commands).stream()
+        .flatMap(batch -> batch.lines().stream().map(line -> batch.namespace() + " " + line))
+        .toList();
+  }
+
+  private static List<String> cleanup(NetworkView before, NetworkView after) {
     DesiredKernel desired = new DesiredKernel();
-    return UntranslatedFlows.after(
-        KernelDifference.between(desired.of(before, facts()), desired.of(after, facts())),
-        after,
-        facts());
+    return lines(
+        UntranslatedFlows.after(
+            KernelDifference.between(desired.of(before, facts()), desired.of(after, facts())),
+            after,
+            facts()));
   }
 
   @Test
@@ -60,7 +67,7 @@ class ConntrackCleanupTest {
   @Test
   void publishingOrUnpublishingAPortDeletesItsFlowsOnTheHost() {
     NetworkView published = publishing(1, endpoint(0, HERE, 0, 5));
-    KernelCommand onHost = new DeleteFlows(KernelState.HOST, "-p udp --orig-port-dst 514");
+    String onHost = KernelState.HOST + " -D -p udp --orig-port-dst 514";
 
     assertEquals(List.of(UNTRANSLATED, onHost), cleanup(publishing(0), published));
     assertEquals(List.of(onHost), cleanup(published, publishing(0)));
@@ -69,7 +76,7 @@ class ConntrackCleanupTest {
   @Test
   void publishingManyUdpPortsDeletesAllUdpFlowsWithOneCommand() {
     assertEquals(
-        List.of(new DeleteFlows(KernelState.HOST, "-p udp")),
+        List.of(KernelState.HOST + " -D -p udp"),
         cleanup(publishing(0), publishing(UntranslatedFlows.PORT_FILTERS_MAX + 1)));
   }
 
@@ -87,12 +94,12 @@ class ConntrackCleanupTest {
 
     assertTrue(
         GoneBackends.between(running, missing, facts()).stream()
-            .noneMatch(DeleteFlows.class::isInstance));
+            .allMatch(KernelCommand.ForgetFlows.class::isInstance));
     assertEquals(
         List.of(
-            new DeleteFlows(BACK, "-p tcp --state ESTABLISHED --reply-src 10.0.1.6"),
-            new DeleteFlows(BACK, "-p tcp --state ESTABLISHED --orig-src 10.0.1.6")),
-        GoneBackends.between(missing, ended, facts()));
+            BACK + " -D -p tcp --state ESTABLISHED --reply-src 10.0.1.6",
+            BACK + " -D -p tcp --state ESTABLISHED --orig-src 10.0.1.6"),
+        lines(GoneBackends.between(missing, ended, facts())));
     assertEquals(
         List.of(), GoneBackends.between(ended, view(network(1, remote.tombstone())), facts()));
   }

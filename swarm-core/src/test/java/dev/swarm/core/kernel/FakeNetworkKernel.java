@@ -97,8 +97,7 @@ final class FakeNetworkKernel {
       }
       case KernelCommand.DeleteTunnelRow delete ->
           check(in.tunnel.remove(delete.mac(), delete.node()), command);
-      case KernelCommand.ForgetFlows flows -> {}
-      case KernelCommand.DeleteFlows flows -> {}
+      case KernelCommand.Conntrack flows -> {}
       case KernelCommand.Nft nft -> nft(in, nft);
     }
   }
@@ -231,12 +230,11 @@ final class FakeNetworkKernel {
         chains.remove(delete.chain());
       }
       case KernelCommand.AddRuleTo add -> {
-        NftChain chain = chain(chains, add.chain(), command);
         check(setsNamedBy(add.rule()).stream().allMatch(sets::containsKey), command);
-        List<String> rules = new ArrayList<>(chain.rules());
-        rules.add(NftRuleHasher.of(add.rule()));
-        chains.put(add.chain(), with(chain, rules));
+        chains.put(add.chain(), append(chain(chains, add.chain(), command), add.rule()));
       }
+      case KernelCommand.AddBalancingRule add ->
+          chains.put(add.chain(), append(chain(chains, add.chain(), command), add.rule().text()));
       case KernelCommand.AddElement add -> {
         if (add.value().startsWith("goto ")) {
           check(chains.containsKey(add.value().substring(5)), command);
@@ -263,6 +261,12 @@ final class FakeNetworkKernel {
       }
     }
     return names;
+  }
+
+  private static NftChain append(NftChain chain, String rule) {
+    List<String> rules = new ArrayList<>(chain.rules());
+    rules.add(NftRuleHasher.of(rule));
+    return with(chain, rules);
   }
 
   private static NftChain with(NftChain chain, List<String> rules) {

@@ -3,15 +3,14 @@ package dev.swarm.worker.network;
 import static dev.swarm.worker.network.NetlinkSocket.attribute;
 
 import dev.swarm.core.kernel.Batch;
+import dev.swarm.core.kernel.KernelCommand;
 import dev.swarm.core.kernel.KernelState;
-import dev.swarm.core.network.Ipv4;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +23,6 @@ final class ConntrackTable {
 
   private static final int AF_INET = 2;
   private static final int ENOENT = 2;
-  private static final int IPPROTO_TCP = 6;
   private static final int IPPROTO_UDP = 17;
   private static final int TCP_CONNTRACK_SYN_SENT = 1;
   private static final int TCP_CONNTRACK_ESTABLISHED = 3;
@@ -47,6 +45,7 @@ final class ConntrackTable {
   private static final int CTA_PROTOINFO_TCP = 1;
   private static final int CTA_PROTOINFO_TCP_STATE = 1;
 
+  /** A conntrack entry. Its TCP state is 0 for other protocols. */
   private record Flow(
       int protocol, int tcpState, int status, int source, int destination, int replySource) {
     static Flow of(ByteBuffer entry) {
@@ -57,6 +56,21 @@ final class ConntrackTable {
           number(entry, CTA_TUPLE_ORIG, CTA_TUPLE_IP, CTA_IP_V4_SRC),
           number(entry, CTA_TUPLE_ORIG, CTA_TUPLE_IP, CTA_IP_V4_DST),
           number(entry, CTA_TUPLE_REPLY, CTA_TUPLE_IP, CTA_IP_V4_SRC));
+    }
+
+    /** Matches only UDP flows and unanswered TCP connections. */
+    boolean isBalancedTo(int backend) {
+      return replySource == backend
+          && (status & IPS_DST_NAT) != 0
+          && (protocol == IPPROTO_UDP || tcpState == TCP_CONNTRACK_SYN_SENT);
+    }
+
+    boolean isEstablishedWith(int task) {
+      return (source == task || replySource == task) && tcpState == TCP_CONNTRACK_ESTABLISHED;
+    }
+
+    boolean isUntranslatedTo(int local) {
+      return destination == local && replySource == local && protocol == IPPROTO_UDP;
     }
 
     private static int number(ByteBuffer entry, int... path) {
@@ -75,14 +89,24 @@ final class ConntrackTable {
    * dedicated platform thread.
    */
   static boolean delete(Batch batch) {
-    if (batch.namespace().equals(KernelState.HOST)) {
-      return false; // The host also has IPv6 flows.
+    List<Predicate<Flow>> filters = new ArrayList<>();
+    for (KernelCommand command : batch.commands()) {
+      switch (command) {
+        case KernelCommand.ForgetFlows flows ->
+            filters.add(flow -> flow.isBalancedTo(flows.backend().bits()));
+        case KernelCommand.DeleteEstablishedFlows flows ->
+            filters.add(flow -> flow.isEstablishedWith(flows.task().bits()));
+        case KernelCommand.DeleteUntranslatedFlows flows ->
+            filters.add(flow -> flow.isUntranslatedTo(flows.local().bits()));
+        case KernelCommand other -> {
+          return false;
+        }
+      }
+    }
+    if (filters.isEmpty() || batch.namespace().equals(KernelState.HOST)) {
+      return false;
     }
     try {
-      List<Predicate<Flow>> filters = new ArrayList<>();
-      for (String line : batch.lines()) {
-        filters.add(filter(line));
-      }
       return NamespaceSockets.in(
           Path.of("/run/netns", batch.namespace()), () -> deleteMatching(filters));
     } catch (IOException e) {
@@ -123,34 +147,5 @@ final class ConntrackTable {
     }
     int errno = socket.change(request.take());
     return errno == 0 || errno == ENOENT;
-  }
-
-  private static Predicate<Flow> filter(String line) throws IOException {
-    Predicate<Flow> all = flow -> true;
-    for (String option : line.split(" (?=-)", -1)) {
-      all = condition(option).and(all); // The last option is the most selective.
-    }
-    return all;
-  }
-
-  private static Predicate<Flow> condition(String option) throws IOException {
-    String value = option.substring(option.indexOf(' ') + 1);
-    int address = Ipv4.parse(value).map(Ipv4::bits).orElse(0);
-    return switch (address == 0 ? option : option.replace(value, "ADDRESS")) {
-      case "-D" -> flow -> true;
-      case "-p tcp" -> has(Flow::protocol, IPPROTO_TCP);
-      case "-p udp" -> has(Flow::protocol, IPPROTO_UDP);
-      case "--state SYN_SENT" -> has(Flow::tcpState, TCP_CONNTRACK_SYN_SENT);
-      case "--state ESTABLISHED" -> has(Flow::tcpState, TCP_CONNTRACK_ESTABLISHED);
-      case "--dst-nat" -> flow -> (flow.status() & IPS_DST_NAT) != 0;
-      case "--orig-src ADDRESS" -> has(Flow::source, address);
-      case "--orig-dst ADDRESS" -> has(Flow::destination, address);
-      case "--reply-src ADDRESS" -> has(Flow::replySource, address);
-      default -> throw new IOException("only conntrack supports the option " + option);
-    };
-  }
-
-  private static Predicate<Flow> has(ToIntFunction<Flow> field, int value) {
-    return flow -> field.applyAsInt(flow) == value;
   }
 }

@@ -3,6 +3,7 @@ package dev.swarm.worker.network;
 import static dev.swarm.worker.network.NetlinkRequest.NLM_F_CREATE;
 
 import dev.swarm.core.kernel.BalancingRule;
+import dev.swarm.core.kernel.BalancingRule.Target;
 import dev.swarm.core.kernel.KernelCommand;
 import dev.swarm.core.kernel.KernelNames;
 import dev.swarm.core.network.Ipv4;
@@ -140,10 +141,9 @@ final class NftTransaction {
         message(NFT_MSG_DELRULE, 0, flush.chain());
         yield true;
       }
-      case KernelCommand.AddRuleTo add -> {
-        Optional<BalancingRule> rule = BalancingRule.parse(add.rule());
-        rule.ifPresent(balancing -> addRule(add.chain(), balancing));
-        yield rule.isPresent();
+      case KernelCommand.AddBalancingRule add -> {
+        addRule(add.chain(), add.rule());
+        yield true;
       }
       case KernelCommand.AddElement add ->
           add.value().isEmpty() && element(NFT_MSG_NEWSETELEM, NLM_F_CREATE, add.set(), add.key());
@@ -165,7 +165,7 @@ final class NftTransaction {
   }
 
   private void addRule(String chain, BalancingRule rule) {
-    boolean ports = !rule.protocol().isEmpty();
+    boolean ports = rule.protocol().isPresent();
     if (rule.targets().size() > 1) {
       addMap(rule.targets(), ports);
     }
@@ -173,15 +173,13 @@ final class NftTransaction {
     request.nested(
         NFTA_RULE_EXPRESSIONS,
         () -> {
-          if (ports) {
-            matchProtocol(rule.protocol());
-          }
+          rule.protocol().ifPresent(protocol -> matchProtocol(protocol.word()));
           if (rule.targets().size() > 1) {
             loadRandomTarget(rule.targets().size());
             // The port follows the address within the first register.
             dnat(ports, NFT_REG32_01);
           } else {
-            loadTarget(rule.targets().getFirst());
+            loadTarget(rule.targets().getFirst(), ports);
             dnat(ports, NFT_REG_2);
           }
         });
@@ -191,7 +189,7 @@ final class NftTransaction {
         () -> request.struct().put(USERDATA_COMMENT).put((byte) comment.length).put(comment));
   }
 
-  private void addMap(List<String> targets, boolean ports) {
+  private void addMap(List<Target> targets, boolean ports) {
     mapId++;
     message(NFT_MSG_NEWSET, NLM_F_CREATE, ANONYMOUS_MAP);
     request.bigEndian(NFTA_SET_ID, mapId);
@@ -199,7 +197,7 @@ final class NftTransaction {
     request.bigEndian(NFTA_SET_KEY_TYPE, TYPE_INTEGER);
     request.bigEndian(NFTA_SET_KEY_LEN, Integer.BYTES);
     request.bigEndian(NFTA_SET_DATA_TYPE, ports ? TYPE_ADDRESS_AND_PORT : TYPE_ADDRESS);
-    request.bigEndian(NFTA_SET_DATA_LEN, value(targets.getFirst()).length);
+    request.bigEndian(NFTA_SET_DATA_LEN, value(targets.getFirst(), ports).length);
     request.nested(NFTA_SET_DESC, () -> request.bigEndian(NFTA_SET_DESC_SIZE, targets.size()));
     request.attribute(
         NFTA_SET_USERDATA,
@@ -215,17 +213,17 @@ final class NftTransaction {
         NFTA_SET_ELEM_LIST_ELEMENTS,
         () -> {
           for (int i = 0; i < targets.size(); i++) {
-            mapElement(i, targets.get(i));
+            mapElement(i, value(targets.get(i), ports));
           }
         });
   }
 
-  private void mapElement(int index, String target) {
+  private void mapElement(int index, byte[] target) {
     request.nested(
         NFTA_LIST_ELEM,
         () -> {
           request.nested(NFTA_SET_ELEM_KEY, () -> request.number(NFTA_DATA_VALUE, index));
-          data(NFTA_SET_ELEM_DATA, value(target));
+          data(NFTA_SET_ELEM_DATA, target);
         });
   }
 
@@ -263,20 +261,19 @@ final class NftTransaction {
         });
   }
 
-  private void loadTarget(String target) {
-    String[] fields = fields(target);
-    load(NFT_REG_1, fields[0]);
-    if (fields.length > 1) {
-      load(NFT_REG_2, fields[1]);
+  private void loadTarget(Target target, boolean ports) {
+    load(NFT_REG_1, target.address().bytes());
+    if (ports) {
+      load(NFT_REG_2, port(target.port()));
     }
   }
 
-  private void load(int register, String field) {
+  private void load(int register, byte[] field) {
     expression(
         "immediate",
         () -> {
           request.bigEndian(NFTA_IMMEDIATE_DREG, register);
-          data(NFTA_IMMEDIATE_DATA, field(field));
+          data(NFTA_IMMEDIATE_DATA, field);
         });
   }
 
@@ -315,7 +312,7 @@ final class NftTransaction {
 
   /** Encodes an address, or a concatenation, whose fields take four bytes each. */
   private static byte[] value(String text) {
-    String[] fields = fields(text);
+    String[] fields = text.replace(" . ", " ").split(" ", -1);
     ByteBuffer value = ByteBuffer.allocate(fields.length * Integer.BYTES);
     for (int i = 0; i < fields.length; i++) {
       value.put(i * Integer.BYTES, field(fields[i]));
@@ -323,8 +320,15 @@ final class NftTransaction {
     return value.array();
   }
 
-  private static String[] fields(String concatenation) {
-    return concatenation.replace(" . ", " ").split(" ", -1);
+  private static byte[] value(Target target, boolean ports) {
+    byte[] address = target.address().bytes();
+    return ports
+        ? ByteBuffer.allocate(2 * Integer.BYTES).put(address).put(port(target.port())).array()
+        : address;
+  }
+
+  private static byte[] port(int port) {
+    return ByteBuffer.allocate(Short.BYTES).putShort((short) port).array();
   }
 
   /** Encodes a protocol, an address or a port. */
@@ -334,8 +338,7 @@ final class NftTransaction {
       case "udp" -> new byte[] {17};
       case "sctp" -> new byte[] {(byte) 132};
       case String address when address.contains(".") -> Ipv4.of(address).bytes();
-      case String port ->
-          ByteBuffer.allocate(Short.BYTES).putShort((short) Integer.parseInt(port)).array();
+      case String port -> port(Integer.parseInt(port));
     };
   }
 }
