@@ -21,6 +21,18 @@ public final class EmbeddedService {
         && isReplicated(spec);
   }
 
+  /**
+   * Completes an update from a client that cannot read a custom runtime's payload, secrets and
+   * configs, as in JSON: the runtime's name alone stands for the stored ones.
+   */
+  public static void keepPayload(ServiceSpec.Builder update, ServiceSpec current) {
+    var sent = update.getTask().getGeneric();
+    var stored = current.getTask().getGeneric();
+    if (stored.hasPayload() && !sent.hasPayload() && sent.getKind().equals(stored.getKind())) {
+      update.getTaskBuilder().setGeneric(stored);
+    }
+  }
+
   /** Returns the count that new tasks get; 0 unless the service is sharded. */
   public static int shards(ServiceSpec spec) {
     return isSharded(spec)

@@ -12,6 +12,7 @@ import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
 import dev.swarm.cli.node.engineapi.routes.network.EngineNetworkLookup;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.port.IdSource;
+import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.spec.ServiceMode;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.CreateServiceRequest;
@@ -154,7 +155,7 @@ public final class ServiceRoutes {
         .header(REGISTRY_AUTH)
         .ifPresentOrElse(
             auth -> authenticate(spec, auth), () -> keepAuth(spec, current, authFromPrevious));
-    keepPayload(spec, current);
+    EmbeddedService.keepPayload(spec, current.getSpec());
     resolveNetworks(spec);
     var request =
         UpdateServiceRequest.newBuilder()
@@ -257,15 +258,6 @@ public final class ServiceRoutes {
         (fromPrevious ? current.getPreviousSpec() : current.getSpec()).getTask().getContainer();
     if (source.hasPullOptions()) {
       authenticate(spec, source.getPullOptions().getRegistryAuth());
-    }
-  }
-
-  /** The API never returns a custom runtime's payload, secrets and configs either. */
-  private static void keepPayload(ServiceSpec.Builder spec, Service current) {
-    var sent = spec.getTask().getGeneric();
-    var stored = current.getSpec().getTask().getGeneric();
-    if (stored.hasPayload() && !sent.hasPayload() && sent.getKind().equals(stored.getKind())) {
-      spec.getTaskBuilder().setGeneric(stored);
     }
   }
 
