@@ -2,6 +2,7 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskReason;
+import dev.swarm.core.volume.VolumeRemedy;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -25,15 +26,12 @@ final class PendingTaskHealthRules {
                 tasks.count() == 1 ? " is" : "s are",
                 tasks.reason().isEmpty() ? TaskPhrase.NOT_SCHEDULED.text() : tasks.reason());
     if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_VOLUME) {
-      // The reason has its own remedy.
-      int end = tasks.reason().contains(": ") ? pending.lastIndexOf(": ") : -1;
-      problems.add(
-          ProblemKind.TASKS_PENDING,
-          tasks.service(),
-          end < 0 ? pending : pending.substring(0, end),
-          end < 0
-              ? "to see the volume's state, run 'swarm volume ls'"
-              : pending.substring(end + 2));
+      VolumeRemedy.Split parts =
+          VolumeRemedy.split(pending)
+              .orElse(
+                  new VolumeRemedy.Split(
+                      pending, "to see the volume's state, run 'swarm volume ls'"));
+      problems.add(ProblemKind.TASKS_PENDING, tasks.service(), parts.problem(), parts.remedy());
       return;
     }
     problems.add(

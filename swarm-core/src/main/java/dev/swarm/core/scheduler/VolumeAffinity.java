@@ -22,6 +22,7 @@ import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.VolumeConflict;
+import dev.swarm.core.volume.VolumeRemedy;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.VolumeRule.Home;
 import dev.swarm.core.volume.Volumes;
@@ -71,7 +72,7 @@ final class VolumeAffinity {
     FORBIDDEN
   }
 
-  private static final String TOGETHER = ": bring them together with 'swarm volume move NAME NODE'";
+  private static final String TOGETHER = VolumeRemedy.BRING_TOGETHER.suffix();
   private static final Choice ANYWHERE = new Choice.Anywhere();
 
   private final Snapshot snapshot;
@@ -417,9 +418,7 @@ final class VolumeAffinity {
     }
     if ((node.isDrained() || node.drain().filter(Drain::keepVolumes).isPresent())
         && !service.isSystem()) {
-      String remedy =
-          ", to become active: run 'swarm node update --availability active %s'"
-              .formatted(node.name());
+      String remedy = ", to become active" + VolumeRemedy.ACTIVATE_NODE.suffix(node.name());
       return new Choice.Wait(describe(task, node) + remedy, Instant.MAX);
     }
     return place(task, node, needs, problem -> await(task, node, problem));
@@ -503,13 +502,14 @@ final class VolumeAffinity {
 
   private Choice awaitChoice(VolumeConflict conflict, String problem) {
     return new Choice.Wait(
-        "%s%s, which has volume %s%s, or for a choice between its copy and that of node %s: run 'swarm volume resolve --keep NODE %3$s'"
+        "%s%s, which has volume %s%s, or for a choice between its copy and that of node %s%s"
             .formatted(
                 VolumeNodes.WAITING,
                 snapshot.nodeName(conflict.first().node()),
                 conflict.volume(),
                 problem,
-                snapshot.nodeName(conflict.found().node())),
+                snapshot.nodeName(conflict.found().node()),
+                VolumeRemedy.CHOOSE_COPY.suffix(conflict.volume())),
         Instant.MAX);
   }
 
@@ -527,13 +527,13 @@ final class VolumeAffinity {
     boolean movable =
         node.isReady() && !node.lacksItsEngine() && snapshot.featureLevel() >= FeatureLevel.VOLUMES;
     String reason =
-        "%s but %s: %s, or run 'swarm node %s %s' to start without the data"
+        "%s but %s%s, or run 'swarm node %s %s' to start without the data"
             .formatted(
                 describe(task, node),
                 problem,
                 movable
-                    ? "run 'swarm volume move %s NODE'".formatted(volumesOn(task, node).getFirst())
-                    : "make the node available",
+                    ? VolumeRemedy.MOVE.suffix(volumesOn(task, node).getFirst())
+                    : VolumeRemedy.RECOVER_NODE.suffix(),
                 takesAlong
                     ? "drain --allow-pending --leave-volumes"
                     : "update --availability drain",

@@ -41,13 +41,13 @@ final class VolumeHolds {
         Volumes.find(snapshot, name, node.id()).map(NodeVolume::state).orElse(State.CURRENT);
     if (state == State.INCOMPLETE) {
       return Optional.of(
-          "whose copy of volume %1$s is incomplete: finish its move or import, or run 'swarm volume rm %1$s --node %2$s'"
-              .formatted(name, node.name()));
+          "whose copy of volume %s is incomplete".formatted(name)
+              + VolumeRemedy.FINISH_COPY.suffix(name, node.name()));
     }
     return state == State.MISSING && !task.attempt().hasRun()
         ? Optional.of(
-            "whose copy of volume %1$s is gone or superseded: bring back the node or disk with the latest data, restore a backup with 'swarm volume restore %1$s', or start without it with 'swarm volume resolve --keep %2$s %1$s'"
-                .formatted(name, node.name()))
+            "whose copy of volume %s is gone or superseded".formatted(name)
+                + VolumeRemedy.RECOVER_COPY.suffix(name, node.name()))
         : Optional.empty();
   }
 
@@ -64,10 +64,8 @@ final class VolumeHolds {
               : underAnotherHostname(snapshot, task, mount, node);
       if (former.isPresent()) {
         return Optional.of(
-            ("whose new host name changes volume %1$s to %2$s: to keep the data, mount %1$s by its"
-                    + " name or start the node's daemon with the former --hostname; to start"
-                    + " without it, run 'swarm volume rm %1$s --node %3$s'")
-                .formatted(former.get().name(), name, node.name()));
+            "whose new host name changes volume %s to %s".formatted(former.get().name(), name)
+                + VolumeRemedy.KEEP_NAME.suffix(former.get().name(), node.name()));
       }
     }
     return Optional.empty();
