@@ -1,6 +1,7 @@
 package dev.swarm.core.orchestrator;
 
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.FailureMessages;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -156,9 +157,7 @@ public final class CanaryController implements Controller<CanaryController.Canar
                     service,
                     UpdateState.PAUSED,
                     Canary.Phase.FAILED,
-                    obstacle
-                        + "update paused due to failure or early termination of canary task "
-                        + failed.id(),
+                    obstacle + "update paused" + FailureMessages.dueTo(failed.id().value(), true),
                     failure,
                     plan));
   }

@@ -3,6 +3,7 @@ package dev.swarm.core.orchestrator;
 import dev.swarm.core.control.service.ServiceAdmission;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.FailureMessages;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
@@ -172,9 +173,8 @@ final class RollingUpdater {
             put(
                 rollback ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
                 obstacle
-                    + (rollback ? "rollback" : "update")
-                    + " paused due to failure or early termination of task "
-                    + cause,
+                    + (rollback ? "rollback paused" : "update paused")
+                    + FailureMessages.dueTo(cause, false),
                 Optional.empty()));
   }
 
@@ -190,7 +190,7 @@ final class RollingUpdater {
       pause.accept("");
       return;
     }
-    String reason = "update rolled back due to failure or early termination of task " + task;
+    String reason = "update rolled back" + FailureMessages.dueTo(task, false);
     try {
       List<Change> changes =
           ServiceAdmission.rollBack(snapshot, service, reason, canaryFailure, now);

@@ -1,5 +1,6 @@
 package dev.swarm.core.progress;
 
+import dev.swarm.core.model.FailureMessages;
 import dev.swarm.v1.ListMovesResponse;
 import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.Progress;
@@ -40,7 +41,7 @@ public final class PolledMoves {
     for (TaskMove move : plan.getMovesList()) {
       // The failures also cover replicas that this plan did not move.
       moves.getFailuresList().stream()
-          .filter(failure -> failure.startsWith(move.getName() + " "))
+          .filter(failure -> FailureMessages.isOfMove(failure, move.getName()))
           .forEach(problems::add);
       if (running.contains(move.getTaskId())) {
         problems.add(move.getName() + " was not replaced and still runs on " + move.getFromNode());

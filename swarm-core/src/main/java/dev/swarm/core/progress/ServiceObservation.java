@@ -1,6 +1,7 @@
 package dev.swarm.core.progress;
 
 import dev.swarm.core.model.Drain;
+import dev.swarm.core.model.FailureMessages;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -23,8 +24,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +38,6 @@ record ServiceObservation(
     Predicate<Task> isCurrent,
     Function<NodeId, Optional<Node>> nodes,
     Collection<Node> allNodes) {
-  private static final Pattern NAMED_TASK = Pattern.compile("\\btask ([a-z0-9]+)$");
   static final Comparator<Task> BY_AGE =
       Comparator.comparing((Task task) -> task.meta().createdAt());
 
@@ -149,12 +147,10 @@ record ServiceObservation(
         .text(nodeName(task.node()));
   }
 
-  /** Describes the task whose ID ends the message of an update status, if it still exists. */
+  /** Describes the task that paused or rolled back an update, if it still exists. */
   Optional<String> taskNamedIn(String message) {
-    Matcher named = NAMED_TASK.matcher(message);
-    String id = named.find() ? named.group(1) : "";
     return tasks.stream()
-        .filter(task -> task.id().value().equals(id))
+        .filter(task -> FailureMessages.isDueTo(message, task.id().value()))
         .findAny()
         .map(this::describe);
   }

@@ -1,6 +1,7 @@
 package dev.swarm.core.rebalance;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FailureMessages;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Move;
 import dev.swarm.core.model.NodeId;
@@ -79,13 +80,10 @@ public final class MoveRequests {
         .limit(LISTED_MAX)
         .map(
             task ->
-                "%s failed on %s: %s"
-                    .formatted(
-                        name(snapshot, service, task.slot()),
-                        snapshot.nodeName(task.node()),
-                        hasFailed(task)
-                            ? task.status().err()
-                            : TaskPhrase.REPLACEMENT_EXITED.text()))
+                FailureMessages.ofMove(
+                    name(snapshot, service, task.slot()),
+                    snapshot.nodeName(task.node()),
+                    hasFailed(task) ? task.status().err() : TaskPhrase.REPLACEMENT_EXITED.text()))
         .toList();
   }
 

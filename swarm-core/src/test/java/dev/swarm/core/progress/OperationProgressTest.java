@@ -97,7 +97,7 @@ class OperationProgressTest {
                     + " service_id: 's2' name: 'db.1' }"));
     moves.update(
         "s1",
-        parse(ListMovesResponse.class, "failures: ['web.2 failed', 'web.21 failed']"),
+        parse(ListMovesResponse.class, "failures: ['web.2 failed on b', 'web.21 failed on b']"),
         Set.of("t1"));
     moves.update(
         "s2",
@@ -108,7 +108,7 @@ class OperationProgressTest {
 
     moves.removed("s2");
     assertEquals(
-        failed("web.2 failed\nweb.2 was not replaced and still runs on a"), moves.progress());
+        failed("web.2 failed on b\nweb.2 was not replaced and still runs on a"), moves.progress());
     assertEquals(done(), new PolledMoves(MovePlan.getDefaultInstance()).progress());
   }
 
