@@ -12,12 +12,17 @@ import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.host.DurableFiles;
 import dev.swarm.manager.api.HealthService;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.manager.members.LeaderChannel;
 import dev.swarm.manager.members.LeaderGate;
 import dev.swarm.manager.members.LogVoters;
+import dev.swarm.manager.raft.RatisLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -148,7 +153,8 @@ final class LeadershipHandler implements CommitListener {
       }
     }
     Optional<ClusterBootstrap> bootstrap = options.founding();
-    if (forceNewClusterPending) {
+    // If other voters remain, an interrupted force-new-cluster did not take effect.
+    if (forceNewClusterPending || (forcedMarker().isPresent() && voters.weighted().size() <= 1)) {
       submit(BackupControl.forking(ForceNewCluster.alone(self())));
     } else if (requests.snapshot().cluster().isPresent() || bootstrap.isEmpty()) {
       startServing();
@@ -174,7 +180,25 @@ final class LeadershipHandler implements CommitListener {
             });
   }
 
+  /** Exists until force-new-cluster is committed, so that a restart completes it. */
+  private Optional<Path> forcedMarker() {
+    return options
+        .directory()
+        .map(ManagerRaftLog::entries)
+        .map(RatisLog::forcedMarker)
+        .filter(Files::exists);
+  }
+
   private void startServing() {
+    try {
+      Path marker = forcedMarker().orElse(null);
+      if (marker != null && Files.deleteIfExists(marker)) {
+        DurableFiles.force(marker.resolveSibling("."));
+      }
+    } catch (IOException e) {
+      errorHandler.accept(e);
+      return;
+    }
     forceNewClusterPending = false;
     synchronized (this) {
       if (!leads || closed) {

@@ -46,6 +46,7 @@ final class RaftLogDirectory implements AutoCloseable {
   private static final Duration LOCK_POLL = Duration.ofMillis(20);
 
   static final String SNAPSHOTS = "snapshots";
+  static final String FORCED = "forced";
   private static final String DROPPED = "dropped";
   private static final String WHAT = "what";
 
@@ -121,6 +122,7 @@ final class RaftLogDirectory implements AutoCloseable {
     }
     files.dropCovered(covered(snapshots));
     if (options.start() == Start.FORCE_NEW_CLUSTER) {
+      DurableFiles.replace(options.directory().resolve(FORCED), new byte[0]);
       dropDamaged(options.directory(), files, covered(snapshots));
     }
     LastEntry last = lastEntry(files, snapshots);

@@ -107,6 +107,11 @@ public final class RatisLog implements ReplicatedLog {
     return RaftLogDirectory.dropped(directory);
   }
 
+  /** Returns the file that a forced start creates before it changes the log or the voters. */
+  public static Path forcedMarker(Path directory) {
+    return directory.resolve(RaftLogDirectory.FORCED);
+  }
+
   /** Deletes the log of a replica that has left the Raft group. The log must not be open. */
   public static void delete(Path directory) throws IOException {
     RaftLogDirectory.delete(directory);
