@@ -334,6 +334,18 @@ class RepositoryBackupTest extends BackupScenario {
     assertNotEquals(original, tagOfNextRun(disk, "rolled-back"));
   }
 
+  /** A clone cannot tell this backup from a snapshot that its own timed-out job finished late. */
+  @Test
+  void cloneKeepsWhatTheOriginalSavesWithTheirSharedTagAfterTheClonesCleanUp() {
+    enable();
+    String shared = BackupSteps.job(cluster.snapshot(), operation()).getTag();
+    backUp();
+    repository.put("late", shared.equals(tagOfNextRun(cluster.snapshot(), "next")));
+    accept(steps().fail("the store is unreachable"));
+    backUp();
+    assertTrue(repository.containsKey("late"));
+  }
+
   @Test
   void deletedSnapshotThatTheOperatorPutsBackIsNeverForgotten() {
     enable();
