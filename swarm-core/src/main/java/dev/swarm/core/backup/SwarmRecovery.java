@@ -243,7 +243,7 @@ public final class SwarmRecovery {
         new ArrayList<>(
             VolumeRestores.succeed(draft, restore, Optional.of(copy), VolumeMarks.NONE));
     if (restore.hasBackup()) {
-      changes.add(UnfinishedInstalls.begin(name, next.id(), List.of()));
+      changes.add(UnfinishedInstalls.begin(draft, restore, List.of()));
       operation
           .getWorkBuilder()
           .addRestores(restore.toBuilder().setSourceNodeId(next.id().value()));

@@ -487,8 +487,9 @@ public final class VolumeRestores {
     }
     List<String> group =
         restores.stream().filter(VolumeRestore::hasBackup).map(VolumeRestore::getName).toList();
-    return group.stream()
-        .map(name -> UnfinishedInstalls.begin(name, new NodeId(first.getNodeId()), group))
+    return restores.stream()
+        .filter(VolumeRestore::hasBackup)
+        .map(restore -> UnfinishedInstalls.begin(state, restore, group))
         .toList();
   }
 

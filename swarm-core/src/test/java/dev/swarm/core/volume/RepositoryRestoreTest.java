@@ -15,6 +15,7 @@ import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.task.ExecTargets;
+import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
@@ -32,6 +33,7 @@ import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.NodeSpec.Availability;
@@ -238,10 +240,7 @@ class RepositoryRestoreTest extends BackupScenario {
     lose(a);
     installHalf(b);
     accept(steps().fail("the disk is full"));
-    accept(
-        (draft, context) ->
-            Verdict.accept(
-                NodeControl.removal(cluster.node(a), draft, context.now()), after -> after));
+    remove(a);
     assertWaits("db", "is unfinished");
     if (repeats) {
       assertRestoresGroupOn(b);
@@ -250,6 +249,98 @@ class RepositoryRestoreTest extends BackupScenario {
       accept(VolumeControl.resolve("log", b));
       assertRunOn(b, "db");
     }
+  }
+
+  private void remove(NodeId node) {
+    accept(
+        (draft, context) ->
+            Verdict.accept(
+                NodeControl.removal(cluster.node(node), draft, context.now()), after -> after));
+  }
+
+  private VolumeInventory.Builder diskOf(NodeId node) {
+    VolumeInventory.Builder disk = VolumeInventory.newBuilder();
+    Volumes.on(cluster.snapshot(), node).forEach(copy -> disk.putMarks(copy.name(), copy.mark()));
+    return disk;
+  }
+
+  private NodeId joinWith(String name, VolumeInventory.Builder disk) {
+    NodeId node = node(name);
+    accept(InventoryControl.record(node, disk.build()));
+    return node;
+  }
+
+  private boolean isHeld(NodeId node) {
+    return UnfinishedInstalls.find(cluster.snapshot(), "data", node).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void halfInstalledGroupStaysHeldWhenItsNodeRejoinsUnderANewId(boolean repeats) {
+    NodeId old = installHalfAfterFailover();
+    report(old, "log", VolumeMark.newBuilder().setDataId(8).setGeneration(9).setBranch(9).build());
+    accept(steps().fail("the disk is full"));
+    lose(old);
+    NodeId again = joinWith("again", diskOf(old));
+    assertTrue(isHeld(old), "the new node may have a copy of the disk");
+    remove(old);
+    assertWaits("db", "swarm volume restore data --node again");
+    if (repeats) {
+      assertRestoresGroupOn(again);
+    } else {
+      accept(VolumeControl.resolve("data", again));
+      accept(VolumeControl.resolve("log", again));
+      assertRunOn(again, "db");
+    }
+    assertFalse(isHeld(joinWith("third", diskOf(again))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"replaced", "installed"})
+  void holdOfARemovedNodeOutlastsOtherRestoresAndFollowsOnlyItsDisk(String progress) {
+    cluster.submit(ofKind(DB, "per-node"));
+    cluster.run();
+    enable();
+    accept(restore(a.value()));
+    accept(VolumeRestores.freeze(steps()));
+    VolumeRestore restore = operation().getWork().getRestores(0);
+    VolumeInventory.Builder disk =
+        progress.equals("replaced")
+            ? VolumeInventory.newBuilder().putMarks(restore.getKeepAs(), VolumeMarks.NONE)
+            : diskOf(a).putMarks("data", restore.getMark());
+    accept(steps().fail("the disk is full"));
+    pass(Duration.ofMinutes(1));
+    accept(restore(a.value()));
+    accept(VolumeRestores.freeze(steps()));
+    lose(a);
+    accept(steps().fail("the node is Down"));
+    remove(a);
+    accept(
+        CONTROL.restoreVolume(
+            RestoreVolumeRequest.newBuilder().setName("data").setNewName("copy").build()));
+    accept(VolumeRestores.freeze(steps()));
+    install();
+
+    VolumeMark older = VolumeMark.newBuilder().setDataId(7).setGeneration(1).build();
+    assertFalse(isHeld(joinWith("other", VolumeInventory.newBuilder().putMarks("data", older))));
+    assertTrue(isHeld(joinWith("again", disk)));
+  }
+
+  @Test
+  void holdOfAWholeRestoreFollowsTheVolumesThatWereInstalled() throws RejectedException {
+    enableWithGroup();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    NodeId x = node("x");
+    replaceNodes();
+    accept(
+        VolumeRestores.installed(
+            steps(), List.of(operation().getWork().getRestores(1)), List.of()));
+    accept(steps().fail("the disk is full"));
+    accept(FINISH);
+    lose(x);
+    joinWith("again", diskOf(x));
+    remove(x);
+    assertWaits("db", "swarm volume restore data --node again");
   }
 
   @Test

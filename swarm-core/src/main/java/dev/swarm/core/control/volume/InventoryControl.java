@@ -12,6 +12,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
@@ -78,6 +79,7 @@ public final class InventoryControl {
   }
 
   private List<Change> compare(VolumeInventory inventory) {
+    changes.addAll(UnfinishedInstalls.inherit(snapshot, node, inventory));
     for (NodeVolume copy : Volumes.on(snapshot, node)) {
       if (!inventory.containsMarks(copy.name())
           && copy.mark().getDataId() != 0
