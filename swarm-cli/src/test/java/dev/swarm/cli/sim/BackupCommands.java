@@ -2,21 +2,26 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.progress.BackupProgress;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperationId;
 import dev.swarm.v1.BackupsGrpc;
+import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.DisableBackupsRequest;
 import dev.swarm.v1.EnableBackupsRequest;
 import dev.swarm.v1.EnableBackupsResponse;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Runs the commands for backups in a repository. */
 record BackupCommands(SimClient client) {
   static boolean handles(ScriptLine line) {
-    return line.name().startsWith("swarm backup ") || line.name().equals("swarm volume restore");
+    return line.name().startsWith("swarm backup ")
+        || line.name().equals("swarm volume restore")
+        || (line.name().equals("swarm restore") && line.has("from"));
   }
 
   CompletionStage<Operation.Result> run() {
@@ -52,8 +57,28 @@ record BackupCommands(SimClient client) {
                       .setFromNode(line.value("from").orElse(""))
                       .setNewName(line.value("as").orElse(""))
                       .build()));
+      case "swarm restore" -> restoreSwarm();
       default -> throw client.unknownCommand();
     };
+  }
+
+  /** Restores the state, unless an earlier attempt has, and then the volumes. */
+  private CompletionStage<Operation.Result> restoreSwarm() {
+    Simulation simulation = client.simulation();
+    if (!SwarmRecovery.isUnfinished(simulation.invariants().newest())) {
+      simulation.membership().restore(simulation.repository().open());
+    }
+    ContinueRestoreRequest request =
+        ContinueRestoreRequest.newBuilder()
+            .setNodes(client.line().value("nodes").map(Integer::parseInt).orElse(0))
+            .build();
+    return await(
+        client
+            .await(
+                () ->
+                    CompletableFuture.completedStage(
+                        SimClient.progress(simulation.leader().isPresent(), false)))
+            .thenCompose(_ -> client.call(BackupsGrpc.getContinueRestoreMethod(), request)));
   }
 
   private CompletionStage<Operation.Result> await(CompletionStage<BackupOperation> started) {

@@ -8,8 +8,12 @@ import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.VolumeBackup;
 import java.util.Optional;
 
-/** Adds backups and volume restores before a run's other requests. */
+/** Adds backups and restores before a run's other requests. */
 record BackupGenerator(Choices choose) {
+  static String restoreSwarm(Setup setup) {
+    return "swarm restore --from=swarm.recovery --nodes=" + setup.workers();
+  }
+
   String before(Snapshot state) {
     if (choose.random().percent(45)) {
       return "";
@@ -19,6 +23,15 @@ record BackupGenerator(Choices choose) {
           + Generations.of(state)
           + BackupCatalog.plan(state).getForkId()
           + choose.maybe(30, "--schedule='*/2 * * * *'")
+          + "\n";
+    }
+    // With role changes, managers are nodes without agents, which a restore would remove as lost.
+    if (choose.has(Feature.RESTORES)
+        && !choose.has(Feature.ROLE_CHANGES)
+        && choose.random().oneIn(3)) {
+      return choose.maybe(70, "fault replace " + choose.host() + "\nsleep 10s\n")
+          + restoreSwarm(choose.setup())
+          + choose.maybe(50, "&")
           + "\n";
     }
     Optional<String> saved =

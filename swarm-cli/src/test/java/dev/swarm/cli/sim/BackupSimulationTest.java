@@ -1,14 +1,17 @@
 package dev.swarm.cli.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +89,34 @@ class BackupSimulationTest {
 
   private List<SimWorkerHost> writers() {
     return simulation.hosts().stream().filter(host -> host.engine().isInUse("data")).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"store", "leader"})
+  void wholeRestoreStartsTheWriterOnANewMachineDespiteAFault(String fault) {
+    simulation.simulate(
+        () -> {
+          enable();
+          run("swarm service rm db\nfault replace host-0\nidle");
+          String restore = BackupGenerator.restoreSwarm(simulation.setup());
+          simulation.repository().fails = _ -> fault.equals("store");
+          simulation.start(restore);
+          await(Phase.INSTALLING);
+          if (fault.equals("store")) {
+            await(Phase.FAILED);
+            assertEquals(List.of(), writers());
+            simulation.repository().fails = _ -> false;
+            simulation.start(restore);
+          } else {
+            simulation.start("fault crash --for=20s " + simulation.raft().leaderId());
+          }
+          await(Phase.DONE);
+          Set<Container.Write> restored =
+              simulation.hosts().getFirst().engine().data().getOrDefault("data", Set.of());
+          assertFalse(restored.isEmpty());
+          run("idle");
+          assertEquals(simulation.hosts(), writers());
+        });
   }
 
   @Test

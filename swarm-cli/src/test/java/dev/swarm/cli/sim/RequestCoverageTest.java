@@ -39,8 +39,6 @@ class RequestCoverageTest {
           "PushedImages/BeginPush PushedImages/WriteLayer ImageReplicas",
           "Changes the state only as ImportVolume does, and otherwise only files",
           "Volumes/SyncVolume",
-          "Replaces every machine and its node ID, which the outcome checks cannot follow",
-          "Backups/ContinueRestore",
           "Always answered with UNIMPLEMENTED",
           "Control/CreateExtension Control/RemoveExtension Control/CreateResource"
               + " Control/UpdateResource Control/RemoveResource Control/CreateVolume"
@@ -79,7 +77,7 @@ class RequestCoverageTest {
   private static Set<Feature> featuresFor(String method) {
     return switch (method.replaceAll(".*\\.|/.*", "")) {
       case "Alerts" -> Set.of(Feature.ALERTS);
-      case "Backups" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.BACKUPS);
+      case "Backups" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.BACKUPS, Feature.RESTORES);
       case "Proxy" -> Set.of(Feature.SERVICES, Feature.NETWORKS, Feature.PROXY);
       case "Maintenance" -> Set.of(Feature.MAINTENANCE);
       case "Volumes" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.VOLUME_COMMANDS);

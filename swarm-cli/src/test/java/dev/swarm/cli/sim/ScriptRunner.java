@@ -3,6 +3,8 @@ package dev.swarm.cli.sim;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.control.task.TaskViews;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
@@ -86,6 +88,11 @@ final class ScriptRunner {
    */
   List<String> closingCommands() {
     Snapshot state = simulation.invariants().newest();
+    if (SwarmRecovery.isUnfinished(state)) {
+      return BackupCatalog.running(state).isPresent()
+          ? List.of()
+          : List.of(BackupGenerator.restoreSwarm(simulation.setup()));
+    }
     if (state.holdsStill()) {
       return List.of("swarm restore --finish");
     }

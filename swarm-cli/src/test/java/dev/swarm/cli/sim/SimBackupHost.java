@@ -4,9 +4,12 @@ import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.cli.sim.outcome.RunHistory;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.backup.BackupSteps;
+import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
@@ -16,13 +19,19 @@ import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupJobStatus.State;
 import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.FinishRestoreRequest;
+import dev.swarm.v1.RecoveryGrpc;
+import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeRestore;
+import io.grpc.Status;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +51,11 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
     private record Saved(String tag, Set<Container.Write> writes) {}
 
     private final Map<String, Saved> snapshots = new TreeMap<>();
+
+    /** The states that leaders have written; a directory's name is its index here. */
+    private final List<Snapshot> directories = new ArrayList<>();
+
+    private final NavigableMap<String, Snapshot> states = new TreeMap<>();
     private final SimRandom random;
     private int count;
     Predicate<SimRandom> fails = dice -> dice.oneIn(60);
@@ -49,6 +63,25 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
 
     Repository(long seed) {
       random = SimRandom.of(seed + 1);
+    }
+
+    /** Returns the newest state, as a restore opens it with its recovery file. */
+    Snapshot open() {
+      if (states.isEmpty()) {
+        throw SimClient.refusal("the repository has no backup");
+      }
+      Snapshot state = states.lastEntry().getValue();
+      RecoveryKeys keys =
+          RecoveryKeys.newBuilder()
+              .setRepository(
+                  BackupSteps.job(state, BackupOperation.getDefaultInstance()).getRepository())
+              .build();
+      try {
+        return SwarmRecovery.opened(
+            state, ResticSnapshot.newBuilder().setId(states.lastKey()).build(), keys);
+      } catch (RejectedException e) {
+        throw new AssertionError(e);
+      }
     }
 
     private ResticSnapshot save(String tag, Set<Container.Write> writes) {
@@ -156,7 +189,12 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
                       .setTakenAt(Durations.toWire(simulation.time().now())));
         }
       }
-      case SAVE_DIRECTORY -> done.setSnapshot(repository.save(job.getTag(), Set.of()));
+      case SAVE_DIRECTORY -> {
+        done.setSnapshot(repository.save(job.getTag(), Set.of()));
+        repository.states.put(
+            done.getSnapshot().getId(),
+            repository.directories.get(Integer.parseInt(job.getDirectory())));
+      }
       case LIST ->
           repository.snapshots.forEach(
               (id, saved) -> done.putListed(id, saved.tag().equals(job.getTag())));
@@ -171,6 +209,7 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
 
   private void forget(BackupJob job) {
     job.getSnapshotsList().forEach(snapshot -> repository.snapshots.remove(snapshot.getId()));
+    repository.states.keySet().retainAll(repository.snapshots.keySet());
     Snapshot state = simulation.invariants().newest();
     if (BackupCatalog.running(state)
         .filter(one -> one.getId().equals(job.getOperationId()))
@@ -230,7 +269,9 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
 
   @Override
   public CompletionStage<StateFiles> write(Snapshot state, String key) {
-    return CompletableFuture.completedStage(new StateFiles("", List.of()));
+    String directory = Integer.toString(repository.directories.size());
+    repository.directories.add(state);
+    return CompletableFuture.completedStage(new StateFiles(directory, List.of()));
   }
 
   @Override
@@ -248,7 +289,11 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
 
   @Override
   public CompletionStage<?> resume() {
-    throw new UnsupportedOperationException(
-        "restores of whole swarms from a repository are not simulated");
+    return simulation
+        .leader()
+        .filter(leader -> leader.control() == control)
+        .orElseThrow(Status.UNAVAILABLE::asRuntimeException)
+        .api()
+        .call(RecoveryGrpc.getFinishRestoreMethod(), FinishRestoreRequest.getDefaultInstance());
   }
 }

@@ -210,8 +210,12 @@ final class SimMembership {
     if (backup.cluster().isEmpty()) {
       throw SimClient.refusal("there is no backup");
     }
+    restore(backup);
+  }
+
+  void restore(Snapshot saved) {
     Node restorer = node(new NodeId("restorer"), NodeRole.MANAGER, false);
-    Snapshot begun = Restoration.begin(backup, restorer, simulation.time().now());
+    Snapshot begun = Restoration.begin(saved, restorer, simulation.time().now());
     List<Change> managers = new ArrayList<>(List.of(new Change.RemoveNode(restorer.id())));
     simulation
         .managers()

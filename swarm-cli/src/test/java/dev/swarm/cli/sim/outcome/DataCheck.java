@@ -147,9 +147,16 @@ public record DataCheck(RunHistory history) {
                         && !event.line().has("finish")
                         && !(couldReport(write.by(), event)
                             && history.hadDaemon(reader)
+                            && !followsUnmarkedCopy(write)
                             && (write.by().host().equals(reader.host())
                                 || reader.volumes().get(write.volume()).isEmpty()
                                 || !isPerNode(write.volume(), reader.started())))));
+  }
+
+  /** A copy that replaced one on a Docker Engine node has no data ID that links the two. */
+  private boolean followsUnmarkedCopy(Write write) {
+    return lacking(write.by())
+        .anyMatch(old -> old.volume().equals(write.volume()) && !history.hadDaemon(old.by()));
   }
 
   private boolean wasRevertedUnnoticed(Write write) {
