@@ -38,8 +38,8 @@ public final class UnfinishedInstalls {
     return find(state, name, node)
         .map(
             install ->
-                "the restore of volume %1$s is unfinished: repeat it with 'swarm volume restore %1$s --node %2$s', or accept data from different times with 'swarm volume resolve --keep %2$s %1$s'"
-                    .formatted(name, state.nodeName(node)));
+                "the restore of volume %s is unfinished".formatted(name)
+                    + VolumeRemedy.REPEAT_RESTORE.suffix(name, state.nodeName(node)));
   }
 
   /** {@code group} has the volumes that a repeated restore must install too. */
