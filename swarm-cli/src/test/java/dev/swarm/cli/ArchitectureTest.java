@@ -400,6 +400,8 @@ class ArchitectureTest {
           "dev.swarm.worker.engine.docker.DockerEngine", // blocking calls of the engine's client
           "dev.swarm.worker.engine.docker.EngineApi", // aborts calls that hang
           "dev.swarm.worker.engine.docker.PushedImagePuller", // a password for each pull
+          "dev.swarm.worker.volume.files.TreeReceiver", // a hash key for each move
+          "dev.swarm.node.DiskReserve", // incompressible bytes
           "dev.swarm.worker.engine.process.ProcessEngine", // waits for processes
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task
           "dev.swarm.cli.http.Relay", // blocks on TLS and ssh

@@ -3,7 +3,7 @@ package dev.swarm.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
+import java.util.SplittableRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,10 +25,10 @@ final class DiskReserve {
   }
 
   /** Returns false if the disk has no room for the reserve yet. */
-  synchronized boolean fill(SecureRandom random) {
+  synchronized boolean fill() {
     // A filesystem may store zeros in no space.
     byte[] noise = new byte[FILE_BYTES];
-    random.nextBytes(noise);
+    new SplittableRandom().nextBytes(noise);
     try {
       for (int i = 0; i < FILES && !closed; i++) {
         if (file(i).toFile().length() < FILE_BYTES) {

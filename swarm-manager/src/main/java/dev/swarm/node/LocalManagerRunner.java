@@ -133,7 +133,7 @@ final class LocalManagerRunner implements ManagerRole {
                     node.blocking()
                         .execute(
                             () -> {
-                              if (running().isPresent() && !reserve.fill(settings.random())) {
+                              if (running().isPresent() && !reserve.fill()) {
                                 fillReserve(RESERVE_AFTER_FAILURE);
                               }
                             }));

@@ -194,8 +194,7 @@ class ImagePullerTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {AgentLink.class},
-                (proxy, method, arguments) ->
-                    method.getName().equals("equals") ? false : reader);
+                (proxy, method, arguments) -> method.getName().equals("equals") ? false : reader);
     String details = "{\"Id\":\"" + DIGEST + "\"}";
     local = builtHere;
     registry =
