@@ -456,12 +456,14 @@ public final class DockerEngine implements Engine {
 
   @Override
   public CompletionStage<Exit> await(Task task) {
+    networks.noteRunning(task);
     CompletableFuture<InspectedContainer> over =
         async(() -> need(task))
             .thenCompose(
                 id ->
                     watch.until(
-                        id, c -> !c.isRunning() || (c.isUnhealthy() && !keepsUnhealthy(task))));
+                        id, c -> !c.isRunning() || (c.isUnhealthy() && !keepsUnhealthy(task))))
+            .whenComplete((container, failure) -> networks.noteEnd(task.getId()));
     return engineCallRunner.then(over, inspectedContainer -> ended(task, inspectedContainer));
   }
 
@@ -488,6 +490,7 @@ public final class DockerEngine implements Engine {
         () -> {
           Optional<String> id = findAfterPendingCalls(task.getId());
           Unit unit = id.isEmpty() ? Unit.NONE : containers.end(task, id.get());
+          networks.noteEnd(task.getId());
           networks.removeUnused();
           return unit;
         });
@@ -516,6 +519,7 @@ public final class DockerEngine implements Engine {
               containers.delete(taskId);
             }
             files.remove(taskId);
+            networks.noteEnd(taskId);
             networks.removeUnused();
           } finally {
             taskHandle.lock.unlock();

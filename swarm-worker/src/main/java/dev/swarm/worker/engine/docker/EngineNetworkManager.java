@@ -59,6 +59,8 @@ final class EngineNetworkManager {
   private final ReentrantLock making = new ReentrantLock();
   // By task ID: the local names of networks reserved for a container that is not connected yet.
   private final ConcurrentHashMap<String, Set<String>> reserved = new ConcurrentHashMap<>();
+  // By task ID: the IDs of the networks of a container that is known to run.
+  private final Map<String, List<String>> running = new ConcurrentHashMap<>();
   // Whether networks may exist. Initially true, because an earlier daemon run may have left some.
   private volatile boolean mayHaveNetworks = true;
   // This version never creates a legacy bridge, so the check ends once there is none.
@@ -135,6 +137,21 @@ final class EngineNetworkManager {
   /** Undoes {@link #reserve}, once the task's container has connected or never will. */
   void endReservation(String taskId) {
     reserved.remove(taskId);
+  }
+
+  /** Until {@link #noteEnd}, spares {@link #removeUnused} a listing for each of these networks. */
+  void noteRunning(Task task) {
+    running.put(
+        task.getId(),
+        task.getNetworksList().stream()
+            .map(NetworkAttachment::getNetwork)
+            .filter(network -> !network.getSpec().getIngress()) // it may exist under two names
+            .map(Network::getId)
+            .toList());
+  }
+
+  void noteEnd(String taskId) {
+    running.remove(taskId);
   }
 
   /** Returns the task's network attachments without creating any network. */
@@ -400,7 +417,9 @@ final class EngineNetworkManager {
    * do not count.
    */
   private boolean isUsed(JsonNode bridge) {
-    if (reserved.values().stream().anyMatch(names -> names.contains(name(bridge)))) {
+    String id = bridge.path("Labels").path(dev.swarm.core.model.Network.ID_LABEL).asText();
+    if (running.values().stream().anyMatch(ids -> ids.contains(id))
+        || reserved.values().stream().anyMatch(names -> names.contains(name(bridge)))) {
       return true;
     }
     for (JsonNode container : containers(name(bridge))) {

@@ -39,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DockerEngineTest {
   private static final String INFO =
@@ -189,6 +191,39 @@ class DockerEngineTest {
       calls = docker.requests.stream().map(request -> request.target().split("\\?")[0]).toList();
     }
     assertEquals(wanted, calls);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"exit", "stop", "remove"})
+  void networkOfARunningTaskIsKeptWithoutAListingUntilTheTaskEnds(String end) {
+    String networks =
+        "[{\"Id\":\"e1\",\"Name\":\"front\",\"Labels\":{\"dev.swarm.network.id\":\"net\"}}]";
+    String listing =
+        "/containers/json?all=1&filters=" + EngineNetworkManager.filter("network", "front");
+    docker.answer =
+        request ->
+            request.is("GET", "/networks") || request.is("GET", listing)
+                ? Optional.of(Reply.ok(request.is("GET", listing) ? "[]" : networks))
+                : answer(request);
+    Task.Builder task = task().toBuilder();
+    task.addNetworksBuilder().getNetworkBuilder().setId("net");
+    state = "running";
+    CompletionStage<?> exit = engine.await(task.build());
+
+    done(engine.remove("other"));
+    assertEquals(0, asked("GET", listing) + asked("DELETE", "/networks"));
+
+    state = "exited";
+    switch (end) {
+      case "stop" -> done(engine.stop(task.build()));
+      case "remove" -> done(engine.remove("t1"));
+      default -> {
+        engine.checkContainers();
+        done(exit);
+        done(engine.remove("other"));
+      }
+    }
+    assertTrue(asked("DELETE", "/networks/e1") > 0);
   }
 
   @Test
