@@ -97,8 +97,7 @@ final class ImageInventory {
   /** Like {@link #track(String, Supplier)}, for an image that will have one of these IDs. */
   Optional<PullFailure> track(
       String reference, List<String> ids, Supplier<Optional<PullFailure>> pull) {
-    Set<String> before =
-        ids.stream().filter(id -> inspect(id).isPresent()).collect(Collectors.toSet());
+    Set<String> before = ids.stream().flatMap(id -> idOf(id).stream()).collect(Collectors.toSet());
     return recordUnlessIn(Optional.of(before), reference, pull);
   }
 

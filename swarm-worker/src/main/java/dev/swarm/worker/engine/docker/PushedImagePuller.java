@@ -95,8 +95,7 @@ final class PushedImagePuller {
       LoopbackRegistry registry = new LoopbackRegistry(blobs::read, UUID.randomUUID().toString());
       server.start(registry, executor);
       String local = server.address() + "/" + ImageReference.parse(image).name() + "@" + manifest;
-      // The containerd store identifies an image by its manifest, and the classic one by its
-      // config.
+      // An image's ID is the digest of its manifest or, in the classic store, of its config.
       String config = EngineApi.JSON.readTree(content.newInput()).at("/config/digest").asText();
       Optional<PullFailure> failure =
           inventory.track(

@@ -223,6 +223,12 @@ class ImagePullerTest {
         !builtHere, store.listImages().toCompletableFuture().join().getImages(0).getPulled());
 
     local = false;
+    docker.answer =
+        request ->
+            Optional.of(
+                request.is("GET", "/images/")
+                    ? new Reply(500, "{\"message\":\"failed to read config\"}")
+                    : answer(request));
     prepare(task("pushed.swarm/app:3@" + manifests.keySet().iterator().next())).join();
     assertEquals(3, pulls().size());
   }
