@@ -16,6 +16,7 @@ import dev.swarm.v1.VolumeReference;
 import dev.swarm.v1.VolumeTransferStarted;
 import dev.swarm.v1.VolumesGrpc;
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -100,6 +101,8 @@ final class FakeVolumes extends VolumesGrpc.VolumesImplBase {
   }
 
   private StreamObserver<VolumeFrame> transfer(StreamObserver<VolumeFrame> to) {
+    // Without a handler, an acknowledgement that races with a cancellation throws.
+    ((ServerCallStreamObserver<VolumeFrame>) to).setOnCancelHandler(() -> {});
     VolumeStream stream = new VolumeStream(to::onNext);
     Thread.startVirtualThread(
         () -> {
