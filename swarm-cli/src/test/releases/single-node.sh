@@ -1,0 +1,171 @@
+# The part of record-data that records a swarm of one node. Backups in a repository need a manager
+# with an engine, and a swarm whose volumes are all reachable.
+
+start_servers() {
+  mkdir -p "$dir/store/bucket"
+  background store rclone serve s3 "$dir/store" --addr 127.0.0.1:23789 --config /dev/null \
+    --cache-dir "$dir/input/cache" --auth-key store-user,store-secret
+  self_sign ca IP:127.0.0.1
+  jq -n --arg file "$dir/input/ca" '{pebble: {listenAddress: "127.0.0.1:23788",
+    certificate: ($file + ".crt"), privateKey: ($file + ".key")}}' >"$dir/input/pebble.json"
+  PEBBLE_VA_NOSLEEP=1 PEBBLE_VA_ALWAYS_VALID=1 PEBBLE_WFE_NONCEREJECT=0 \
+    background pebble pebble -config "$dir/input/pebble.json" -dnsserver 127.0.0.1:23787
+}
+
+self_sign() {
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj "/CN=$1" \
+    -addext "subjectAltName=$2" -keyout "$dir/input/$1.key" -out "$dir/input/$1.crt" 2>/dev/null
+}
+
+# "issued.example" gets a certificate from the CA, and "supplied.example" one from two secrets. The
+# proxy ends without tasks, so that a test's manager contacts neither the CA nor the domains.
+create_domains() {
+  swarm manager network create -d overlay front
+  post swarm/proxy/enable "$(jq -n --rawfile ca "$dir/input/ca.crt" \
+    '{Email: "ops@swarm.example", AcmeDirectory: "https://127.0.0.1:23788/dir", AcmeCa: $ca}')"
+  swarm manager service update -d --no-resolve-image --publish-rm 80 --publish-rm 443 \
+    --no-healthcheck swarm-proxy
+  await_running swarm-proxy 1 manager
+  self_sign site DNS:supplied.example
+  swarm manager secret create site-chain "$dir/input/site.crt"
+  swarm manager secret create site-key "$dir/input/site.key"
+  create front --replicas 0 --network front --domain issued.example:8000 \
+    --domain supplied.example/api:9000 --no-resolve-image app:1
+  post swarm/proxy/certificate \
+    '{"Domain": "supplied.example", "CertificateSecret": "site-chain", "KeySecret": "site-key"}'
+  cp "$dir/input/site.crt" "$dir/supplied.crt"
+  await holds services/swarm-proxy '.Spec.TaskTemplate.ContainerSpec.Secrets | length == 2'
+  swarm manager service update -d --no-resolve-image --constraint-add node.hostname==none swarm-proxy
+  await holds configs 'length == 1'
+  api manager configs | jq -er '.[0].Spec.Data | @base64d | scan("\\.([\\w-]{43})\"")[0]' \
+    >"$dir/acme-thumbprint"
+}
+
+create_declaration() {
+  local lib=${program%/bin/*}/lib
+  swarm manager user enable --port 23786
+  swarm manager user create app --role admin -o "$dir/input/app.pem"
+  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \
+    -cp "$lib/daemon/*:$lib/client/*" "$here/Declare.java" "$dir/input/app.pem"
+  local tasks='tasks?filters={"runtime":["search"]}'
+  await holds "$tasks" 'length == 3'
+  api manager "$tasks" | jq -r '.[].ID' >"$dir/sharded-tasks"
+}
+
+# The project has a sent directory, a sent file and an anonymous volume. A task has written to each.
+create_edited_project() {
+  mkdir -p "$dir/wiki/pages"
+  for page in home about; do printf "$page 1" >"$dir/wiki/pages/$page"; done
+  printf 'settings 1' >"$dir/wiki/settings"
+  cat >"$dir/wiki/compose.yaml" <<'YAML'
+services:
+  app:
+    image: pushed.swarm/wiki:1
+    restart: unless-stopped
+    network_mode: host
+    volumes: ["./pages:/pages", "./settings:/settings", /cache]
+    deploy:
+      update_config: {monitor: 1ms}
+YAML
+  swarm manager compose up -q --timeout 1m -f "$dir/wiki/compose.yaml"
+  printf ', edited' >>"$dir/manager-volumes/wiki_dir-pages/_data/about"
+  printf ', edited' >>"$dir/manager-volumes/wiki_file-settings/_data/file"
+  printf cached >"$(echo "$dir"/manager-volumes/wiki_anon-*/_data)/file"
+}
+
+# The two volumes share a task, and each has its own backup mode.
+create_database() {
+  swarm manager service create -q --name db --update-monitor 1ms \
+    --mount type=volume,source=rows,target=/rows,volume-label=team=db \
+    --mount type=volume,source=uploads,target=/uploads,volume-label=dev.swarm.volume.backup=live \
+    --no-resolve-image app:1
+  printf upload >"$dir/manager-volumes/uploads/_data/file"
+  (
+    cd "$dir/manager-volumes/rows/_data"
+    printf 'row 1' >file
+    mkdir -m 700 empty 'sub directory'
+    printf '\0\377' >'sub directory/binary'
+    chmod 751 'sub directory/binary'
+    ln file hard-link
+    ln -s file link
+    truncate -s 1M sparse
+  )
+}
+
+# The node notes beside the volume which spec has filled it. For a pushed image, 0.2.0 includes a
+# port that changes with each start of the daemon, so this project has an ordinary image.
+create_filled_volume() {
+  mkdir "$dir/input/notes"
+  cat >"$dir/input/notes/compose.yaml" <<YAML
+services:
+  app:
+    image: app:1@sha256:$(printf %064d 0)
+    restart: unless-stopped
+    network_mode: host
+    volumes: [/cache]
+    deploy:
+      update_config: {monitor: 1ms}
+YAML
+  swarm manager compose up -q --timeout 1m -f "$dir/input/notes/compose.yaml"
+}
+
+# The deploy waits for the health of a service that no node runs yet.
+create_healthy_wait() {
+  post stacks/blog/deploy "$(jq -n '
+    def service(name): {Spec: {Name: name, Labels: {"com.docker.stack.namespace": "blog"},
+      UpdateConfig: {Monitor: 36e12}, TaskTemplate: {ContainerSpec: {Image: "blog:1"},
+        Placement: {Constraints: ["node.labels.blog==yes"]}}}};
+    {Spec: {Services: [service("blog_db"),
+      service("blog_web") + {After: [{Service: "blog_db", Goal: "healthy"}]}]}}')"
+  await api manager services/blog_db
+}
+
+# Takes two backups. The next is due in about 12 hours, so none starts during a test.
+create_backups() {
+  AWS_ACCESS_KEY_ID=store-user AWS_SECRET_ACCESS_KEY=store-secret \
+    swarm manager backup enable s3:http://127.0.0.1:23789/bucket/shop --keep-monthly 12 \
+    --schedule "0 $(date -u -d '12 hours' +%-H) * * *" --recovery-file "$dir/swarm.recovery"
+  printf ', row 2' >>"$dir/manager-volumes/rows/_data/file"
+  swarm manager backup run
+}
+
+create_unfinished_install() {
+  touch "$dir/manager-engine.sock.full"
+  post swarm/volumes/rows/restore '{}'
+  await holds swarm/backups '.Operation.Phase == "failed"'
+  await holds tasks 'any(.Status.Err // "" | contains("is unfinished"))'
+}
+
+record_single_node() {
+  local address=127.0.0.1:23781
+  # libfaketime cannot set the clocks of restic and Pebble.
+  begin now
+  mkdir "$dir/input"
+  start_servers
+  STUB_ENGINE_MOUNTS=1 start_with_engine manager
+  await api manager version
+  swarm manager init --advertise-addr $address --listen-addr $address >/dev/null
+  # Gives the backup plan and the recovery file a fork ID.
+  swarm manager init --force-new-cluster --advertise-addr $address --listen-addr $address >/dev/null
+  swarm manager update --dismiss-advice NoBackup
+  printf 'secret\0\377' | swarm manager secret create password -
+  create_domains
+  create_declaration
+  push_image
+  create_edited_project
+  create_database
+  create_backups
+  local routes=(swarm/{proxy,users,images/pushed} stacks/wiki/revisions services/indexer)
+  # The volumes stay in the archive, for comparison with the restored ones.
+  omit=./manager archive repository "${routes[@]}"
+
+  create_filled_volume
+  create_healthy_wait
+  create_unfinished_install
+  routes+=(swarm/backups 'swarm/backups?volume=rows' stacks/blog/deploy)
+  archive single-log "${routes[@]}"
+  take_snapshot
+  archive single-snapshot "${routes[@]}"
+  power_off
+  rm -r "$dir"
+}
