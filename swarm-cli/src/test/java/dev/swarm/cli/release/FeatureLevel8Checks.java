@@ -117,7 +117,7 @@ record FeatureLevel8Checks(ManagerApi manager, Path directory, Map<String, Strin
     String pushed = asAdministrator("image", "push", "-q", "--stack=wiki", input, "wiki:1").line();
 
     assertEquals(image.path("Reference").asText(), pushed);
-    assertEquals(pushed, taskTemplate("wiki_app").at("/ContainerSpec/Image").asText());
+    assertEquals(pushed, manager.taskTemplate("wiki_app").at("/ContainerSpec/Image").asText());
   }
 
   /** Starts the worker "edge", which was Down, with an outdated copy of the volume "journal". */
@@ -149,7 +149,7 @@ record FeatureLevel8Checks(ManagerApi manager, Path directory, Map<String, Strin
         "the stand-in is marked for shutdown",
         LIMIT,
         () -> taskOn("import", "target").path("DesiredState").asText().equals("shutdown"));
-    assertEquals(taskOn("import", "edge").path("ID").asText(), runningTask("import"));
+    assertEquals(taskOn("import", "edge").path("ID").asText(), manager.runningTask("import"));
   }
 
   /** Only a comparison of the copy's mark with the managers' mark reveals the copy's age. */
@@ -187,11 +187,11 @@ record FeatureLevel8Checks(ManagerApi manager, Path directory, Map<String, Strin
 
   /** The volume was edited after the first deploy had filled it from the project's directory. */
   private void assertTheProjectKeepsItsDataAndImage(StubEngineWorker edge) throws IOException {
-    JsonNode recorded = taskTemplate("wiki_app");
+    JsonNode recorded = manager.taskTemplate("wiki_app");
 
     asAdministrator("compose", "up", "-q", "-f", directory + "/wiki/compose.yaml").ok();
 
-    assertEquals(recorded, taskTemplate("wiki_app"), "a change would restart the service");
+    assertEquals(recorded, manager.taskTemplate("wiki_app"), "a change would restart the service");
     assertEquals(List.of("wiki_dir-data"), edge.volumes(restart("wiki_app")));
     assertEquals(List.of("edge current"), copies("wiki_dir-data"));
     assertEquals("first page, edited", edge.read("wiki_dir-data"));
@@ -200,24 +200,15 @@ record FeatureLevel8Checks(ManagerApi manager, Path directory, Map<String, Strin
 
   /** Replaces the service's only task, and returns the ID of the new task once it runs. */
   private String restart(String service) throws IOException {
-    int forced = taskTemplate(service).path("ForceUpdate").asInt() + 1;
+    int forced = manager.taskTemplate(service).path("ForceUpdate").asInt() + 1;
     manager.update(service, "/TaskTemplate", "ForceUpdate", forced);
     Poller.await(
         "a new task of " + service + " runs",
         LIMIT,
         () ->
-            manager.get("tasks/" + runningTask(service)).at("/Spec/ForceUpdate").asInt() == forced);
-    return runningTask(service);
-  }
-
-  private String runningTask(String service) throws IOException {
-    List<JsonNode> tasks = manager.tasksOf(service);
-    return tasks.stream()
-        .filter(task -> task.at("/Status/State").asText().equals("running"))
-        .filter(task -> !task.path("DesiredState").asText().equals("shutdown"))
-        .map(task -> task.path("ID").asText())
-        .findFirst()
-        .orElseThrow(() -> new AssertionError("no task runs: " + tasks));
+            manager.get("tasks/" + manager.runningTask(service)).at("/Spec/ForceUpdate").asInt()
+                == forced);
+    return manager.runningTask(service);
   }
 
   private JsonNode taskOn(String service, String node) throws IOException {
@@ -226,10 +217,6 @@ record FeatureLevel8Checks(ManagerApi manager, Path directory, Map<String, Strin
         .filter(task -> task.path("NodeID").equals(id))
         .findFirst()
         .orElseThrow();
-  }
-
-  private JsonNode taskTemplate(String service) throws IOException {
-    return manager.get("services/" + service).at("/Spec/TaskTemplate");
   }
 
   private List<String> copies(String volume) throws IOException {

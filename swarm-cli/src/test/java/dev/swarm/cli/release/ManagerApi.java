@@ -1,8 +1,11 @@
 package dev.swarm.cli.release;
 
+import static dev.swarm.cli.release.ReleasedDataIT.LIMIT;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.FileDownloadResponse;
@@ -13,6 +16,7 @@ import dev.swarm.manager.backup.BackupFile;
 import dev.swarm.manager.backup.BackupKey;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -61,6 +65,24 @@ record ManagerApi(Endpoint endpoint) {
     var _ = post("services/" + service + "/update?version=" + stored.at("/Version/Index"), spec);
   }
 
+  String runningTask(String service) throws IOException {
+    List<JsonNode> tasks = tasksOf(service);
+    return tasks.stream()
+        .filter(task -> task.at("/Status/State").asText().equals("running"))
+        .filter(task -> !task.path("DesiredState").asText().equals("shutdown"))
+        .map(task -> task.path("ID").asText())
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("no task runs: " + tasks));
+  }
+
+  JsonNode taskTemplate(String service) throws IOException {
+    return get("services/" + service).at("/Spec/TaskTemplate");
+  }
+
+  void awaitRunning(String service) {
+    Poller.await("a task of " + service + " runs", LIMIT, () -> !runningTask(service).isEmpty());
+  }
+
   /** Reads the state from a new backup, for the values that no route returns. */
   Snapshot storedState() throws IOException {
     try (ApiClient client = new ApiClient(endpoint);
@@ -69,6 +91,17 @@ record ManagerApi(Endpoint endpoint) {
       return BackupFile.read(
           backup.body(), BackupKey.parse(backup.header(BACKUP_KEY)), new SecureRandom());
     }
+  }
+
+  /** Returns a secret's data, with one character for each byte. */
+  String storedSecret(String name) throws IOException {
+    return storedState().secrets().stream()
+        .map(secret -> secret.object().getSpec())
+        .filter(spec -> spec.getAnnotations().getName().equals(name))
+        .findFirst()
+        .orElseThrow()
+        .getData()
+        .toString(StandardCharsets.ISO_8859_1);
   }
 
   void restore(Path backup, String key, String address) throws IOException {

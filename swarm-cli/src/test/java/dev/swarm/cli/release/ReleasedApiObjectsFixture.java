@@ -102,6 +102,28 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
     return new ReleasedApiObjectsFixture(rest, responses);
   }
 
+  /** The tasks on a manager's own node may change as soon as it has started, or been restored. */
+  ReleasedApiObjectsFixture withoutAssignedTasks() {
+    Map<String, JsonNode> tasks = new TreeMap<>(kinds.get("tasks"));
+    tasks.values().removeIf(task -> !task.path("NodeID").asText().isEmpty());
+    Map<String, Map<String, JsonNode>> rest = new TreeMap<>(kinds);
+    rest.put("tasks", tasks);
+    return new ReleasedApiObjectsFixture(rest, responses);
+  }
+
+  /** Returns what a manager reports once the certificates of all users and domains have expired. */
+  ReleasedApiObjectsFixture afterExpiry() {
+    JsonNode expired = responses.deepCopy();
+    expired.path("swarm/users").forEach(user -> ((ObjectNode) user).put("Expired", true));
+    for (JsonNode domain : expired.path("swarm/proxy").path("Domains")) {
+      ((ObjectNode) domain)
+          .put("State", "failed")
+          .put("Error", "the certificate has expired")
+          .remove("NextOrderAt");
+    }
+    return new ReleasedApiObjectsFixture(kinds, expired);
+  }
+
   /**
    * Lists the recorded values that {@code manager} lacks or reports differently. It may add fields.
    */

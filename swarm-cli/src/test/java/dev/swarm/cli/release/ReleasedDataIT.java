@@ -6,18 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Faketime;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.cli.e2e.lab.NeedsFaketime;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests that the packaged daemon opens the data directories and backups of each release, which
  * {@code src/test/releases/record-data} recorded. Their certificates expire, so the daemons run
- * with the clock set to the time of the recording.
+ * with the clock set to the time of the recording. The default suite compares the data of every
+ * release, but continues to use the swarm only for the newest.
  */
 @NeedsFaketime
 class ReleasedDataIT {
@@ -41,7 +39,7 @@ class ReleasedDataIT {
   /** The manager's address is in the recorded data. */
   static final int MANAGER_PORT = 23771;
 
-  private static final String SECRET = "secret\0\u00ff";
+  static final String SECRET = "secret\0\u00ff";
 
   @TempDir Path directory;
   private final List<LoopbackNode> nodes = new ArrayList<>();
@@ -55,36 +53,20 @@ class ReleasedDataIT {
 
   ReleasedDataIT() throws IOException {}
 
-  static List<Path> swarms() throws IOException {
-    return archives("data-(log|snapshot|autolocked)", 15);
+  static Stream<Recording> swarms() throws IOException {
+    return Recording.since("414014ca", "log", "snapshot", "autolocked");
   }
 
-  /** Release 414014ca had no backups. */
-  static Stream<Path> backups() throws IOException {
-    return archives("data-log", 5).stream()
-        .filter(archive -> !archive.startsWith(PublicInterfaceKind.RELEASES.resolve("414014ca")));
+  static Stream<Recording> backups() throws IOException {
+    return Recording.since("e4b9a3fb", "log");
   }
 
-  static List<Path> adoptions() throws IOException {
-    return archives("data-adopted", 3);
+  static Stream<Recording> adoptions() throws IOException {
+    return Recording.since("9eaaee2e", "adopted");
   }
 
-  /** Omits the releases that wrote a feature level below 7. */
-  static Stream<Path> volumeMoves() throws IOException {
-    return archives("data-snapshot", 5).stream()
-        .filter(archive -> !archive.toString().matches(".*/(414014ca|e4b9a3fb|9eaaee2e)/.*"));
-  }
-
-  private static List<Path> archives(String name, int atLeast) throws IOException {
-    try (Stream<Path> files = Files.walk(PublicInterfaceKind.RELEASES)) {
-      List<Path> archives =
-          files
-              .filter(file -> file.toString().matches(".*/" + name + "\\.tar\\.gz"))
-              .sorted()
-              .toList();
-      assertTrue(archives.size() >= atLeast, "a recording is missing from " + archives);
-      return archives;
-    }
+  static Stream<Recording> volumeMoves() throws IOException {
+    return Recording.since("4d35e443", "snapshot").filter(Recording::runsScenario);
   }
 
   @AfterEach
@@ -96,8 +78,8 @@ class ReleasedDataIT {
 
   @ParameterizedTest
   @MethodSource("swarms")
-  void dataDirectoriesOpenWithAllObjectsAndTheClusterResumes(Path archive) throws Exception {
-    ReleasedApiObjectsFixture recorded = unpack(archive);
+  void dataDirectoriesOpenWithAllObjectsAndTheClusterResumes(Recording recording) throws Exception {
+    ReleasedApiObjectsFixture recorded = unpack(recording);
     ManagerApi manager = openManager();
     // Compare before the worker is marked Down, because the leader then changes its tasks.
     assertEquals(List.of(), recorded.differences(manager));
@@ -105,7 +87,10 @@ class ReleasedDataIT {
     if (recorded.featureLevel() >= 8) {
       level8.assertTheLastBackupIs("last-backup");
     }
-    assertEquals(SECRET, storedPassword(manager));
+    assertEquals(SECRET, manager.storedSecret("password"));
+    if (!recording.runsScenario()) {
+      return;
+    }
 
     assertTheWorkerReturns(manager, recorded);
     assertTheServicesScale(manager);
@@ -128,8 +113,8 @@ class ReleasedDataIT {
 
   @ParameterizedTest
   @MethodSource("volumeMoves")
-  void unfinishedWorkCompletesOnceItsWorkersReturn(Path archive) throws Exception {
-    ReleasedApiObjectsFixture recorded = unpack(archive);
+  void unfinishedWorkCompletesOnceItsWorkersReturn(Recording recording) throws Exception {
+    ReleasedApiObjectsFixture recorded = unpack(recording);
     setClockAfterRecording(Duration.ofMinutes(40));
     StubEngineWorker source = stubWorker("source");
     StubEngineWorker target = stubWorker("target");
@@ -155,8 +140,8 @@ class ReleasedDataIT {
 
   @ParameterizedTest
   @MethodSource("backups")
-  void aBackupRestoresAllObjects(Path archive) throws Exception {
-    ReleasedApiObjectsFixture recorded = unpack(archive);
+  void aBackupRestoresAllObjects(Recording recording) throws Exception {
+    ReleasedApiObjectsFixture recorded = unpack(recording);
     LoopbackNode node = start("replacement", MANAGER_PORT);
     ManagerApi manager = new ManagerApi(node.endpoint());
 
@@ -164,14 +149,20 @@ class ReleasedDataIT {
 
     assertEquals(List.of(), recorded.afterRestore().differences(manager));
     FeatureLevel8Checks level8 = new FeatureLevel8Checks(manager, directory, clock);
-    StubEngineWorker edge = stubWorker("edge");
     if (recorded.featureLevel() >= 8) {
       level8.assertTheLastBackupIs("previous-backup");
+    }
+    assertEquals(SECRET, manager.storedSecret("password"));
+    if (!recording.runsScenario()) {
+      return;
+    }
+
+    StubEngineWorker edge = stubWorker("edge");
+    if (recorded.featureLevel() >= 8) {
       level8.assertAPushBringsBackTheSameImage();
       // The restore procedure reconnects the workers before it resumes orchestration.
       level8.reconnect(edge);
     }
-    assertEquals(SECRET, storedPassword(manager));
     if (recorded.featureLevel() >= 6) {
       var _ = manager.post("swarm/restore/finish", Map.of());
       FeatureLevel6Checks checks = new FeatureLevel6Checks(manager);
@@ -189,15 +180,18 @@ class ReleasedDataIT {
 
   @ParameterizedTest
   @MethodSource("adoptions")
-  void anAdoptedSwarmStaysPausedUntilItsMissingNodeIsRemoved(Path archive) throws Exception {
-    ReleasedApiObjectsFixture recorded = unpack(archive);
+  void anAdoptedSwarmStaysPausedUntilItsMissingNodeIsRemoved(Recording recording) throws Exception {
+    ReleasedApiObjectsFixture recorded = unpack(recording);
     ManagerApi manager = openManager();
     Poller.await(
         "the manager's agent registers",
         LIMIT,
         () -> manager.get("nodes/manager").at("/Status/State").asText().equals("ready"));
     assertEquals(List.of(), recorded.differences(manager));
-    assertEquals("not a real password", storedPassword(manager));
+    assertEquals("not a real password", manager.storedSecret("password"));
+    if (!recording.runsScenario()) {
+      return;
+    }
     manager.scale("web", 4);
     assertTrue(manager.get("swarm/restore").path("HoldsStill").asBoolean());
 
@@ -275,20 +269,8 @@ class ReleasedDataIT {
     return manager;
   }
 
-  private static String storedPassword(ManagerApi manager) throws IOException {
-    return manager.storedState().secrets().stream()
-        .map(secret -> secret.object().getSpec())
-        .filter(spec -> spec.getAnnotations().getName().equals("password"))
-        .findFirst()
-        .orElseThrow()
-        .getData()
-        .toString(StandardCharsets.ISO_8859_1);
-  }
-
   private void setClockAfterRecording(Duration later) throws IOException {
-    Duration offset =
-        Duration.between(Instant.now(), Instant.parse(read("recorded-at")).plus(later));
-    clock = Faketime.environment("FAKETIME", "%+d".formatted(offset.toSeconds()));
+    clock = RecordedClock.after(directory, later).environment();
   }
 
   private LoopbackNode start(String name, int port) {
@@ -297,12 +279,11 @@ class ReleasedDataIT {
     return node;
   }
 
-  private ReleasedApiObjectsFixture unpack(Path archive) throws IOException {
-    scenarioLog.step(archive.toString());
-    ExternalCommands.run(List.of("tar", "-C", directory.toString(), "-xpzf", archive.toString()))
-        .ok();
+  private ReleasedApiObjectsFixture unpack(Recording recording) throws IOException {
+    scenarioLog.step(recording.toString());
+    ReleasedApiObjectsFixture recorded = recording.unpack(directory);
     setClockAfterRecording(Duration.ofMinutes(1));
-    return ReleasedApiObjectsFixture.read(directory.resolve("objects"));
+    return recorded;
   }
 
   private String read(String name) throws IOException {

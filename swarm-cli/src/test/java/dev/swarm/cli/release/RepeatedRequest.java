@@ -1,19 +1,14 @@
 package dev.swarm.cli.release;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.pki.UserAuthority;
-import dev.swarm.core.pki.UserTlsContexts;
 import dev.swarm.core.port.Clock;
-import dev.swarm.host.tls.TolerantSslContext;
 import dev.swarm.host.tls.UserCredential;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.CreateConfigRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -32,7 +27,7 @@ record RepeatedRequest(UserCredential user, Instant now) implements Clock {
         .setData(ByteString.copyFromUtf8("x"))
         .getAnnotationsBuilder()
         .setName("notes_once");
-    ManagedChannel channel = connect();
+    ManagedChannel channel = UserChannel.open(ReleasedDataIT.MANAGER_PORT, user, this);
     try {
       var _ =
           ControlGrpc.newBlockingStub(channel)
@@ -42,18 +37,6 @@ record RepeatedRequest(UserCredential user, Instant now) implements Clock {
     } finally {
       channel.shutdownNow();
     }
-  }
-
-  private ManagedChannel connect() {
-    return NettyChannelBuilder.forAddress("127.0.0.1", ReleasedDataIT.MANAGER_PORT)
-        .sslContext(
-            TolerantSslContext.client(
-                () ->
-                    UserTlsContexts.client(
-                        user.key(), user.certificate(), user.authority(), this, _ -> {}),
-                Optional.of(UserAuthority.SERVER_NAME)))
-        .overrideAuthority(UserAuthority.SERVER_NAME)
-        .build();
   }
 
   @Override

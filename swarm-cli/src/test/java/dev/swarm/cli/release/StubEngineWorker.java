@@ -4,16 +4,20 @@ import static java.util.stream.Collectors.toMap;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.http.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/** A recorded worker whose container engine is {@code src/test/releases/stub-engine}. */
+/** A node whose container engine is {@code src/test/releases/stub-engine}. */
 final class StubEngineWorker implements AutoCloseable {
   private final List<Process> processes = new ArrayList<>();
   private final Path data;
@@ -45,9 +49,24 @@ final class StubEngineWorker implements AutoCloseable {
     processes.add(builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start());
   }
 
+  Endpoint endpoint() {
+    return new Endpoint.Unix(Path.of(data + ".sock"));
+  }
+
+  CommandResult swarm(Map<String, String> environment, String... arguments) {
+    List<String> words =
+        new ArrayList<>(List.of(DaemonProcess.program().toString(), "--host=" + endpoint()));
+    words.addAll(List.of(arguments));
+    return ExternalCommands.run(words, environment, ReleasedDataIT.LIMIT);
+  }
+
   /** Returns the content of the file that {@code record-data} wrote to a volume. */
   String read(String volume) throws IOException {
-    return Files.readString(Path.of(data + "-volumes", volume, "_data/file"));
+    return read(volume, "file");
+  }
+
+  String read(String volume, String file) throws IOException {
+    return Files.readString(Path.of(data + "-volumes", volume, "_data", file));
   }
 
   /** Returns the content of a file in a pushed image that the engine has pulled since its start. */
@@ -73,11 +92,11 @@ final class StubEngineWorker implements AutoCloseable {
 
   /** Returns the volumes that a task's container mounts. */
   List<String> volumes(String task) throws IOException {
-    return container(task)
-        .at("/HostConfig/Mounts")
-        .valueStream()
-        .map(mount -> mount.path("Source").asText())
-        .toList();
+    return mounts(task).map(mount -> mount.path("Source").asText()).toList();
+  }
+
+  Stream<JsonNode> mounts(String task) throws IOException {
+    return container(task).at("/HostConfig/Mounts").valueStream();
   }
 
   private JsonNode container(String task) throws IOException {
@@ -91,6 +110,11 @@ final class StubEngineWorker implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.reversed().forEach(process -> process.destroyForcibly().onExit().join());
+    for (Process process : processes.reversed()) {
+      if (process.isAlive()) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly); // restic
+      }
+      process.destroyForcibly().onExit().join();
+    }
   }
 }

@@ -1,0 +1,42 @@
+package dev.swarm.cli.release;
+
+import dev.swarm.cli.e2e.lab.Faketime;
+import dev.swarm.core.port.Clock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+
+/** A wall clock that starts at a given time after a recording, whose certificates expire. */
+record RecordedClock(Duration offset) implements Clock {
+  /** These daemons live for seconds, too briefly to gain from G1 or from compiling early. */
+  private static final String JVM_OPTIONS =
+      "-XX:+UseSerialGC -Xms192m -XX:CompileThresholdScaling=4";
+
+  /** {@code directory} has the unpacked recording. */
+  static RecordedClock after(Path directory, Duration later) throws IOException {
+    Instant recorded = Instant.parse(Files.readString(directory.resolve("recorded-at")).strip());
+    return new RecordedClock(Duration.between(Instant.now(), recorded.plus(later)));
+  }
+
+  /** Returns the variables for a daemon or a client that runs on this clock. */
+  Map<String, String> environment() {
+    Map<String, String> variables =
+        new HashMap<>(Faketime.environment("FAKETIME", "%+d".formatted(offset.toSeconds())));
+    variables.put("SWARM_DAEMON_JAVA_OPTS", JVM_OPTIONS);
+    return variables;
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.now().plus(offset);
+  }
+
+  @Override
+  public long nanoTime() {
+    return System.nanoTime();
+  }
+}
