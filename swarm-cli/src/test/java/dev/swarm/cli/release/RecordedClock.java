@@ -7,15 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.Map;
 
 /** A wall clock that starts at a given time after a recording, whose certificates expire. */
 record RecordedClock(Duration offset) implements Clock {
-  /** These daemons live for seconds, too briefly to gain from G1 or from compiling early. */
-  private static final String JVM_OPTIONS =
-      "-XX:+UseSerialGC -Xms192m -XX:CompileThresholdScaling=4";
-
   /** {@code directory} has the unpacked recording. */
   static RecordedClock after(Path directory, Duration later) throws IOException {
     Instant recorded = Instant.parse(Files.readString(directory.resolve("recorded-at")).strip());
@@ -24,10 +19,7 @@ record RecordedClock(Duration offset) implements Clock {
 
   /** Returns the variables for a daemon or a client that runs on this clock. */
   Map<String, String> environment() {
-    Map<String, String> variables =
-        new HashMap<>(Faketime.environment("FAKETIME", "%+d".formatted(offset.toSeconds())));
-    variables.put("SWARM_DAEMON_JAVA_OPTS", JVM_OPTIONS);
-    return variables;
+    return Faketime.environment("FAKETIME", "%+d".formatted(offset.toSeconds()));
   }
 
   @Override

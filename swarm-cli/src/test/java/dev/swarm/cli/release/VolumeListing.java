@@ -1,6 +1,5 @@
 package dev.swarm.cli.release;
 
-
 import dev.swarm.core.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
