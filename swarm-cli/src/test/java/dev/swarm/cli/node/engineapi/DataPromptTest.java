@@ -128,19 +128,20 @@ class DataPromptTest {
       strings = {
         "service update -d --mount-rm /data app_db",
         "service rollback -d app_db",
-        "stack deploy -d --resolve-image never -c FILE app"
+        "stack deploy -d --resolve-image never -c FILE app",
+        "stack rollback -d app",
+        "stack rollback -d --yes app",
+        "compose -f FILE -p app up -d"
       })
-  void dockersCommandsWarnInAScript(String template) throws IOException {
+  void scriptIsWarnedAndContinues(String template) throws IOException {
     assertContains(LOSS, run(0, command(template)));
     assertFalse(isMounted());
   }
 
   @Test
-  void ownCommandNeedsTheFlagInAScript() throws IOException {
-    assertContains("add --yes", run(1, "stack rollback -d app"));
-    assertTrue(isMounted());
-
-    run(0, "stack rollback -d --yes app");
+  void flagReplacesTheQuestion() throws IOException {
+    terminal = true;
+    assertContains(LOSS, run(0, "stack rollback -d --yes app"));
     assertFalse(isMounted());
   }
 }

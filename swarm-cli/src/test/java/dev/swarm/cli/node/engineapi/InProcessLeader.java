@@ -36,12 +36,16 @@ import dev.swarm.manager.proxy.ProxyService;
 import dev.swarm.manager.raft.MemoryLog;
 import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.manager.servicelogs.LogsService;
+import dev.swarm.v1.ListVolumesRequest;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.VolumesGrpc;
 import docker.swarmkit.v1.NodeSpec;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -125,6 +129,7 @@ final class InProcessLeader implements AutoCloseable {
                     new RandomIds(new SecureRandom()),
                     Runnable::run))
             .addService(whatIf)
+            .addService(new NoVolumes())
             .addService(
                 new ProxyService(
                     control,
@@ -204,6 +209,15 @@ final class InProcessLeader implements AutoCloseable {
     @Override
     public boolean canDoWithout(NodeId node) {
       return false;
+    }
+  }
+
+  /** Without an agent, no engine has a volume. */
+  private static final class NoVolumes extends VolumesGrpc.VolumesImplBase {
+    @Override
+    public void listVolumes(ListVolumesRequest request, StreamObserver<ListVolumesResponse> out) {
+      out.onNext(ListVolumesResponse.getDefaultInstance());
+      out.onCompleted();
     }
   }
 }

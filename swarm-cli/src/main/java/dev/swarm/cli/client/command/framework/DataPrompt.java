@@ -9,23 +9,21 @@ import java.io.IOException;
 
 /**
  * Sends a request that the managers refuse if it separates a service from its data, asks the user,
- * and repeats the request.
+ * and repeats the request. In a script, the request goes ahead, and the managers only warn.
  */
 public final class DataPrompt {
   private static final int PRECONDITION_REQUIRED = 428;
 
   private final CommandContext context;
   private boolean confirmed;
-  private final boolean strict;
 
   /** Sends a request to a target. */
   public interface Sender<R> {
     R send(RequestTarget target) throws IOException;
   }
 
-  private DataPrompt(CommandContext context, ParsedFlags flags, boolean strict) {
+  private DataPrompt(CommandContext context, ParsedFlags flags) {
     this.context = context;
-    this.strict = strict;
     confirmed = flags.on("yes");
   }
 
@@ -33,21 +31,12 @@ public final class DataPrompt {
     return Flag.toggle("yes", "Do not ask before a service is separated from a volume's data");
   }
 
-  /** For a command that Docker also has. Without a terminal, the managers only warn. */
   public static DataPrompt of(CommandContext context, ParsedFlags flags) {
-    return new DataPrompt(context, flags, false);
-  }
-
-  /** For Swarm's own commands. Without a terminal, dropping a volume's mount needs the flag. */
-  public static DataPrompt strict(CommandContext context, ParsedFlags flags) {
-    return new DataPrompt(context, flags, true);
+    return new DataPrompt(context, flags);
   }
 
   public <R> R send(RequestTarget target, Sender<R> sender) throws IOException {
-    if (confirmed) {
-      return sender.send(target);
-    }
-    if (context.clientEnvironment().terminal()) {
+    if (!confirmed && context.clientEnvironment().terminal()) {
       try {
         return sender.send(target.with("keepData", "all"));
       } catch (DaemonErrorException e) {
@@ -55,15 +44,10 @@ public final class DataPrompt {
         if (mayAsk()) {
           confirm(loss);
           confirmed = true;
-          return sender.send(target);
         }
       }
     }
-    try {
-      return sender.send(strict ? target.with("keepData", "mounted") : target);
-    } catch (DaemonErrorException e) {
-      throw new IOException(loss(e) + " No service was changed; to continue, add --yes", e);
-    }
+    return sender.send(target);
   }
 
   /** Returns the managers' description of a loss, and throws any other error. */

@@ -145,7 +145,7 @@ public final class ComposeRunCommand {
             ResolveImage.CHANGED,
             ComposeUpCommand.options(compose, false, false),
             cluster);
-    DataPrompt prompt = DataPrompt.strict(context, flags);
+    DataPrompt prompt = DataPrompt.of(context, flags);
     DeployRequest whole = ComposeUpCommand.prepare(context, deploy, cluster, prompt);
     deploy.warnings().forEach(warning -> context.warn(Printable.of(warning)));
     DeployRequest.Builder rest = whole.toBuilder();

@@ -152,7 +152,7 @@ public final class ComposeUpCommand {
       deploy.planNotes().forEach(note -> context.line(Printable.of(note)));
       return StackPlanCommand.print(context, deploy.request(), deploy.plan(), "");
     }
-    DataPrompt prompt = DataPrompt.strict(context, flags);
+    DataPrompt prompt = DataPrompt.of(context, flags);
     DeployRequest request = prepare(context, deploy, cluster, prompt);
     warnings.addAll(deploy.warnings());
     if (!flags.on("quiet")) {
@@ -179,7 +179,7 @@ public final class ComposeUpCommand {
   static DeployRequest prepare(
       CommandContext context, ProjectDeploy deploy, RemoteProjectCluster cluster, DataPrompt prompt)
       throws IOException {
-    if (deploy.plan().getWarningsCount() > 0) {
+    if (deploy.plan().getWarningsCount() > 0 && prompt.mayAsk()) {
       DeployRequest planned = deploy.request().toBuilder().clearInspect().build();
       StackRequests requests = new StackRequests(context, planned.getStack());
       var _ =

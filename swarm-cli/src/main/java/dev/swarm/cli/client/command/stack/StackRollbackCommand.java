@@ -44,7 +44,7 @@ public final class StackRollbackCommand {
     Duration timeout = StackDeployRequest.timeout(parsedFlags);
     StackRequests requests = new StackRequests(commandContext, stack.name());
     RollBackStackResponse rollback =
-        DataPrompt.strict(commandContext, parsedFlags)
+        DataPrompt.of(commandContext, parsedFlags)
             .send(
                 requests.target("rollback"),
                 target ->
