@@ -4,7 +4,11 @@ import static dev.swarm.node.client.Specs.generic;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.StringValue;
 import dev.swarm.node.client.NotFoundException;
+import dev.swarm.node.client.Rollout;
+import dev.swarm.node.client.RolloutFailedException;
 import dev.swarm.node.client.ServiceBuilder;
 import dev.swarm.node.client.Services;
 import dev.swarm.node.client.Specs;
@@ -13,14 +17,22 @@ import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.TaskContext;
 import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.UpdateConfig.FailureAction;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeclarationTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private volatile String brokenPayload = "v2";
   private final BlockingQueue<TaskContext> started = new LinkedBlockingQueue<>();
 
   @AutoClose
@@ -31,6 +43,9 @@ class DeclarationTest {
               SimpleEngine.of(
                   "work",
                   task -> {
+                    if (payload(task.task().getSpec()).equals(brokenPayload)) {
+                      throw new IllegalStateException("the database is not migrated");
+                    }
                     started.add(task);
                     new CountDownLatch(1).await();
                   }));
@@ -57,6 +72,57 @@ class DeclarationTest {
     services.rollback("app");
     services.apply(app(2));
     assertEquals(3, replicas());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void declarationThatFailedAndWasRolledBackIsDeployedAgain(boolean scaledMeanwhile) {
+    assertRuns("v1", services.apply(release("v1", FailureAction.ROLLBACK), 1));
+    ServiceBuilder second = release("v2", FailureAction.ROLLBACK);
+    assertFails(services.apply(second, 2));
+    assertFails(services.apply(second, 2));
+    if (scaledMeanwhile) {
+      assertRuns("v1", services.scale("app", 2));
+    }
+
+    brokenPayload = "none";
+    assertRuns("v2", services.apply(second, 2));
+
+    services.scale("app", 3);
+    services.apply(second, 2);
+    assertEquals(3, replicas());
+  }
+
+  @Test
+  void pausedDeclarationThatAnOperatorRestartedAndRolledBackIsDeployedAgain() {
+    assertRuns("v1", services.apply(release("v1", FailureAction.PAUSE)));
+    assertFails(services.apply(release("v2", FailureAction.PAUSE)));
+    assertFails(services.restart("app"));
+    assertRuns("v1", services.rollback("app"));
+
+    brokenPayload = "none";
+    assertRuns("v2", services.apply(release("v2", FailureAction.PAUSE)));
+  }
+
+  @Test
+  void operatorsRepairOfAFailedDeclarationStays() {
+    assertRuns("v1", services.apply(release("v1", FailureAction.PAUSE)));
+    assertFails(services.apply(release("v2", FailureAction.PAUSE)));
+    assertRuns("repaired", updateTo("repaired"));
+
+    assertRuns("repaired", services.apply(release("v2", FailureAction.PAUSE)));
+  }
+
+  @Test
+  void rollbackOfACompletedDeclarationOrOfAnOperatorsUpdateStays() {
+    assertRuns("v1", services.apply(release("v1", FailureAction.ROLLBACK)));
+    ServiceBuilder third = release("v3", FailureAction.ROLLBACK);
+    assertRuns("v3", services.apply(third));
+    assertRuns("v1", services.rollback("app"));
+    assertRuns("v1", services.apply(third));
+
+    assertFails(updateTo("v2"));
+    assertRuns("v1", services.apply(third));
   }
 
   @Test
@@ -113,5 +179,33 @@ class DeclarationTest {
     assertThrows(
         InvalidRequestException.class,
         () -> services.apply(Specs.container("web", "nginx").sharded()));
+  }
+
+  private static ServiceBuilder release(String payload, FailureAction onFailure) {
+    return generic("app", "work", payload)
+        .spec(spec -> spec.getUpdateBuilder().setFailureAction(onFailure));
+  }
+
+  private Rollout updateTo(String payload) {
+    TaskSpec task = generic("app", "work", payload).build().getTask();
+    return services.update("app", app -> app.spec(spec -> spec.setTask(task)));
+  }
+
+  private static String payload(TaskSpec task) {
+    try {
+      return task.getGeneric().getPayload().unpack(StringValue.class).getValue();
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private void assertRuns(String payload, Rollout rollout) {
+    cluster.advance(TIMEOUT);
+    assertEquals(payload, payload(rollout.awaitRunning(TIMEOUT).getFirst().getSpec()));
+  }
+
+  private void assertFails(Rollout rollout) {
+    cluster.advance(TIMEOUT);
+    assertThrows(RolloutFailedException.class, () -> rollout.awaitRunning(TIMEOUT));
   }
 }

@@ -73,6 +73,21 @@ public record Rollouts(Snapshot state, Service service, Instant now) {
     return history().completed().filter(spec -> service.stable().isPresent());
   }
 
+  /**
+   * Whether the current rollout is a rollback that undoes the version which the service had at a
+   * Raft index, before that version or a later one completed.
+   */
+  public boolean undoesUnfinished(long index) {
+    // No rollback goes behind the service's first version.
+    List<ServiceRollout> updates = history().ended().stream().skip(1).toList();
+    return UpdateRules.isRollback(service)
+        && index < idOf(service)
+        && updates.reversed().stream()
+            .dropWhile(each -> each.getId() == idOf(service))
+            .takeWhile(each -> each.getOutcome() != Outcome.COMPLETED)
+            .anyMatch(each -> each.getId() <= index);
+  }
+
   /** Whether tasks of the current version have failed. */
   public boolean hasFailures() {
     return tasks()

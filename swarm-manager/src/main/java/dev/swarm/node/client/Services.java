@@ -87,7 +87,8 @@ public final class Services extends SwarmObjects<Service> {
   /**
    * Creates the service, or replaces its spec if this declaration differs from the last one. Every
    * copy of an application can call this at its start, even concurrently, without undoing later
-   * updates such as {@link #scale}. Below feature level 9, any different spec is replaced.
+   * updates such as {@link #scale}. A declaration that was rolled back before its rollout completed
+   * is deployed again. Below feature level 9, any different spec is replaced.
    *
    * @throws AlreadyExistsException if another service uses a published port
    */

@@ -7,6 +7,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceDeclaration;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -51,21 +52,46 @@ final class Declarations {
             || next.equals(stored)
             || state.featureLevel() < FeatureLevel.DECLARATIONS
         ? List.of()
-        : List.of(
-            new Change.Put<>(
-                StoredKinds.DECLARATIONS,
-                new ServiceDeclaration(service.value(), Meta.NONE, next)));
+        : List.of(put(service, next));
+  }
+
+  /**
+   * Returns the change that forgets a declaration that was rolled back. It must accompany the
+   * service's next spec, after which nothing shows that there was a rollback.
+   */
+  static Optional<Change> forgetIfRolledBack(Snapshot state, ServiceId service) {
+    return find(state, service)
+        .filter(last -> isRolledBack(state, last))
+        .map(last -> put(service, stored(state, service)));
+  }
+
+  private static Change put(ServiceId service, Declaration declaration) {
+    return new Change.Put<>(
+        StoredKinds.DECLARATIONS, new ServiceDeclaration(service.value(), Meta.NONE, declaration));
   }
 
   private static boolean isOutdated(Declaration declared, Declaration stored) {
     return declared.getVersion() != 0 && declared.getVersion() < stored.getVersion();
   }
 
+  /** A declaration that never took effect has no digest, so that repeating it is a change. */
   private static Declaration stored(Snapshot state, ServiceId service) {
-    return state
-        .table(StoredKinds.DECLARATIONS)
-        .find(service.value())
-        .map(ServiceDeclaration::declaration)
+    return find(state, service)
+        .map(
+            last ->
+                isRolledBack(state, last)
+                    ? last.declaration().toBuilder().clearDigest().build()
+                    : last.declaration())
         .orElse(Declaration.getDefaultInstance());
+  }
+
+  private static boolean isRolledBack(Snapshot state, ServiceDeclaration last) {
+    Service service = state.services().get(new ServiceId(last.id()));
+    return service != null
+        && new Rollouts(state, service, state.at()).undoesUnfinished(last.meta().version());
+  }
+
+  private static Optional<ServiceDeclaration> find(Snapshot state, ServiceId service) {
+    return state.table(StoredKinds.DECLARATIONS).find(service.value());
   }
 }

@@ -178,6 +178,7 @@ public final class ServiceAdmission {
     rollouts
         .store(outcomeOfOld(rollouts, made), behindCanaries.filter(spec -> onTrial))
         .ifPresent(change::add);
+    Declarations.forgetIfRolledBack(state, old.id()).ifPresent(change::add);
     return outcome.service();
   }
 
