@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A day has over a million heartbeats and checks, so an advance skips idle time. If nothing has
  * happened for {@link #QUIET}, every shorter timer must be such a poll. The clock then skips to
- * that long before the next real deadline, and the polls start again.
+ * that long before the next real deadline, and the polls start again. A longer poll must use {@link
+ * #schedulePoll}, and an application's timers must use {@link #deadlines}.
  */
 final class ClusterTime implements Clock, EventLoop {
   private static final Instant ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
@@ -50,11 +51,13 @@ final class ClusterTime implements Clock, EventLoop {
   private final class Timer implements Cancellable {
     private final long number = numbers++;
     private final long delay;
+    private final boolean poll;
     private final Runnable task;
     private long at;
 
-    private Timer(long delay, Runnable task) {
+    private Timer(long delay, boolean poll, Runnable task) {
       this.delay = delay;
+      this.poll = poll;
       this.task = task;
       at = now + delay;
     }
@@ -97,8 +100,32 @@ final class ClusterTime implements Clock, EventLoop {
   }
 
   @Override
-  public synchronized Cancellable schedule(Duration delay, Runnable task) {
-    Timer timer = new Timer(Math.clamp(TimeUnit.NANOSECONDS.convert(delay), 0, NEVER), task);
+  public Cancellable schedule(Duration delay, Runnable task) {
+    return add(delay, TimeUnit.NANOSECONDS.convert(delay) <= QUIET, task);
+  }
+
+  @Override
+  public Cancellable schedulePoll(Duration delay, Runnable check) {
+    return add(delay, true, check);
+  }
+
+  /** Returns a view of this loop whose timers are never postponed, however short they are. */
+  EventLoop deadlines() {
+    return new EventLoop() {
+      @Override
+      public void execute(Runnable task) {
+        ClusterTime.this.execute(task);
+      }
+
+      @Override
+      public Cancellable schedule(Duration delay, Runnable task) {
+        return add(delay, false, task);
+      }
+    };
+  }
+
+  private synchronized Timer add(Duration delay, boolean poll, Runnable task) {
+    Timer timer = new Timer(Math.clamp(TimeUnit.NANOSECONDS.convert(delay), 0, NEVER), poll, task);
     timers.add(timer);
     notifyAll();
     return timer;
@@ -134,7 +161,7 @@ final class ClusterTime implements Clock, EventLoop {
       Advance current = advance;
       if (next <= now) {
         Timer timer = timers.removeFirst();
-        if (timer.delay > QUIET) {
+        if (!timer.poll) {
           noteActivity();
         }
         return Optional.of(timer.task);
@@ -161,7 +188,7 @@ final class ClusterTime implements Clock, EventLoop {
     List<Timer> polls = new ArrayList<>();
     long deadline = current.target;
     for (Timer timer : timers) {
-      if (timer.delay <= QUIET) {
+      if (timer.poll) {
         polls.add(timer);
       } else {
         deadline = Math.min(deadline, timer.at);
@@ -172,9 +199,10 @@ final class ClusterTime implements Clock, EventLoop {
     if (until.isAfter(now().plusNanos(QUIET))) {
       now = Duration.between(ORIGIN, until).toNanos() - QUIET;
       // The most frequent polls come first, so a heartbeat precedes the check for lost contact.
+      // Each poll that was due runs again by the deadline.
       for (Timer poll : polls) {
         timers.remove(poll);
-        poll.at = now + poll.delay;
+        poll.at = Math.max(poll.at, now + Math.min(poll.delay, QUIET));
         timers.add(poll);
       }
       current.cluster.timeSkipped();

@@ -129,7 +129,7 @@ public final class TestCluster implements AutoCloseable {
     Arguments.notNull("objects", objects, "labels", labels, "reconciler", reconciler);
     requireUsable();
     ReconcileLoop loop =
-        ReconcileLoop.start(objects, labels, reconciler, () -> true, Optional.of(time));
+        ReconcileLoop.start(objects, labels, reconciler, () -> true, Optional.of(time.deadlines()));
     reconcilers.add(loop);
     loop.checkLeadership();
     return loop;
@@ -183,7 +183,8 @@ public final class TestCluster implements AutoCloseable {
   /**
    * Advances the clock. Every deadline on the way, such as a heartbeat timeout or a restart delay,
    * takes effect at its time. Idle time is skipped, unless the test has changed the cluster's
-   * heartbeat period.
+   * heartbeat period, or a reconciler runs every two minutes or more often. The automatic image
+   * clean-up runs once after each skip.
    *
    * <p>The clock waits up to 2 s of real time for each engine call, for each task of a job to end,
    * for reconcilers to return, and for the threads of a {@code SimpleEngine} to block. Work that

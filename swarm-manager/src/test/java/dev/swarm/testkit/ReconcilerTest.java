@@ -102,4 +102,23 @@ class ReconcilerTest {
     cluster.advance(Duration.ofDays(1));
     assertEquals(12, times.size());
   }
+
+  @Test
+  void shortRequeueIsNotSkippedAsIdleTime() {
+    create("app");
+    List<Instant> times = new CopyOnWriteArrayList<>();
+    cluster.reconcile(
+        services,
+        WATCHED,
+        (key, cache) -> {
+          times.add(cluster.clock().now());
+          return Requeue.after(Duration.ofSeconds(30));
+        });
+    cluster.advance(Duration.ofSeconds(1));
+    times.clear();
+
+    cluster.advance(Duration.ofHours(1));
+
+    assertEquals(120, times.size());
+  }
 }

@@ -8,6 +8,7 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,9 +18,10 @@ import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.node.client.Rollout;
 import dev.swarm.node.client.ServiceBuilder;
 import dev.swarm.node.client.SwarmClient;
-import dev.swarm.testing.TestSuite;
 import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.ForwardingEngine;
+import dev.swarm.worker.engine.ImageStore;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.Unit;
 import docker.swarmkit.v1.Mount;
@@ -29,10 +31,15 @@ import docker.swarmkit.v1.Task;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -117,19 +124,56 @@ class TestClusterTest {
   }
 
   @Test
-  void healthyNodesAndAtMostOneTasksSurviveALongAdvance(TestCluster cluster) {
-    int days = TestSuite.FULL ? 30 : 3;
+  void healthyNodesAndAtMostOneTasksSurviveAMonth(TestCluster cluster) {
     run(cluster, container("db", "db").label(OnDisconnect.LABEL, "stop=10s"));
     SwarmClient client = cluster.client();
     var nodes = client.nodes().list();
     Instant before = cluster.clock().now();
 
-    cluster.advance(ofDays(days));
+    cluster.advance(ofDays(30));
+
     assertEquals(nodes, client.nodes().list());
     assertEquals(List.of(), stops);
     Instant created =
         Durations.toJava(client.configs().create("late", new byte[] {1}).getMeta().getCreatedAt());
-    assertEquals(days, Duration.between(before.minusMillis(1), created).toDays());
+    assertEquals(30, Duration.between(before.minusMillis(1), created).toDays());
+  }
+
+  /** Counts the polls of one agent, which any periodic timer that prevents skipping multiplies. */
+  @Test
+  void idleMonthIsSkippedAndEndsWithAnImageCleanUp() throws InterruptedException {
+    AtomicInteger polls = new AtomicInteger();
+    BlockingQueue<Instant> cleanUps = new LinkedBlockingQueue<>();
+    try (TestCluster cluster =
+        TestCluster.start(
+            1,
+            node ->
+                new ForwardingEngine(engine(node)) {
+                  @Override
+                  public CompletionStage<EngineOffer> describe() {
+                    polls.incrementAndGet();
+                    return super.describe();
+                  }
+
+                  @Override
+                  public Optional<ImageStore> images() {
+                    cleanUps.add(node.clock().now());
+                    return Optional.empty();
+                  }
+                })) {
+      cluster.advance(ofMinutes(1));
+      int perMinute = polls.getAndSet(0);
+      Instant lastDay = cluster.clock().now().plus(ofDays(29));
+
+      cluster.advance(ofDays(30));
+
+      assertTrue(polls.get() < perMinute * 300, polls + " polls, at " + perMinute + " a minute");
+      Instant cleanUp;
+      do {
+        cleanUp = cleanUps.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        assertNotNull(cleanUp, "no image clean-up ran on the last day");
+      } while (cleanUp.isBefore(lastDay));
+    }
   }
 
   @Test

@@ -14,4 +14,13 @@ public interface EventLoop {
 
   /** Runs {@code task} once after {@code delay}; a delay of zero or less means soon. */
   Cancellable schedule(Duration delay, Runnable task);
+
+  /**
+   * Like {@link #schedule}, for a periodic check whose next run makes up for missed ones. A test
+   * clock may postpone it to skip idle time.
+   */
+  @PublicApi.Excluded
+  default Cancellable schedulePoll(Duration delay, Runnable check) {
+    return schedule(delay, check);
+  }
 }

@@ -75,7 +75,7 @@ public final class ImagePruner implements CommitListener {
   private void runAfter(Duration delay) {
     timer.cancel();
     if (leads && policy.isOn()) {
-      timer = events.schedule(delay, this::start);
+      timer = events.schedulePoll(delay, this::start);
     }
   }
 
