@@ -212,8 +212,14 @@ class ProjectEditsTest {
               LocalTree.archive(local, "", List.of(local.resolve("data")), tar);
               tar.finish();
             })) {
-      TarArchive.extract(archive, Files.createDirectory(volume));
+      Files.copy(archive, folder.resolve("first.tar"));
     }
+    // Root owns a mount point. Unlike a node, tar can extract it as another user.
+    Process extraction =
+        new ProcessBuilder("tar", "-xf", folder.resolve("first.tar").toString())
+            .directory(Files.createDirectory(volume).toFile())
+            .start();
+    assertEquals(0, extraction.onExit().join().exitValue());
     assertEquals("{second=1, src/data/kept=1}", content(volume).toString());
     assertTrue(Files.isSameFile(volume.resolve("second"), volume.resolve("src/data/kept")));
     assertTrue(Files.isDirectory(volume.resolve("data")));
