@@ -9,12 +9,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs external commands on the test machine, with a timeout or in the background. */
 public final class ExternalCommands {
   static final Duration LIMIT = Duration.ofSeconds(90);
 
+  private static final AtomicLong RUNS = new AtomicLong();
+
   private ExternalCommands() {}
+
+  /** Returns the number of commands that this JVM has run. */
+  static long runs() {
+    return RUNS.get();
+  }
 
   public static CommandResult run(List<String> command) {
     return run(command, Map.of(), LIMIT);
@@ -28,6 +36,7 @@ public final class ExternalCommands {
 
   public static CommandResult run(
       List<String> command, Map<String, String> environment, Duration limit, File input) {
+    RUNS.incrementAndGet();
     Path out = null;
     Path err = null;
     try {
