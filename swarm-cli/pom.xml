@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.swarm</groupId>
     <artifactId>swarm</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>swarm-cli</artifactId>
   <name>Swarm program</name>
@@ -268,6 +268,28 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The launcher loads every jar, so one of an earlier version would hide the new one. -->
+            <id>old-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/swarm/lib</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
@@ -322,8 +344,6 @@
             <configuration>
               <outputDirectory>${project.build.directory}/swarm/lib/daemon</outputDirectory>
               <includeScope>runtime</includeScope>
-              <!-- The last build removed the native libraries from its copies. -->
-              <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
         </executions>

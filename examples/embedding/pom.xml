@@ -15,7 +15,7 @@
   </modules>
 
   <properties>
-    <swarm.version>0.2.0</swarm.version>
+    <swarm.version>0.3.0</swarm.version>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
