@@ -3,6 +3,7 @@ package dev.swarm.host;
 import dev.swarm.core.PublicApi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -78,11 +79,27 @@ public final class DurableFiles {
     }
   }
 
-  /** Atomically renames an already synced file, then syncs the directory. */
+  /**
+   * Atomically renames an already synced file, then syncs the directory. An interrupt does not fail
+   * the call, because the caller would then assume that the file was not renamed.
+   */
   public static void publish(Path unfinished, Path file) throws IOException {
     Files.move(
         unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    force(file.resolveSibling("."));
+    forceUninterruptibly(file.resolveSibling("."));
+  }
+
+  private static void forceUninterruptibly(Path path) throws IOException {
+    try {
+      force(path);
+    } catch (ClosedByInterruptException e) {
+      var unused = Thread.interrupted();
+      try {
+        forceUninterruptibly(path);
+      } finally {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   /** Flushes a file's content, or a directory's entries, to disk (fsync). */

@@ -3,6 +3,7 @@ package dev.swarm.host;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +33,23 @@ class DurableFilesTest {
     Files.writeString(directory.resolve("key" + DurableFiles.UNFINISHED), "half of");
     DurableFiles.replace(file, new byte[] {3});
     assertArrayEquals(new byte[] {3}, Files.readAllBytes(file));
+    assertEquals(List.of(file), names());
+  }
+
+  @Test
+  void interruptedPublishSucceedsAndKeepsTheInterrupt() throws IOException {
+    Path unfinished = Files.writeString(directory.resolve("unfinished"), "new");
+    Path file = directory.resolve("key");
+    boolean interrupted;
+
+    Thread.currentThread().interrupt();
+    try {
+      DurableFiles.publish(unfinished, file);
+    } finally {
+      interrupted = Thread.interrupted();
+    }
+
+    assertTrue(interrupted);
     assertEquals(List.of(file), names());
   }
 
