@@ -45,6 +45,7 @@
     <!-- The compiler keeps newer syntax and APIs out of the libraries. swarm-cli overrides this. -->
     <maven.compiler.release>21</maven.compiler.release>
     <skipTests>false</skipTests>
+    <format.skip>${skipTests}</format.skip>
     <!-- Whether -Dtest=NAME recompiles a whole module after a change, or only the changed files. -->
     <recompile.module>true</recompile.module>
     <!-- Many unit tests wait for elections and timeouts, so several JVMs share the test classes.
@@ -58,10 +59,9 @@
     <!-- Error Prone's settings in the profile "checks". The profile "release" overrides these. -->
     <lint.checks>-XepDisableAllChecks</lint.checks>
     <lint.excluded>.*/(jmh_generated|src/test/java)/.*</lint.excluded>
-    <test.fixed.order>alphabetical</test.fixed.order>
     <!-- The profile "random-order" overrides these. -->
     <order.seed>0</order.seed>
-    <test.class.order>${test.fixed.order}</test.class.order>
+    <test.class.order>balanced</test.class.order> <!-- see .ci/test-order -->
     <test.method.order>org.junit.jupiter.api.MethodOrderer$MethodName</test.method.order>
 
     <grpc.version>1.85.1</grpc.version>
@@ -426,7 +426,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${format.skip}</skip>
               <artifactItems>
                 <artifactItem>
                   <groupId>com.google.googlejavaformat</groupId>
@@ -447,13 +447,24 @@
         <inherited>false</inherited>
         <executions>
           <execution>
+            <id>test-order</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <executable>${project.basedir}/.ci/test-order</executable>
+            </configuration>
+          </execution>
+          <execution>
             <id>check-format</id>
             <phase>verify</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${format.skip}</skip>
               <executable>java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
@@ -622,6 +633,7 @@
             </includes>
             <forkCount>${test.forks}</forkCount>
             <runOrder>${test.class.order}</runOrder>
+            <runOrderStatisticsFileChecksum>unit</runOrderStatisticsFileChecksum>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <testFailureIgnore>${test.failures.deferred}</testFailureIgnore>
             <!-- Only C1 runs, as in the daemon: C2 costs these JVMs about as much as it saves. The
@@ -661,6 +673,15 @@
             <parameters>true</parameters>
             <!-- Otherwise tests do not compile once 'package' has added swarm-worker's module descriptor. -->
             <useModulePath>false</useModulePath>
+            <compilerArgs>
+              <!-- The compiler ends before C2 pays off. Only Linux knows the huge pages option. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
+              <arg>-J-XX:+UseParallelGC</arg>
+              <arg>-J-Xms1g</arg>
+              <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+              <arg>-J-XX:+UseTransparentHugePages</arg>
+            </compilerArgs>
           </configuration>
         </plugin>
       </plugins>
@@ -685,7 +706,7 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <showWarnings>true</showWarnings>
-                <compilerArgs>
+                <compilerArgs combine.children="append">
                   <!-- Every warning is an error. Excepted: what swarmkit and Netty call old and the wire needs;
                        annotations that a library was compiled with and does not bring; resources that
                        are only held, which Java 21 cannot leave unnamed. -->
@@ -697,13 +718,6 @@
                   <!-- Switched off: identity of shared immutable values is what the store compares by; numbers
                        of enums and arrays in records are met on the wire; the rest is taste. -->
                   <arg>-Xplugin:ErrorProne ${lint.checks} -XepExcludedPaths:${lint.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:IdentityHashMapUsage:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:ImmutableEnumChecker:OFF -Xep:AddressSelection:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:JdkObsolete:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:VoidUsed:OFF -Xep:UndefinedEquals:OFF -Xep:InlineMeSuggester:OFF</arg>
-                  <!-- The compiler ends before C2 pays off. Only Linux knows the huge pages option. -->
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
-                  <arg>-J-XX:+UseParallelGC</arg>
-                  <arg>-J-Xms1g</arg>
-                  <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
-                  <arg>-J-XX:+UseTransparentHugePages</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -750,21 +764,6 @@
       </properties>
       <build>
         <directory>${project.basedir}/target/quick</directory>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs>
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J-Xms1g</arg>
-                </compilerArgs>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
     <profile>
@@ -889,6 +888,57 @@
             </executions>
           </plugin>
         </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- -Prelease,lint: only the static checks, in a directory of their own, so that .ci/run can
+           run them beside the tests. -->
+      <id>lint</id>
+      <properties>
+        <skipTests>true</skipTests>
+        <format.skip>false</format.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/lint</directory>
+      </build>
+    </profile>
+    <profile>
+      <!-- -Punprivileged, as root and with Maven on JDK 25: the user nobody runs all unit tests, and
+           then root runs those with the tag "root". -->
+      <id>unprivileged</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-test</id>
+                  <configuration>
+                    <jvm>${maven.multiModuleProjectDirectory}/.ci/as-user/bin/java</jvm>
+                    <environmentVariables>
+                      <TEST_JDK>${java.home}</TEST_JDK>
+                      <MAVEN_REPOSITORY>${settings.localRepository}</MAVEN_REPOSITORY>
+                      <REPORTS>${project.build.directory}/surefire-reports</REPORTS>
+                    </environmentVariables>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>root</id>
+                  <goals>
+                    <goal>test</goal>
+                  </goals>
+                  <configuration>
+                    <groups>root</groups>
+                    <forkCount>2</forkCount>
+                    <reportsDirectory>${project.build.directory}/surefire-reports-root</reportsDirectory>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
     <profile>

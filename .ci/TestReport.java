@@ -50,6 +50,11 @@ final class TestReport {
       return name() + "." + ((Element) failure.getParentNode()).getAttribute("name");
     }
 
+    /** Whether this is the second run of a class, in the profile "unprivileged". */
+    boolean ranAsRoot() {
+      return file.getParent().endsWith("surefire-reports-root");
+    }
+
     Path output() {
       String report = file.getFileName().toString();
       return file.resolveSibling(report.replaceAll("^TEST-(.*)\\.xml$", "$1-output.txt"));
@@ -70,7 +75,10 @@ final class TestReport {
       printLogs(one);
     }
     printSlowest(classes);
+    classes.stream().filter(TestClass::ranAsRoot).forEach(one -> dropSkips(classes, one));
     int skipped = printSkipped(classes);
+    List<String> untagged = lackingRootTag(classes);
+    untagged.forEach(name -> System.out.printf("%n%s needs root: add @Tag(\"root\")%n", name));
     int failures = printFailures(failed);
     dumps.forEach(dump -> System.out.printf("%nA test JVM did not finish: see %s%n", dump));
     int all = classes.stream().mapToInt(one -> one.elements("testcase").size()).sum();
@@ -83,7 +91,7 @@ final class TestReport {
             ? ""
             : " Each skipped test needs what is listed above; as root, .ci/run installs the"
                 + " programs.");
-    System.exit(failures == 0 && dumps.isEmpty() ? 0 : 1);
+    System.exit(failures == 0 && dumps.isEmpty() && untagged.isEmpty() ? 0 : 1);
   }
 
   /** Ignores the reports that earlier builds left. */
@@ -110,6 +118,28 @@ final class TestReport {
       classes.add(new TestClass(file, parser.parse(file.toFile()).getDocumentElement()));
     }
     return classes;
+  }
+
+  /** Forgets the tests that the ordinary user skipped in a class that root ran too. */
+  private static void dropSkips(List<TestClass> classes, TestClass asRoot) {
+    for (TestClass one : classes) {
+      if (!one.ranAsRoot() && one.file().endsWith(asRoot.file().getFileName())) {
+        one.elements("skipped").forEach(skip -> one.suite().removeChild(skip.getParentNode()));
+      }
+    }
+  }
+
+  /** Returns the classes with a test that never ran, although root was available. */
+  private static List<String> lackingRootTag(List<TestClass> classes) {
+    if (classes.stream().noneMatch(TestClass::ranAsRoot)) {
+      return List.of();
+    }
+    return classes.stream()
+        .filter(one -> !one.ranAsRoot())
+        .filter(
+            one -> one.elements("skipped").stream().anyMatch(skip -> reason(skip).contains("root")))
+        .map(TestClass::name)
+        .toList();
   }
 
   private static void printLogs(TestClass failed) throws IOException {

@@ -24,8 +24,6 @@
     <!-- "full" or "quick": see src/dist/Assemble.java. -->
     <distribution.mode>full</distribution.mode>
     <packages.phase>package</packages.phase>
-    <!-- UpgradeIT, RestoreIT and ReleasedDataIT are the slowest without root, so they start early. -->
-    <test.fixed.order>reversealphabetical</test.fixed.order>
     <e2e.forks>3</e2e.forks>
     <!-- The profiles "full" and "named-e2e-tests" override these. -->
     <e2e.full>false</e2e.full>
@@ -562,6 +560,7 @@
         <configuration>
           <argLine>-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
           <runOrder>${test.class.order}</runOrder>
+          <runOrderStatisticsFileChecksum>e2e</runOrderStatisticsFileChecksum>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <skipITs>${skipTests}</skipITs>
           <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
@@ -645,6 +644,13 @@
           <name>quick</name>
         </property>
       </activation>
+      <properties>
+        <distribution.mode>quick</distribution.mode>
+        <packages.phase>none</packages.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>lint</id>
       <properties>
         <distribution.mode>quick</distribution.mode>
         <packages.phase>none</packages.phase>

@@ -16,8 +16,6 @@
     <module.name>swarm.manager</module.name>
     <module.test.forks>6</module.test.forks>
     <module.test.options>-Djava.security.properties=src/test/native-crypto.security</module.test.options>
-    <!-- SwarmNodeTest waits 40 s for certificates to expire, so it must not come last. -->
-    <test.fixed.order>reversealphabetical</test.fixed.order>
   </properties>
 
   <dependencies>

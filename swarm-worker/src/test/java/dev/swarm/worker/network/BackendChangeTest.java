@@ -49,6 +49,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes a load balancer in a real network namespace, between a client's and the tasks'. */
 @EnabledForJreRange(min = JRE.JAVA_25)
+@Tag("root")
 class BackendChangeTest {
   private static final ServiceId WEB = new ServiceId("web");
   private static final Ipv4 VIP = Ipv4.of("10.0.255.1");

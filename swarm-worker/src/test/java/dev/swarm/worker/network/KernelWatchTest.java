@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes a real network namespace, which needs root, iproute2 and nftables. */
 @EnabledForJreRange(min = JRE.JAVA_25)
+@Tag("root")
 class KernelWatchTest {
   private final String name = "swarm-test-" + UUID.randomUUID();
 

@@ -16,13 +16,15 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("root")
 class NodeRuntimeTest {
   @Test
-  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "needs root")
   void unusablePluginDirectoryIsReportedWithARemedy(@TempDir Path data) throws IOException {
     DockerRuntime docker =
         DockerRuntime.builder(data.resolve("docker.sock"))

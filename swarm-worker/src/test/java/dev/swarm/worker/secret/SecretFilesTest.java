@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests secret files in a shared directory, where another user may have created paths first. */
 @EnabledOnOs(OS.LINUX)
+@Tag("root")
 final class SecretFilesTest {
   private static final Dependencies SECRETS =
       new Dependencies() {

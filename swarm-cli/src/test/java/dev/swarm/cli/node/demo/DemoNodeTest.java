@@ -7,9 +7,11 @@ import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("root")
 class DemoNodeTest {
   @Test
   void stopDeletesTheTaskSocketsOfAKilledDaemon(@TempDir Path directory) throws Exception {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests remounting the API socket in running containers. A process in its own mount namespace
  * simulates a container.
  */
+@Tag("root")
 final class SocketRemounterTest {
   private final List<AutoCloseable> open = new ArrayList<>();
   @TempDir Path directory;

@@ -33,9 +33,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("root")
 class EnginePluginVolumeAndSecurityTest {
   private static final String LABEL = "system_u:object_r:container_file_t:s0:c1,c2";
   private static final AssignmentSet FILES =

@@ -23,12 +23,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 
 /** No input may change the canary beside the destination, or leave a descriptor open. */
 @EnabledForJreRange(min = JRE.JAVA_25)
+@Tag("root")
 class MalformedInputTest {
   private Path work;
   private Path outside;

@@ -13,11 +13,13 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.LifecycleContext;
 import net.jqwik.api.lifecycle.SkipExecutionHook;
 
 @AddLifecycleHook(TreeCopyProperties.NeedsJava25.class)
+@Tag("root")
 class TreeCopyProperties {
   static final class NeedsJava25 implements SkipExecutionHook {
     @Override
