@@ -16,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -39,6 +41,7 @@ final class ComposeDifferentialIT {
   private final Host laptop = lab.host("laptop");
   private final Host manager = lab.host("manager0");
   private final Host worker = lab.host("worker0");
+  private final List<SeedCoverage> coverage = new CopyOnWriteArrayList<>();
 
   @Test
   @Timeout(value = 2, unit = TimeUnit.HOURS)
@@ -58,6 +61,8 @@ final class ComposeDifferentialIT {
       }
     }
     assertEquals("", String.join("", failures));
+    System.out.println(coverage);
+    assertEquals(Optional.empty(), SeedCoverage.shortfall(coverage));
   }
 
   private void start() throws IOException {
@@ -106,9 +111,9 @@ final class ComposeDifferentialIT {
             List.of(manager, worker));
     String failure = "";
     try {
-      Files.write(
-          lab.logDirectory().resolve(name + ".steps"),
-          new DifferentialRun(seed, reference, swarm).run());
+      DifferentialRun run = new DifferentialRun(seed, reference, swarm);
+      coverage.add(new SeedCoverage(seed, run.run()));
+      Files.write(lab.logDirectory().resolve(name + ".steps"), run.history());
     } catch (AssertionError | IOException | RuntimeException e) {
       failure = "\n" + name + ": " + e;
       Files.writeString(lab.logDirectory().resolve(name + ".failure"), failure);

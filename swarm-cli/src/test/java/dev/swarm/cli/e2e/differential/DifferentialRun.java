@@ -1,6 +1,7 @@
 package dev.swarm.cli.e2e.differential;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.swarm.cli.e2e.differential.ProjectSite.Container;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,25 +25,18 @@ import java.util.stream.Stream;
 
 /** Takes one seed's steps under both programs, and compares the containers after each step. */
 final class DifferentialRun {
-  private static final int STEPS = 12;
+  static final int STEPS = 12;
   private static final Duration SETTLING = Duration.ofSeconds(90);
   private static final Pattern CONFLICT =
       Pattern.compile(": (\\./[^:]*) changed both here and in volume");
-  private static final Pattern NESTED = Pattern.compile("then pass --send (.*)");
-
-  /**
-   * The user is asked, or told, before tasks see other files than they would under Docker Compose.
-   */
-  private static final Pattern ANNOUNCED =
-      Pattern.compile(
-          "no longer mounts volume|not what they wrote to volume|cannot change this file"
-              + " permanently");
 
   private final Random random;
   private final GeneratedProject project;
   private final ProjectSite reference;
   private final ProjectSite swarm;
   private final List<String> history = new ArrayList<>();
+  private Set<String> deployedMounts = Set.of();
+  private int comparisons;
   private int serial;
   private boolean ended;
 
@@ -58,7 +53,12 @@ final class DifferentialRun {
   }
 
   /** Returns the steps that were taken. */
-  List<String> run() throws IOException {
+  List<String> history() {
+    return history;
+  }
+
+  /** Returns how many steps compared a container. */
+  int run() throws IOException {
     boolean hasData = random.nextBoolean();
     for (ProjectSite site : List.of(reference, swarm)) {
       Path release =
@@ -76,10 +76,14 @@ final class DifferentialRun {
     }
     try {
       up("first", _ -> {}, List.of());
+      assertTrue(comparisons > 0, () -> "the first up compared no container" + scenario());
+      int compared = 0;
       for (int step = 0; step < STEPS && !ended; step++) {
+        int before = comparisons;
         step();
+        compared += comparisons > before ? 1 : 0;
       }
-      return history;
+      return compared;
     } finally {
       var _ = reference.compose(List.of("down", "-v", "-t0", "--remove-orphans"));
       var _ = swarm.compose(List.of("down", "-v", "-t0"));
@@ -249,23 +253,29 @@ final class DifferentialRun {
       assertEquals(
           before, swarm.observe(), () -> "a refusal changed something: " + error + scenario());
       Matcher conflict = CONFLICT.matcher(error);
-      Matcher nested = NESTED.matcher(error);
       if (conflict.find() && !words.contains("--send=" + conflict.group(1))) {
         // Under Docker Compose, the local edit is the last write.
         Stream.of(conflict.group(1).split(", ", -1)).forEach(path -> words.add("--send=" + path));
         history.add("refused, then sent " + conflict.group(1));
-      } else if (nested.find() || ANNOUNCED.matcher(error).find()) {
+      } else if (EarlyEnd.in(error).findAny().isPresent()) {
         break;
       } else {
         fail("up failed: " + result + scenario());
       }
       result = swarm.compose(words);
     }
-    if (!result.succeeded() || ANNOUNCED.matcher(result.err()).find()) {
+    List<EarlyEnd> ends = EarlyEnd.in(result.err()).toList();
+    if (!ends.isEmpty()) {
       history.add("ends: " + result.err().strip());
+      for (EarlyEnd end : ends) {
+        assertTrue(
+            end.follows(deployedMounts, project.mounts()),
+            () -> "no edit explains " + end + scenario());
+      }
       ended = true;
       return;
     }
+    deployedMounts = project.mounts();
     edit.apply(reference.directory());
     write(reference.directory().resolve("compose.yaml"), project.text());
     reference
@@ -285,14 +295,16 @@ final class DifferentialRun {
     while (true) {
       List<String> expected = reference.observe();
       List<String> actual = swarm.observe();
-      if (expected.equals(actual)
-          && actual.stream().noneMatch(fact -> fact.endsWith("starting)"))) {
+      if (expected.equals(actual) && ProjectSite.isComplete(actual)) {
+        comparisons += actual.isEmpty() ? 0 : 1;
         return;
       }
       if (System.nanoTime() > deadline) {
         fail(
-            "only under Docker Compose:%s%nonly under Swarm:%s%s"
-                .formatted(without(expected, actual), without(actual, expected), scenario()));
+            expected.equals(actual)
+                ? "a container does not start or answer: " + actual + scenario()
+                : "only under Docker Compose:%s%nonly under Swarm:%s%s"
+                    .formatted(without(expected, actual), without(actual, expected), scenario()));
       }
       Poller.pause(Duration.ofSeconds(1));
     }

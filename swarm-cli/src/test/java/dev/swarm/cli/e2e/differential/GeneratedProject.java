@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A small random Compose project, and the edits that its owner makes to it. */
@@ -187,6 +188,13 @@ final class GeneratedProject {
       addMount(name);
     }
     return name;
+  }
+
+  /** Returns each mount after its service's name and a space. */
+  Set<String> mounts() {
+    return services().stream()
+        .flatMap(name -> mounts(name).stream().map(mount -> name + " " + mount))
+        .collect(Collectors.toSet());
   }
 
   private List<String> mounts(String name) {

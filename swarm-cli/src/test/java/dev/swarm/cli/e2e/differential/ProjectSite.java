@@ -41,7 +41,7 @@ record ProjectSite(Host client, List<String> program, Path directory, List<Host>
       for name in $names; do
         who=$(timeout 3 wget -qO- http://$name:8000/who 2>/dev/null) && echo "$name is $who"
       done
-      true
+      echo probed
       """;
 
   /** A running container. */
@@ -101,6 +101,15 @@ record ProjectSite(Host client, List<String> program, Path directory, List<Host>
 
   Optional<Container> first(String service) {
     return containers().stream().filter(each -> each.service().equals(service)).findFirst();
+  }
+
+  /** Whether every container has started, and has answered the whole probe. */
+  static boolean isComplete(List<String> facts) {
+    return facts.stream()
+        .filter(fact -> fact.matches("\\S+#\\d+ runs .*"))
+        .allMatch(
+            fact ->
+                !fact.endsWith("starting)") && facts.contains(fact.split(" ", 2)[0] + ": probed"));
   }
 
   /** Returns what the containers see, one fact in each line. */

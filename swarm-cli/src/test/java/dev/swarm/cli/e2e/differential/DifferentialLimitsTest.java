@@ -1,0 +1,42 @@
+package dev.swarm.cli.e2e.differential;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that the differential test cannot pass without comparing. */
+class DifferentialLimitsTest {
+  @ParameterizedTest
+  @CsvSource({"0, true", "2, false", "6 3 2, true", "6 3 3, false"})
+  void seedsMustCompareAThirdOfTheirSteps(String steps, boolean tooFew) {
+    List<SeedCoverage> seeds =
+        Stream.of(steps.split(" ")).map(one -> new SeedCoverage(1, Integer.parseInt(one))).toList();
+    assertEquals(tooFew, SeedCoverage.shortfall(seeds).isPresent());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "VOLUME_UNMOUNTED, web named:/uploads",
+    "SOURCE_READ_ONLY, web ./conf:/conf:ro",
+    "FILE_READ_ONLY, web ./app.db:/app.db",
+    "SOURCE_NESTED, web ./code/sub:/sub"
+  })
+  void onlyAMatchingEditExplainsAnEarlyEnd(EarlyEnd end, String mount) {
+    assertTrue(end.follows(Set.of(), Set.of(mount)));
+    assertFalse(end.follows(Set.of(mount), Set.of(mount)));
+    assertFalse(end.follows(Set.of(mount), Set.of(mount, "web /cache")));
+  }
+
+  @Test
+  void containerThatDidNotAnswerIsNotCompared() {
+    assertTrue(ProjectSite.isComplete(List.of("web#1 runs ", "web#1: probed")));
+    assertFalse(ProjectSite.isComplete(List.of("web#1 runs ", "web#1: probed", "web#2 runs ")));
+  }
+}
