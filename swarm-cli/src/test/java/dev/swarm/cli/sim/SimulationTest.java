@@ -4,18 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.sim.outcome.DataCheck;
-import dev.swarm.cli.sim.outcome.DataExcuse;
 import dev.swarm.cli.sim.outcome.OutcomeRule;
 import dev.swarm.testing.TestSuite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -31,6 +28,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 class SimulationTest {
   private static final int SEEDS = TestSuite.FULL ? 820 : 50;
+  private static final int REPLAYED_SEEDS = 5;
+
+  private final ExcuseShares excused = new ExcuseShares();
+  private final Set<Long> hashes = ConcurrentHashMap.newKeySet();
 
   @Test
   @Timeout(value = 4, unit = TimeUnit.HOURS) // for -Dsim.seeds; each run limits its own events
@@ -43,14 +44,13 @@ class SimulationTest {
     }
     long first = Long.getLong("sim.seed", Long.getLong("sim.first", 1));
     int count = Long.getLong("sim.seed") == null ? Integer.getInteger("sim.seeds", SEEDS) : 1;
-    Map<DataExcuse, Integer> excused = new ConcurrentSkipListMap<>();
     List<SimulationFailure> failures =
         LongStream.range(first, first + count)
             .parallel()
-            .mapToObj(seed -> run(seed, rules, excused))
+            .mapToObj(seed -> run(seed, rules, seed < first + REPLAYED_SEEDS))
             .flatMap(Optional::stream)
             .toList();
-    System.out.println("seeds that need each excuse, of " + count + ": " + excused);
+    System.out.println(excused);
     if (!failures.isEmpty()) {
       SimulationFailure shrunk = failures.getFirst().shrink(rules);
       throw new AssertionError(
@@ -61,6 +61,7 @@ class SimulationTest {
                   shrunk.getMessage()),
           shrunk.getCause());
     }
+    assertEquals(List.of(), excused.tooFrequent(), () -> "above their maximum shares; " + excused);
   }
 
   private static Set<OutcomeRule> rules() {
@@ -70,18 +71,18 @@ class SimulationTest {
         : Stream.of(names.split(",")).map(OutcomeRule::valueOf).collect(Collectors.toSet());
   }
 
-  private static Optional<SimulationFailure> run(
-      long seed, Set<OutcomeRule> rules, Map<DataExcuse, Integer> excused) {
+  private Optional<SimulationFailure> run(long seed, Set<OutcomeRule> rules, boolean replay) {
     ScriptGenerator generator = new ScriptGenerator(seed);
     Simulation simulation = new Simulation(generator.setup()).judgedBy(rules);
     Optional<SimulationFailure> failure =
         SimulationFailure.of(() -> simulation.simulate(generator));
-    new DataCheck(simulation.history())
-        .excuses()
-        .forEach(one -> excused.merge(one, 1, Integer::sum));
+    excused.addSeed(new DataCheck(simulation.history()).excuses());
     failure
         .map(SimulationTest::summary)
         .ifPresent(System.out::println); // in case the test is aborted
+    if (replay && failure.isEmpty()) {
+      checkPrintedScriptRepeats(simulation, rules);
+    }
     return failure;
   }
 
@@ -89,16 +90,13 @@ class SimulationTest {
     return "seed " + failure.script().setup().seed() + ": " + failure.violation();
   }
 
-  @Test
-  void printedScriptRepeatsItsRunExactly() {
-    Set<Long> hashes = new HashSet<>();
-    for (long seed = 1; seed <= 5; seed++) {
-      ScriptGenerator generator = new ScriptGenerator(seed);
-      Simulation generated = new Simulation(generator.setup());
-      long hash = generated.simulate(generator);
-      Script printed = Script.of(generated.script().toString());
-      assertEquals(hash, new Simulation(printed.setup()).simulate(printed), printed::toString);
-      assertTrue(hashes.add(hash), "two seeds have the same trace");
-    }
+  private void checkPrintedScriptRepeats(Simulation generated, Set<OutcomeRule> rules) {
+    long hash = generated.trace().hash();
+    Script printed = Script.of(generated.script().toString());
+    assertEquals(
+        hash,
+        new Simulation(printed.setup()).judgedBy(rules).simulate(printed),
+        () -> "the printed script does not repeat its run:\n" + printed);
+    assertTrue(hashes.add(hash), "two seeds have the same trace");
   }
 }

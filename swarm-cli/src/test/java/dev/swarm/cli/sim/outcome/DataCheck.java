@@ -11,6 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -58,11 +60,7 @@ public record DataCheck(RunHistory history) {
             write ->
                 write.at().compareTo(reader.started()) < 0
                     && reader.volumes().containsKey(write.volume()))
-        .filter(write -> !reader.volumes().get(write.volume()).contains(write))
-        .filter(
-            write ->
-                history.isSameReplica(write.by(), reader)
-                    || !isPerNode(write.volume(), reader.started()));
+        .filter(write -> !reader.volumes().get(write.volume()).contains(write));
   }
 
   private Optional<DataExcuse> excuse(Write write, Container reader) {
@@ -70,6 +68,12 @@ public record DataCheck(RunHistory history) {
         .filter(
             excuse ->
                 switch (excuse) {
+                  case PER_NODE ->
+                      !history.isSameReplica(write.by(), reader)
+                          && asksForCopies(write.volume(), reader.started());
+                  case SPLIT ->
+                      !history.isSameReplica(write.by(), reader)
+                          && wasCalledSplit(write.volume(), reader.started());
                   case NAMED -> wasNamed(write, reader);
                   case RESTORED -> wasRolledBack(write, reader);
                   case WAIT_RAN_OUT ->
@@ -156,6 +160,10 @@ public record DataCheck(RunHistory history) {
   /** A copy that replaced one on a Docker Engine node has no data ID that links the two. */
   private boolean followsUnmarkedCopy(Write write) {
     return lacking(write.by())
+        .filter(
+            old ->
+                history.isSameReplica(old.by(), write.by())
+                    || !isPerNode(old.volume(), write.by().started()))
         .anyMatch(old -> old.volume().equals(write.volume()) && !history.hadDaemon(old.by()));
   }
 
@@ -244,28 +252,35 @@ public record DataCheck(RunHistory history) {
    * Otherwise the operator must have been told.
    */
   private boolean isPerNode(String volume, Duration at) {
+    return asksForCopies(volume, at) || wasCalledSplit(volume, at);
+  }
+
+  private boolean wasCalledSplit(String volume, Duration at) {
     return history
-            .events(Duration.ZERO, at)
-            .flatMap(Operation::warnings)
-            .anyMatch(warning -> warning.contains("volume " + volume + " is split"))
-        || history
-            .events(Duration.ZERO, at)
-            .flatMap(one -> one.specs().stream())
-            .anyMatch(
-                spec ->
-                    spec.getTask().getContainer().getMountsList().stream()
-                        .filter(mount -> mount.getSource().equals(volume))
-                        .anyMatch(
-                            mount ->
-                                spec.hasGlobal()
-                                    || spec.hasGlobalJob()
-                                    || (!mount.getReadonly()
-                                        && !mount
-                                            .getVolumeOptions()
-                                            .getLabelsMap()
-                                            .containsValue("single")
-                                        && (spec.getReplicated().getReplicas() > 1
-                                            || spec.getReplicatedJob().getMaxConcurrent() > 1))));
+        .events(Duration.ZERO, at)
+        .flatMap(Operation::warnings)
+        .anyMatch(warning -> warning.contains("volume " + volume + " is split"));
+  }
+
+  private boolean asksForCopies(String volume, Duration at) {
+    return history
+        .events(Duration.ZERO, at)
+        .flatMap(one -> one.specs().stream())
+        .anyMatch(
+            spec ->
+                spec.getTask().getContainer().getMountsList().stream()
+                    .filter(mount -> mount.getSource().equals(volume))
+                    .anyMatch(
+                        mount ->
+                            spec.hasGlobal()
+                                || spec.hasGlobalJob()
+                                || (!mount.getReadonly()
+                                    && !mount
+                                        .getVolumeOptions()
+                                        .getLabelsMap()
+                                        .containsValue("single")
+                                    && (spec.getReplicated().getReplicas() > 1
+                                        || spec.getReplicatedJob().getMaxConcurrent() > 1))));
   }
 
   /** Returns the hosts that may have a single volume's data; none if it has never been written. */
@@ -296,7 +311,8 @@ public record DataCheck(RunHistory history) {
 
   private boolean wasNamed(Write write, Container reader) {
     Set<String> holders = holders(write);
-    String volume = "olume " + write.volume();
+    Predicate<String> namesVolume =
+        Pattern.compile("olume " + Pattern.quote(write.volume()) + "(?![\\w-])").asPredicate();
     Stream<String> since =
         history.events(write.by().created(), reader.started()).flatMap(Operation::warnings);
     // A constraint that keeps two services apart also holds for later writes.
@@ -311,8 +327,8 @@ public record DataCheck(RunHistory history) {
                         .anyMatch(
                             one -> warning.contains("service " + one.service() + " exclude")));
     return since.anyMatch(
-            warning -> warning.contains(volume) && holders.stream().anyMatch(warning::contains))
-        || standing.anyMatch(warning -> warning.contains(volume))
+            warning -> namesVolume.test(warning) && holders.stream().anyMatch(warning::contains))
+        || standing.anyMatch(namesVolume)
         || history
             .events(write.by().created(), reader.started())
             .filter(event -> event.mentions(write.volume()))

@@ -2,24 +2,39 @@ package dev.swarm.cli.sim.outcome;
 
 /** The reasons for which a task may start without a write. The testing page lists their shares. */
 public enum DataExcuse {
+  /** Another replica wrote it, and a spec asks for a copy of the volume on each node. */
+  PER_NODE(18),
+  /** Another replica wrote it, and a reply said that the volume is split. */
+  SPLIT(1),
   /** The reply to a request named the volume. */
-  NAMED,
+  NAMED(17),
   /** The operator restored a backup from before the write. */
-  RESTORED,
+  RESTORED(10),
   /** The stated wait ran out while the data's node was unavailable, and a replacement took over. */
-  WAIT_RAN_OUT,
+  WAIT_RAN_OUT(5),
   /** The service's own wait ran out while the data's node was up, but could not take the task. */
-  NO_ROOM,
+  NO_ROOM(0.3),
   /** The write was made by a start without the data, which failed or was cancelled. */
-  NEVER_TOOK_OVER,
+  NEVER_TOOK_OVER(1),
   /** A request that can give the data up took effect, but its reply was lost. */
-  REPLY_LOST,
+  REPLY_LOST(0.5),
   /** A reader was created before the first writer, and was then replaced. */
-  READER_CAME_FIRST,
+  READER_CAME_FIRST(0.7),
   /** A disk was reverted, and the managers could know of no writer's start since its snapshot. */
-  REVERTED_UNNOTICED,
+  REVERTED_UNNOTICED(0.3),
   /** The swarm was below feature level 8. */
-  OLD_LEVEL,
+  OLD_LEVEL(1),
   /** The managers lost their records, and the node could not report its volumes in time. */
-  RECORDS_LOST
+  RECORDS_LOST(0.5);
+
+  private final double percentMax;
+
+  DataExcuse(double percentMax) {
+    this.percentMax = percentMax;
+  }
+
+  /** Returns the highest share of generated runs that may need this excuse. */
+  public double percentMax() {
+    return percentMax;
+  }
 }
