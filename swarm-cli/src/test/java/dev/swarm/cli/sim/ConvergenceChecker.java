@@ -1,6 +1,6 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.model.BackupObject;
+import dev.swarm.cli.sim.PendingTask.Reason;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
@@ -35,6 +35,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -145,6 +146,14 @@ final class ConvergenceChecker {
         return wanted.size() + " tasks are wanted in slot " + slot.getKey();
       }
       for (Task task : wanted) {
+        Optional<Reason> untrue =
+            task.state() == TaskState.PENDING
+                ? new PendingTask(simulation, now, task).falseReason()
+                : Optional.empty();
+        if (untrue.isPresent()) {
+          return "task %s %s%s (%s)"
+              .formatted(task.id(), PendingTask.FALSE_REASON, untrue.get(), task.status().err());
+        }
         boolean heldByPause = paused && task.desired() == TaskState.READY && wanted.size() > 1;
         if (task.state() != task.template().goal() && !waits(now, service, task) && !heldByPause) {
           return "task %s in slot %s is %s, wanted %s, and nothing keeps it"
@@ -222,7 +231,7 @@ final class ConvergenceChecker {
   }
 
   /** Whether the slot's last task ended under this spec and the policy asks for no other. */
-  private static boolean isFinished(Service service, List<Task> tasks) {
+  private boolean isFinished(Service service, List<Task> tasks) {
     List<Task> newestLast =
         tasks.stream()
             .filter(task -> task.attempt().cause() != Cause.Plain.NODE_RETURNED)
@@ -260,7 +269,11 @@ final class ConvergenceChecker {
         service.spec().getTask().hasRestart()
             && policy.getCondition() == RestartCondition.ON_FAILURE
             && last.state() == TaskState.COMPLETE;
-    return never || done || policy.getMaxAttempts() > 0;
+    return never
+        || done
+        || (policy.getMaxAttempts() > 0
+            && simulation.invariants().lifecycles().tasksEverInSlotOf(last)
+                > policy.getMaxAttempts());
   }
 
   /** A stand-in that was stopped before it ran leaves the outcome to the original. */
@@ -295,16 +308,13 @@ final class ConvergenceChecker {
 
   /** Whether the task must take the node if it fits, at the latest when its delay has ended. */
   private boolean volumesAllow(Snapshot now, Service service, Task task, Node node) {
-    // The task's status must name the node that it waits for, and that node must have the volume.
-    return !isIncomplete(now, task, node)
-        && !(task.status().err().contains("for a choice between") && hasCopy(now, task, node))
+    PendingTask pending = new PendingTask(simulation, now, task);
+    return !pending.isUnusable(node)
+        && !pending.waitsFor(Reason.RIVAL_COPIES, node)
         && !waitsForHostPath(now, service, task, node)
-        && now.nodes().stream()
-            .filter(
-                holder ->
-                    !holder.id().equals(node.id())
-                        && task.status().err().contains(holder.name())
-                        && hasCopy(now, task, holder))
+        && pending
+            .holders()
+            .filter(holder -> !holder.id().equals(node.id()))
             .filter(
                 holder ->
                     listedCopies(now, task, holder)
@@ -325,7 +335,7 @@ final class ConvergenceChecker {
   }
 
   /** With an unlimited delay, a replica stays with the host path that it wrote on another node. */
-  private static boolean waitsForHostPath(Snapshot now, Service service, Task task, Node node) {
+  private boolean waitsForHostPath(Snapshot now, Service service, Task task, Node node) {
     return Mounts.rescheduleDelay(service.spec(), task).equals(Mounts.NEVER)
         && Mounts.written(task.template().spec())
             .anyMatch(mount -> mount.getType() == Mount.Type.BIND)
@@ -334,7 +344,8 @@ final class ConvergenceChecker {
             .filter(
                 holder -> PlacementInvariant.meets(holder, service.spec().getTask().getPlacement()))
             .anyMatch(
-                holder -> task.status().err().contains(holder.name() + ", which has host path"));
+                holder ->
+                    new PendingTask(simulation, now, task).waitsFor(Reason.HOST_PATH, holder));
   }
 
   /** Whether the node's engine, or {@code swarm volume ls}, has one of the task's volumes there. */
@@ -342,47 +353,33 @@ final class ConvergenceChecker {
     return listedCopies(now, task, node).findAny().isPresent()
         || simulation
             .host(node.id())
-            .filter(host -> volumes(task, node).anyMatch(host.engine().data()::containsKey))
+            .filter(
+                host ->
+                    Mounts.localVolumes(task, node.id())
+                        .anyMatch(host.engine().data()::containsKey))
             .isPresent();
   }
 
-  private static boolean isIncomplete(Snapshot now, Task task, Node node) {
-    return listedCopies(now, task, node)
-            .anyMatch(
-                copy ->
-                    copy.state() == NodeVolume.State.INCOMPLETE
-                        || copy.state() == NodeVolume.State.MISSING)
-        || volumes(task, node)
-            .anyMatch(
-                name ->
-                    now.table(StoredKinds.BACKUPS)
-                        .contains(BackupObject.installId(name, node.id())));
-  }
-
   private static Stream<NodeVolume> listedCopies(Snapshot now, Task task, Node node) {
-    return volumes(task, node)
+    return Mounts.localVolumes(task, node.id())
         .flatMap(
             name -> now.table(StoredKinds.VOLUMES).find(NodeVolume.id(name, node.id())).stream());
   }
 
-  private static Stream<String> volumes(Task task, Node node) {
-    return Mounts.localVolumes(task.template().spec())
-        .map(mount -> Mounts.source(mount, task, node.id()));
-  }
-
-  private static boolean waitsWithoutLimit(Snapshot now, Service service, Task task, Node holder) {
+  private boolean waitsWithoutLimit(Snapshot now, Service service, Task task, Node holder) {
+    PendingTask pending = new PendingTask(simulation, now, task);
     Cause cause = task.attempt().cause();
     return Mounts.rescheduleDelay(service.spec(), task).equals(Mounts.NEVER)
         || cause.equals(new Cause.Drained(holder.id()))
         || cause.equals(new Cause.DrainDeadline(holder.id()))
-        || (isPaused(service) && task.status().err().contains("previous task"))
-        || task.status().err().contains("bring them together")
+        || (isPaused(service) && pending.waitsFor(Reason.PREVIOUS_TASK, holder))
+        || pending.waitsFor(Reason.VOLUMES_APART, holder)
         || !PlacementInvariant.meets(holder, service.spec().getTask().getPlacement())
         || !Mounts.Kind.of(task.template().spec()).isLocal()
-        || task.status().err().contains("volume resolve")
+        || pending.waitsFor(Reason.RIVAL_COPIES, holder)
         || (holder.isReady() && !service.spec().getAnnotations().containsLabels(Mounts.DELAY_LABEL))
         || sharesVolume(now, service, task, holder)
-        || isIncomplete(now, task, holder);
+        || pending.isUnusable(holder);
   }
 
   /** Whether another replica writes one of the task's volumes, so that a timeout would split it. */
@@ -395,7 +392,10 @@ final class ConvergenceChecker {
                         mount ->
                             !other.id().equals(service.id())
                                 || mount.getVolumeOptions().getLabelsCount() > 0)
-                    .anyMatch(mount -> volumes(task, holder).anyMatch(mount.getSource()::equals)));
+                    .anyMatch(
+                        mount ->
+                            Mounts.localVolumes(task, holder.id())
+                                .anyMatch(mount.getSource()::equals)));
   }
 
   static boolean hasRoom(Snapshot now, Service service, Task waiting, Node node) {

@@ -6,12 +6,14 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.Volumes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -78,6 +80,34 @@ final class FailoverBugInjector {
                 .findFirst()
                 .map(node -> new Change.AssignTask(task.id(), node))
                 .orElse(assign));
+  }
+
+  /** Keeps a task from returning to its volume, with a status that reads like a real conflict's. */
+  static Plan inventingConflicts(Snapshot snapshot, Plan sound) {
+    List<Command> commands = new ArrayList<>();
+    for (Command command : sound.commands()) {
+      if (command instanceof Command.Make(Change.AssignTask assign, Cause cause)
+          && snapshot.tasks().find(assign.id()).stream()
+              .flatMap(task -> Mounts.localVolumes(task, assign.node()))
+              .anyMatch(name -> Volumes.find(snapshot, name, assign.node()).isPresent())) {
+        Task task = snapshot.tasks().find(assign.id()).orElseThrow();
+        String error =
+            "waiting for node %s, or for a choice between copies: run 'swarm volume resolve'"
+                .formatted(snapshot.nodeName(assign.node()));
+        if (!task.status().err().equals(error)) {
+          commands.add(
+              Command.report(
+                  task.id(),
+                  new TaskStatus(TaskState.PENDING, snapshot.at(), "", error, TaskStatus.Run.NONE),
+                  cause));
+        }
+      } else {
+        commands.add(command);
+      }
+    }
+    // The scheduler would otherwise repeat the dropped assignment without end.
+    return new Plan(
+        commands, sound.wakeAt(), sound.more() && commands.size() == sound.commands().size());
   }
 
   static Plan forgettingVolumes(Snapshot snapshot, Plan sound) {

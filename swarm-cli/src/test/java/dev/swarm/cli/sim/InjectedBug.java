@@ -72,6 +72,10 @@ enum InjectedBug {
   NO_LAST_PASS(VolumeAffinityInvariant.LOST_WRITE),
   /** A task that leaves its volume behind does not say so. */
   UNEXPLAINED_MOVE(VolumeAffinityInvariant.UNEXPLAINED),
+  /** A task waits for a choice between copies of a volume, although they do not exist. */
+  INVENTED_CONFLICT(PendingTask.FALSE_REASON),
+  /** A failed replica gets none of the restarts that its limit allows. */
+  RESTARTS_END_EARLY("slots are filled"),
   /** A node is judged by a new heartbeat period one heartbeat before it receives that period. */
   JUDGED_BY_NEW_PERIOD(
       SingleFaultScenario.FALSE_DOWN + " (" + SingleFaultScenario.Kind.PERIOD_CHANGE),
@@ -173,6 +177,10 @@ enum InjectedBug {
           changed(sound, (now, _, plan) -> FailoverBugInjector.forgettingVolumes(now, plan));
       case UNEXPLAINED_MOVE ->
           changed(sound, (now, _, plan) -> FailoverBugInjector.hidingLeftVolumes(now, plan));
+      case INVENTED_CONFLICT ->
+          changed(sound, (now, _, plan) -> FailoverBugInjector.inventingConflicts(now, plan));
+      case RESTARTS_END_EARLY ->
+          changed(sound, (now, key, plan) -> hasFailedTask(now, key) ? Plan.NOTHING : plan);
       case DRAIN_LOST_IN_ELECTION -> DrainBugInjector.forgettingDrains(sound);
       case DRAIN_UNPACED_AFTER_ELECTION -> DrainBugInjector.forgettingParallelism(sound);
       case CANARY_SPLIT_IGNORED -> changed(sound, CanaryBugInjector::ignoringSplit);
@@ -257,6 +265,12 @@ enum InjectedBug {
     return command instanceof Command.Make(Change.AdvanceTask advance, Cause _)
         && advance.desired() == TaskState.SHUTDOWN
         && snapshot.tasks().find(advance.id()).filter(t -> !t.state().isTerminal()).isPresent();
+  }
+
+  private static boolean hasFailedTask(Snapshot snapshot, Key key) {
+    return key instanceof SlotKey(var service, var slot)
+        && snapshot.tasksIn(service, slot).stream()
+            .anyMatch(task -> task.state() == TaskState.FAILED);
   }
 
   private static Plan without(Plan plan, java.util.function.Predicate<Command> dropped) {

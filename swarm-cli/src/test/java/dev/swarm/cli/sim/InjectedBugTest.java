@@ -26,6 +26,8 @@ import static dev.swarm.cli.sim.Feature.STACKS;
 import static dev.swarm.cli.sim.Feature.TASKS_FAIL;
 import static dev.swarm.cli.sim.Feature.VOLUMES;
 import static dev.swarm.cli.sim.Feature.VOLUME_COMMANDS;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Set;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -38,7 +40,9 @@ class InjectedBugTest {
   private static final int SEEDS = 200;
 
   @ParameterizedTest
-  @EnumSource(InjectedBug.class)
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"INVENTED_CONFLICT", "RESTARTS_END_EARLY"})
   void generatedRunsDetectTheBug(InjectedBug bug) {
     for (int tried = 0; tried < SEEDS; tried++) {
       long seed = (firstSeed(bug) - 1L + tried) % SEEDS + 1;
@@ -50,6 +54,24 @@ class InjectedBugTest {
       }
     }
     throw new AssertionError(bug + " was not found");
+  }
+
+  /** These bugs show only when the time to converge has run out, which is cheap in a small run. */
+  @ParameterizedTest
+  @EnumSource(names = {"INVENTED_CONFLICT", "RESTARTS_END_EARLY"})
+  void replicaThatIsNotRestartedFailsToConverge(InjectedBug bug) {
+    Script script =
+        Script.of(
+            """
+            cluster --seed=1
+            swarm service create --name=db --restart-max-attempts=2 \
+            --mount=target=/data,source=data db:0 crash
+            """);
+    SimulationFailure failure =
+        assertThrows(
+            SimulationFailure.class, () -> new Simulation(script.setup(), bug).simulate(script));
+    assertTrue(failure.violation().contains(bug.violation()), failure::getMessage);
+    new Simulation(script.setup()).simulate(script);
   }
 
   private static void simulate(long seed, InjectedBug bug) {

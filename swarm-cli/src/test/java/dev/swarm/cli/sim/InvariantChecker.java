@@ -32,6 +32,7 @@ final class InvariantChecker {
 
   private final Simulation simulation;
   private final List<Invariant> invariants;
+  private final TaskLifecycleInvariant lifecycles;
   private final ContainerOverlapInvariant overlaps;
   private final VolumeAffinityInvariant volumes;
   private final ScheduleInvariant schedules;
@@ -50,13 +51,14 @@ final class InvariantChecker {
     newest = first;
     lastEntryNanos = simulation.time().nanoTime();
     this.simulation = simulation;
+    lifecycles = new TaskLifecycleInvariant(simulation);
     overlaps = new ContainerOverlapInvariant(simulation);
     volumes = new VolumeAffinityInvariant(simulation);
     schedules = new ScheduleInvariant(simulation, first);
     invariants =
         new ArrayList<>(
             List.of(
-                new TaskLifecycleInvariant(simulation),
+                lifecycles,
                 new TasksPerSlotInvariant(simulation),
                 new NodeCapacityInvariant(simulation),
                 new PlacementInvariant(simulation),
@@ -77,7 +79,12 @@ final class InvariantChecker {
   InvariantChecker restartedFrom(Snapshot state) {
     InvariantChecker next = new InvariantChecker(simulation, state, history);
     next.overlaps.continueAfter(overlaps);
+    next.lifecycles.continueAfter(lifecycles);
     return next;
+  }
+
+  TaskLifecycleInvariant lifecycles() {
+    return lifecycles;
   }
 
   ScheduleInvariant schedules() {

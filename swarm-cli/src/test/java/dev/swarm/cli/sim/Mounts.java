@@ -66,6 +66,10 @@ final class Mounts {
     return spec.getContainer().getMountsList().stream().filter(Mounts::isLocalVolume);
   }
 
+  static Stream<String> localVolumes(Task task, NodeId node) {
+    return localVolumes(task.template().spec()).map(mount -> source(mount, task, node));
+  }
+
   /** Returns the source of a mount, as an engine resolves it. */
   static String source(Mount mount, docker.swarmkit.v1.Task task) {
     return source(mount, task.getSlot(), task.getNodeId());

@@ -28,6 +28,7 @@ class OutcomeIndependenceTest {
         .resideInAnyPackage("dev.swarm.core.volume", "dev.swarm.core.scheduler")
         .check(
             new ClassFileImporter()
-                .importClasses(ConvergenceChecker.class, SingleFaultScenario.class));
+                .importClasses(
+                    ConvergenceChecker.class, PendingTask.class, SingleFaultScenario.class));
   }
 }

@@ -3,6 +3,7 @@ package dev.swarm.cli.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
+import dev.swarm.cli.sim.outcome.BackupFailure;
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.cli.sim.outcome.Container.End;
 import dev.swarm.cli.sim.outcome.Notification;
@@ -85,6 +86,7 @@ class OutcomeRuleTest {
     "volume data stays on host-0, false",
     "volume data stays on host-2, true",
     "volume files stays on host-0, true",
+    "volume data-2 stays on host-0, true",
     "'', true"
   })
   void dataIsLeftBehindOnlyIfAReplyNamesItAndHealthMustNoticeALoss(String warning, boolean broken) {
@@ -173,6 +175,47 @@ class OutcomeRuleTest {
     run("swarm alert add --after=60s ops http://receiver/ok");
     begin("fault crash host-0").end(Result.ACCEPTED, now.plusSeconds(seconds));
     history.received(new Notification("ops", "NodeDown", "node/host-0", false, false, later()));
+    expect(OutcomeRule.ALERTS, broken);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "data, VolumeBackupFailed, volume/data, 60, false",
+    "data, VolumeBackupFailed, volume/files, 60, true",
+    "data, VolumeBackupFailed, volume/data, -1, true",
+    "data, VolumeBackupFailed, volume/data, 200, true",
+    "data, BackupFailed, swarm, 60, true",
+    "'', BackupFailed, swarm, 60, false",
+    "'', BackupDamaged, swarm, 60, true"
+  })
+  void failedBackupJobExplainsOnlyATimelyAlertAboutItsObject(
+      String volume, String kind, String object, int secondsLater, boolean broken) {
+    run("swarm alert add --after=60s ops http://receiver/ok");
+    start("web:0", 1, "host-0").end(End.CRASHED, later());
+    history.backupFailed(
+        new BackupFailure(volume.isEmpty() ? List.of() : List.of(volume), later()));
+    history.received(
+        new Notification("ops", kind, object, false, false, now.plusSeconds(secondsLater)));
+    expect(OutcomeRule.ALERTS, broken);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "NodeDown, node/host-0, 70, false",
+    "NodeDown, node/host-1, 70, true",
+    "NodeDown, node/host-0, -1, true",
+    "NodeDown, node/host-0, 300, true",
+    "ServiceCrashLooping, service/web, -1, false",
+    "ServiceCrashLooping, service/db, -1, true",
+    "Test, swarm, 70, true"
+  })
+  void faultExplainsNoEarlierOrUnrelatedAlert(
+      String kind, String object, int secondsLater, boolean broken) {
+    run("swarm alert add --after=60s ops http://receiver/ok");
+    start("web:0", 1, "host-0").end(End.CRASHED, later());
+    begin("fault crash host-0").end(Result.ACCEPTED, now.plusSeconds(100));
+    history.received(
+        new Notification("ops", kind, object, false, false, now.plusSeconds(secondsLater)));
     expect(OutcomeRule.ALERTS, broken);
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.BackupFailure;
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.cli.sim.outcome.RunHistory;
 import dev.swarm.core.backup.BackupCatalog;
@@ -156,7 +157,7 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
                     new AgentRequestException(
                         AgentRequestException.Kind.NOT_CONNECTED, "the node is not connected"));
               } else if (simulation.faultsAreOn() && repository.fails.test(random)) {
-                simulation.history().backupStoreFailed();
+                noteFailure(job);
                 answer.complete(failed("the store is unreachable").build());
               } else {
                 answer.complete(
@@ -166,6 +167,13 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
               }
             });
     return answer;
+  }
+
+  private void noteFailure(BackupJob job) {
+    if (job.getRestoresCount() == 0) {
+      List<String> volumes = job.getVolumesList().stream().map(VolumeBackup::getName).toList();
+      simulation.history().backupFailed(new BackupFailure(volumes, simulation.elapsed()));
+    }
   }
 
   private static BackupJobStatus.Builder failed(String why) {
@@ -251,7 +259,6 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
       if (!restore.equals(restores.getFirst())
           && simulation.faultsAreOn()
           && repository.failsBetweenVolumes.test(repository.random)) {
-        simulation.history().backupStoreFailed();
         return failed("the disk is full");
       }
       Set<Container.Write> writes =

@@ -59,6 +59,7 @@ final class SimMoveRunner implements CommitListener {
         if (found.isExport()) {
           first.whenQuiet(() -> first.after(3000, first::end));
         } else {
+          simulation.history().moveBegan(found.id(), found.volumes());
           first.submit(first.steps.restart(), move -> new Attempt(move).copy());
         }
       }
@@ -143,7 +144,15 @@ final class SimMoveRunner implements CommitListener {
           .values()
           .forEach(
               writes -> simulation.history().copied(writes, state.nodeName(move.destination())));
-      after(200, () -> submit(steps.commit(), _ -> end()));
+      after(
+          200,
+          () ->
+              submit(
+                  steps.commit(),
+                  _ -> {
+                    simulation.history().moveFinished(move.id());
+                    end();
+                  }));
     }
 
     private @Nullable SimEngine engine(NodeId node) {

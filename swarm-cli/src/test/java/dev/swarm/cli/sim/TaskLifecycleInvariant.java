@@ -1,5 +1,7 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.store.Snapshot;
@@ -16,9 +18,21 @@ final class TaskLifecycleInvariant implements InvariantChecker.Invariant {
   private final Simulation simulation;
   private final Map<TaskId, Task> alive = new HashMap<>();
   private final Set<TaskId> gone = new HashSet<>();
+  private final Map<Replica, Integer> created = new HashMap<>();
+
+  private record Replica(ServiceId service, Slot slot) {}
 
   TaskLifecycleInvariant(Simulation simulation) {
     this.simulation = simulation;
+  }
+
+  void continueAfter(TaskLifecycleInvariant earlier) {
+    created.putAll(earlier.created);
+  }
+
+  /** Includes the tasks that the managers have since removed. */
+  int tasksEverInSlotOf(Task task) {
+    return created.getOrDefault(new Replica(task.serviceId(), task.slot()), 0);
   }
 
   @Override
@@ -29,7 +43,9 @@ final class TaskLifecycleInvariant implements InvariantChecker.Invariant {
         simulation.reportViolation("task " + task.id() + " came back");
       }
       Task known = alive.put(task.id(), task);
-      if (known != null && known != task) {
+      if (known == null) {
+        created.merge(new Replica(task.serviceId(), task.slot()), 1, Integer::sum);
+      } else if (known != task) {
         compare(known, task);
       }
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -44,40 +45,92 @@ record AlertCheck(RunHistory history, Operation add) {
 
   private boolean hasReason(Notification alert) {
     if (OUTAGES.contains(alert.kind())) {
-      return Outage.isHindered(history)
-          || commands()
-              .anyMatch(
-                  one ->
-                      one.is(
-                          "swarm restore",
-                          "swarm init",
-                          "swarm node rm",
-                          "swarm node demote",
-                          "fault set-clock",
-                          "fault replace"))
-          || faultTime().compareTo(Duration.ofSeconds(25)) > 0;
+      return hadOutage(alert);
     }
-    boolean undisturbed =
-        faults().findAny().isEmpty()
-            && !Outage.isHindered(history)
-            && !hasCondition("tasks-fail")
-            && !hasCondition("engines-fail")
-            && history.failedStarts(Duration.ZERO, alert.at()).findAny().isEmpty()
-            && history
-                .containers()
-                .noneMatch(
-                    one ->
-                        one.end() == Container.End.CRASHED
-                            || (one.end() == Container.End.COMPLETED && !one.isJob()));
-    // The user's own requests can also leave a task without a node, its data or its turn.
-    return !undisturbed
-        || alert.taskPending()
-        || commands().anyMatch(one -> one.is("swarm restore", "swarm init"))
+    return switch (alert.kind()) {
+      case "Test" -> follows(alert, "swarm alert test");
+      case "AlertDeliveryFailed" ->
+          before(alert)
+              .anyMatch(
+                  one -> one.mentions(name(alert)) && one.line().toString().endsWith("flaky"));
+      case "BackupDamaged" -> follows(alert, "swarm restore", "swarm init");
+      case "BackupFailed" -> hadBackupFailure(alert);
+      case "VolumeBackupFailed" -> hadBackupFailure(alert) || mayBeUnfitForBackup(alert);
+      case "ServiceCrashLooping" -> hadFault(alert) || hadTaskFailure(alert, name(alert)::equals);
+      default -> hadFault(alert) || hadTaskFailure(alert, _ -> true) || wasCausedByUser(alert);
+    };
+  }
+
+  private boolean hadOutage(Notification alert) {
+    Duration faultTime =
+        recentFaults(alert)
+            .filter(
+                one ->
+                    one.mentions(name(alert))
+                        || one.line().operands().stream()
+                            .anyMatch(name -> name.startsWith("manager")))
+            .map(one -> one.ended().minus(one.began()))
+            .reduce(Duration.ZERO, Duration::plus);
+    return Outage.isHindered(history)
+        || follows(
+            alert,
+            "swarm restore",
+            "swarm init",
+            "swarm node rm",
+            "swarm node demote",
+            "fault set-clock",
+            "fault replace")
+        || faultTime.compareTo(Duration.ofSeconds(25)) > 0;
+  }
+
+  /** A backup also fails if a node is away, or if a restored swarm may only read the repository. */
+  private boolean hadBackupFailure(Notification alert) {
+    Duration since = earliestCause(alert);
+    return history
+            .backupFailures()
+            .filter(one -> one.at().compareTo(since) >= 0 && one.at().compareTo(alert.at()) <= 0)
+            .anyMatch(one -> one.concerns(alert.object()))
+        || history.lackedSession(since, alert.at())
+        || recentFaults(alert).anyMatch(one -> !one.is("fault election"))
+        || follows(alert, "swarm restore", "swarm init");
+  }
+
+  /** These causes fail every later backup of a volume. */
+  private boolean mayBeUnfitForBackup(Notification alert) {
+    return history
+            .containers()
+            .anyMatch(one -> one.volumes().containsKey(name(alert)) && !history.hadDaemon(one))
+        || follows(alert, "fault revert-disk", "fault copy-disk", "fault replace", "fault rejoin")
+        || before(alert)
+            .anyMatch(
+                one ->
+                    one.is("swarm volume restore") && one.result() != Operation.Result.SUCCEEDED);
+  }
+
+  private boolean hadFault(Notification alert) {
+    return before(alert).anyMatch(one -> one.line().isFault())
+        || Outage.isHindered(history)
+        || hasCondition("engines-fail")
+        || follows(alert, "swarm restore", "swarm init");
+  }
+
+  private boolean hadTaskFailure(Notification alert, Predicate<String> services) {
+    return history
+            .failedStarts(Duration.ZERO, alert.at())
+            .anyMatch(task -> services.test(task.getServiceAnnotations().getName()))
+        || history
+            .containers()
+            .filter(one -> services.test(one.service()) && one.ended().compareTo(alert.at()) <= 0)
+            .anyMatch(
+                one ->
+                    one.end() == Container.End.CRASHED
+                        || (one.end() == Container.End.COMPLETED && !one.isJob()));
+  }
+
+  /** The user's own requests can leave a task without a node, its data or its turn. */
+  private boolean wasCausedByUser(Notification alert) {
+    return alert.taskPending()
         || switch (alert.kind()) {
-          case "Test" -> commands().anyMatch(one -> one.is("swarm alert test"));
-          case "BackupFailed", "VolumeBackupFailed" -> history.hasBackupStoreFailed();
-          case "AlertDeliveryFailed" ->
-              commands().anyMatch(one -> one.line().toString().endsWith("flaky"));
           case "VolumeDataMissing", "VolumeReaderMisplaced" ->
               history
                           .containers()
@@ -86,19 +139,34 @@ record AlertCheck(RunHistory history, Operation add) {
                           .distinct()
                           .count()
                       > 1
-                  || commands().anyMatch(one -> one.line().name().startsWith("swarm volume"));
+                  || before(alert).anyMatch(one -> one.line().name().startsWith("swarm volume"));
           case "RunMissed", "RunFailed" ->
               history
-                  .specs(alert.object().replace("service/", ""), alert.at())
+                  .specs(name(alert), alert.at())
                   .anyMatch(spec -> spec.getAnnotations().containsLabels("dev.swarm.schedule"));
           default -> false;
         };
   }
 
-  private Duration faultTime() {
-    return faults()
-        .map(one -> one.ended().minus(one.began()))
-        .reduce(Duration.ZERO, Duration::plus);
+  /** The alert for an earlier cause would have been overdue. */
+  private Duration earliestCause(Notification alert) {
+    return alert.at().minus(due(Duration.ZERO));
+  }
+
+  private Stream<Operation> recentFaults(Notification alert) {
+    return faults().filter(one -> one.overlaps(earliestCause(alert), alert.at()));
+  }
+
+  private Stream<Operation> before(Notification alert) {
+    return history.events(Duration.ZERO, alert.at());
+  }
+
+  private boolean follows(Notification alert, String... commands) {
+    return before(alert).anyMatch(one -> one.is(commands));
+  }
+
+  private static String name(Notification alert) {
+    return alert.object().substring(alert.object().indexOf('/') + 1);
   }
 
   private Stream<String> missedOutages(Operation fault) {

@@ -22,7 +22,8 @@ public final class RunHistory {
 
   private final Map<Container.Write, Set<String>> destinations = new HashMap<>();
   private final List<Restore> restores = new ArrayList<>();
-  private boolean backupStoreFailed;
+  private final List<BackupFailure> backupFailures = new ArrayList<>();
+  private final Map<String, List<String>> unfinishedMoves = new HashMap<>();
   private final Set<Container> withoutDaemon = new HashSet<>();
   private final List<FailedStart> failedStarts = new ArrayList<>();
 
@@ -57,6 +58,15 @@ public final class RunHistory {
       }
     }
     return periods;
+  }
+
+  /** Whether any host had no session at some time in this period. */
+  boolean lackedSession(Duration from, Duration until) {
+    return sessions.stream()
+        .map(SessionChange::host)
+        .distinct()
+        .flatMap(host -> withoutSession(host).stream())
+        .anyMatch(outage -> outage.overlaps(from, until));
   }
 
   public void assigned(String task, Assignment assignment) {
@@ -147,7 +157,12 @@ public final class RunHistory {
     return containers().filter(one -> one.service().equals(service));
   }
 
-  Stream<Container.Write> writes() {
+  public boolean hasRun(String serviceId, String host) {
+    return containers()
+        .anyMatch(one -> one.task().getServiceId().equals(serviceId) && one.host().equals(host));
+  }
+
+  public Stream<Container.Write> writes() {
     return writes.stream();
   }
 
@@ -240,11 +255,23 @@ public final class RunHistory {
     return restores.stream();
   }
 
-  public void backupStoreFailed() {
-    backupStoreFailed = true;
+  public void backupFailed(BackupFailure failure) {
+    backupFailures.add(failure);
   }
 
-  boolean hasBackupStoreFailed() {
-    return backupStoreFailed;
+  Stream<BackupFailure> backupFailures() {
+    return backupFailures.stream();
+  }
+
+  public void moveBegan(String id, List<String> volumes) {
+    unfinishedMoves.put(id, volumes);
+  }
+
+  public void moveFinished(String id) {
+    unfinishedMoves.remove(id);
+  }
+
+  public boolean hasUnfinishedMove(String volume) {
+    return unfinishedMoves.values().stream().anyMatch(volumes -> volumes.contains(volume));
   }
 }
