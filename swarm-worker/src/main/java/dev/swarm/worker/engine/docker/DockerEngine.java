@@ -332,8 +332,7 @@ public final class DockerEngine implements Engine {
     ResolvedTaskImages images = pulled.getNow(ResolvedTaskImages.AS_SPECIFIED);
     List<String> warnings = new ArrayList<>(volumes.warnings(task.getSpec().getContainer()));
     warnings.addAll(networks.warnings(task));
-    SecretMountPreparer.WrittenFiles writtenFiles =
-        create(images.applyTo(task), dependencies, taskHandle);
+    SecretMountPreparer.WrittenFiles writtenFiles = create(task, images, dependencies, taskHandle);
     String id = need(task);
     files.relabel(writtenFiles, id).ifPresent(warnings::add);
     warnings.forEach(warning -> LOG.warn("task {}: {}", task.getId(), warning));
@@ -344,7 +343,7 @@ public final class DockerEngine implements Engine {
   }
 
   private SecretMountPreparer.WrittenFiles create(
-      Task task, Dependencies dependencies, TaskHandle taskHandle) {
+      Task task, ResolvedTaskImages images, Dependencies dependencies, TaskHandle taskHandle) {
     taskHandle.lock.lock();
     try {
       if (taskHandle.cancelled.isDone()) {
@@ -355,6 +354,7 @@ public final class DockerEngine implements Engine {
       try {
         projectMounts.createWith(
             task,
+            images,
             resolved -> {
               resolved.getSpecBuilder().getContainerBuilder().addAllEnv(secrets.entries());
               createOrAdopt(resolved.build(), writtenFiles.mounts(), taskHandle);

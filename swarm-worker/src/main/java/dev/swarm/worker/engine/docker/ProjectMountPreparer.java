@@ -38,9 +38,10 @@ final class ProjectMountPreparer {
     this.containers = containers;
   }
 
-  /** Calls {@code create} with the task, changed to have mounts that this engine supports. */
-  void createWith(Task task, Consumer<Task.Builder> create) {
-    Task.Builder result = task.toBuilder();
+  /** Calls {@code create} with the task, changed to have this engine's images and mounts. */
+  void createWith(Task task, ResolvedTaskImages images, Consumer<Task.Builder> create) {
+    Task local = images.applyTo(task);
+    Task.Builder result = local.toBuilder();
     List<Mount> mounts = task.getSpec().getContainer().getMountsList();
     boolean bindsFiles = mounts.stream().anyMatch(ProjectLabels::isFile) && !hasSubpaths();
     List<Mount> filled = new ArrayList<>();
@@ -57,7 +58,8 @@ final class ProjectMountPreparer {
           whole.getVolumeOptionsBuilder().clearSubpath();
           container.setMounts(i, bind(mount)).addMounts(whole);
         } else if (ProjectLabels.isProject(task.getServiceAnnotations()) && isFilled(mount)) {
-          if (restarts(task, mount)) {
+          // Version 0.2 recorded the engine's image name, which can change with each pull.
+          if (restarts(mount, task, local)) {
             container.getMountsBuilder(i).getVolumeOptionsBuilder().setNocopy(true);
           } else {
             filled.add(mount);
@@ -82,9 +84,11 @@ final class ProjectMountPreparer {
    * Whether Docker Compose would restart the replica's container instead of creating one. Only a
    * creation fills an empty volume from the image.
    */
-  private boolean restarts(Task task, Mount mount) throws IOException {
+  private boolean restarts(Mount mount, Task task, Task local) throws IOException {
     Optional<Path> record = creationRecord(task, mount).filter(Files::isRegularFile);
-    return record.isPresent() && Files.readString(record.get()).equals(configuration(task));
+    return record.isPresent()
+        && List.of(configuration(task), configuration(local))
+            .contains(Files.readString(record.get()));
   }
 
   private void recordCreation(Task task, Mount mount) {

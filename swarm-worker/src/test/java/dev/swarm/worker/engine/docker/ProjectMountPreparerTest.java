@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +29,8 @@ class ProjectMountPreparerTest {
   private EngineApi api;
   private ProjectMountPreparer preparer;
   private final Task.Builder task = Task.newBuilder().setId("new").setServiceId("s").setSlot(1);
+
+  private ResolvedTaskImages images = ResolvedTaskImages.AS_SPECIFIED;
 
   @BeforeEach
   void start() throws IOException {
@@ -78,7 +81,9 @@ class ProjectMountPreparerTest {
   private boolean fills() {
     List<Mount> mounts = new ArrayList<>();
     preparer.createWith(
-        task.build(), ready -> mounts.addAll(ready.getSpec().getContainer().getMountsList()));
+        task.build(),
+        images,
+        ready -> mounts.addAll(ready.getSpec().getContainer().getMountsList()));
     return !mounts.getFirst().getVolumeOptions().getNocopy();
   }
 
@@ -91,7 +96,7 @@ class ProjectMountPreparerTest {
         .putLabels(ProjectLabels.ANONYMOUS, ProjectLabels.INHERITED);
     Object mounted = Files.getAttribute(data(ANONYMOUS), "fileKey");
     for (int attempt = 0; attempt < 2; attempt++) {
-      preparer.createWith(task.build(), unused -> {});
+      preparer.createWith(task.build(), images, unused -> {});
       assertEquals(mounted, Files.getAttribute(data("kept"), "fileKey"));
     }
   }
@@ -118,6 +123,7 @@ class ProjectMountPreparerTest {
         () ->
             preparer.createWith(
                 task.build(),
+                images,
                 unused -> {
                   throw new EngineException("no space");
                 }));
@@ -129,5 +135,29 @@ class ProjectMountPreparerTest {
     task.getServiceAnnotationsBuilder().clearLabels();
     assertTrue(fills());
     assertTrue(fills());
+  }
+
+  @Test
+  void anotherLocalNameOfTheImageIsNoNewConfiguration() {
+    pullAs("127.0.0.1:40001/web");
+    assertTrue(fills());
+    pullAs("127.0.0.1:40002/web");
+    assertFalse(fills());
+  }
+
+  @Test
+  void recordWithTheLocalNameOfTheImageStillCounts() {
+    task.getSpecBuilder().getContainerBuilder().setImage("127.0.0.1:40001/web");
+    assertTrue(fills());
+    pullAs("127.0.0.1:40001/web");
+    assertFalse(fills());
+  }
+
+  private void pullAs(String localName) {
+    String image = "pushed.swarm/web";
+    task.getSpecBuilder().getContainerBuilder().setImage(image);
+    images =
+        new ResolvedTaskImages(
+            Map.of(image, new ResolvedTaskImages.Image(localName, Optional.empty())));
   }
 }
