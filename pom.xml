@@ -920,7 +920,7 @@
                     <environmentVariables>
                       <TEST_JDK>${java.home}</TEST_JDK>
                       <MAVEN_REPOSITORY>${settings.localRepository}</MAVEN_REPOSITORY>
-                      <REPORTS>${project.build.directory}/surefire-reports</REPORTS>
+                      <BUILD_DIRECTORY>${project.build.directory}</BUILD_DIRECTORY>
                     </environmentVariables>
                   </configuration>
                 </execution>
@@ -932,6 +932,7 @@
                   <configuration>
                     <groups>root</groups>
                     <forkCount>2</forkCount>
+                    <runOrder>alphabetical</runOrder>
                     <reportsDirectory>${project.build.directory}/surefire-reports-root</reportsDirectory>
                   </configuration>
                 </execution>

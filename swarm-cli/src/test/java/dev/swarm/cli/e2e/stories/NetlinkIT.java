@@ -27,7 +27,7 @@ final class NetlinkIT {
       #!/bin/sh
       PATH=/usr/sbin:/usr/bin:/sbin:/bin
       case "$*" in
-        *" -") tee -a '%s' | "${0##*/}" "$@" ;;
+        *" -") tee -a 'FILE' | "${0##*/}" "$@" ;;
         *) exec "${0##*/}" "$@" ;;
       esac
       """;
@@ -64,7 +64,8 @@ final class NetlinkIT {
     Path batches = manager.log("batches");
     Path programs = Files.createDirectory(manager.disk().resolve("programs"));
     for (String name : List.of("ip", "bridge", "nft")) {
-      Path script = Files.writeString(programs.resolve(name), RECORDER.formatted(batches));
+      Path script =
+          Files.writeString(programs.resolve(name), RECORDER.replace("FILE", batches.toString()));
       assertTrue(script.toFile().setExecutable(true));
     }
     manager.run("mount", "--bind", programs.toString(), "/usr/local/sbin").ok();

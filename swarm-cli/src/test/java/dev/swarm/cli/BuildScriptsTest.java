@@ -1,0 +1,108 @@
+package dev.swarm.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests {@code ./build} with a PATH that has no real installer, and the shares of CI. */
+class BuildScriptsTest {
+  @TempDir Path programs;
+
+  @BeforeEach
+  void provideBasicPrograms() throws IOException {
+    for (String name : List.of("cp", "dirname", "grep", "id", "readlink", "sed", "uname")) {
+      String real = ExternalCommands.run(List.of("sh", "-c", "command -v " + name)).line();
+      Files.createSymbolicLink(programs.resolve(name), Path.of(real));
+    }
+    program("git", "");
+    program("objcopy", "");
+    program("sudo", "exec \"$@\"");
+  }
+
+  @Test
+  void installedToolsAreUsedAndGetTheArguments() throws IOException {
+    maven("mvn", "3.8.7");
+    program("apt-get", "echo installs");
+
+    assertEquals(List.of("-B", "verify", "-Dtest=A B"), buildTest().ok().lines().toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"apt-get", "dnf", "brew", "micromamba"})
+  void firstInstallerThatWorksGetsOnlyTheMissingTool(String installer) throws IOException {
+    maven("packaged", "3.9.9");
+    program("apt-get", "exit 100");
+    program(installer, "case $* in *maven) cp \"$HOME/packaged\" \"$HOME/mvn\" ;; esac");
+
+    String out = buildTest().ok();
+
+    assertTrue(out.matches("(?s).*Installing [^\n]*" + installer + " .* maven\n-B\n.*"), out);
+    assertFalse(out.contains("openjdk"), out);
+  }
+
+  @Test
+  void toolThatCannotBeInstalledIsNamed() throws IOException {
+    maven("mvn", "3.6.3");
+
+    CommandResult result = buildTest();
+
+    assertEquals(1, result.code());
+    assertTrue(result.err().contains("missing:\n  Maven 3.8 or later\nInstall"), result.err());
+  }
+
+  @Test
+  void sharesContainEachEndToEndClassOnce() throws IOException {
+    List<String> shared =
+        Stream.of("1", "2", "3", "4")
+            .map(share -> ExternalCommands.run(List.of("../.ci/test-order", share, "4")))
+            .flatMap(result -> result.ok().lines())
+            .map(name -> "src/test/java/" + name.replace('.', '/') + ".java")
+            .sorted()
+            .toList();
+
+    try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
+      assertEquals(
+          files.map(Path::toString).filter(file -> file.endsWith("IT.java")).sorted().toList(),
+          shared);
+    }
+  }
+
+  private CommandResult buildTest() {
+    String jdk = "JAVA_HOME=" + System.getProperty("java.home");
+    return ExternalCommands.run(
+        List.of(
+            "env",
+            "-i",
+            "PATH=" + programs,
+            "HOME=" + programs,
+            jdk,
+            "../build",
+            "test",
+            "-Dtest=A B"));
+  }
+
+  private void maven(String name, String version) throws IOException {
+    program(
+        name,
+        "case $* in *--version) echo Apache Maven %s ;; *) printf '%%s\\n' \"$@\" ;; esac"
+            .formatted(version));
+  }
+
+  private void program(String name, String script) throws IOException {
+    Path file = Files.writeString(programs.resolve(name), "#!/bin/sh\n" + script + "\n");
+    assertTrue(file.toFile().setExecutable(true));
+  }
+}
