@@ -105,6 +105,35 @@ class DeclarationTest {
   }
 
   @Test
+  void canaryThatFailedRepeatedlyIsDeployedAgain() {
+    assertRuns("v1", services.apply(release("v1", FailureAction.ROLLBACK).replicas(3)));
+    ServiceBuilder second = release("v2", FailureAction.ROLLBACK).replicas(3).canaries(1);
+    for (int attempt = 0; attempt < 4; attempt++) {
+      assertFails(services.apply(second));
+    }
+  }
+
+  @Test
+  void failedDeclarationThatAnUpdateRevertedIsDeployedAgain() {
+    assertRuns("v1", services.apply(release("v1", FailureAction.PAUSE)));
+    assertFails(services.apply(release("v2", FailureAction.PAUSE)));
+    assertRuns("v1", updateTo("v1"));
+
+    brokenPayload = "none";
+    assertRuns("v2", services.apply(release("v2", FailureAction.PAUSE)));
+  }
+
+  @Test
+  void waitForARolledBackDeclarationFailsAlsoAfterScaling() {
+    assertRuns("v1", services.apply(release("v1", FailureAction.ROLLBACK)));
+    Rollout second = services.apply(release("v2", FailureAction.ROLLBACK));
+    cluster.advance(TIMEOUT);
+    services.scale("app", 2);
+
+    assertFails(second);
+  }
+
+  @Test
   void operatorsRepairOfAFailedDeclarationStays() {
     assertRuns("v1", services.apply(release("v1", FailureAction.PAUSE)));
     assertFails(services.apply(release("v2", FailureAction.PAUSE)));

@@ -78,14 +78,31 @@ public record Rollouts(Snapshot state, Service service, Instant now) {
    * Raft index, before that version or a later one completed.
    */
   public boolean undoesUnfinished(long index) {
-    // No rollback goes behind the service's first version.
-    List<ServiceRollout> updates = history().ended().stream().skip(1).toList();
-    return UpdateRules.isRollback(service)
-        && index < idOf(service)
-        && updates.reversed().stream()
-            .dropWhile(each -> each.getId() == idOf(service))
-            .takeWhile(each -> each.getOutcome() != Outcome.COMPLETED)
-            .anyMatch(each -> each.getId() <= index);
+    return UpdateRules.isRollback(service) && index < idOf(service) && noneCompletedSince(index);
+  }
+
+  /** Whether neither the version that the service had at a Raft index nor a later one completed. */
+  public boolean isUnfinishedSince(long index) {
+    return find(idOf(service)).getOutcome() != Outcome.COMPLETED
+        && (idOf(service) <= highestIdAt(index) || noneCompletedSince(index));
+  }
+
+  /** Ignores the current rollout, and the first, behind which no rollback goes. */
+  private boolean noneCompletedSince(long index) {
+    long id = highestIdAt(index);
+    return history().ended().stream().skip(1).toList().reversed().stream()
+        .dropWhile(each -> each.getId() == idOf(service))
+        .takeWhile(each -> each.getOutcome() != Outcome.COMPLETED)
+        .anyMatch(each -> each.getId() <= id);
+  }
+
+  /** An ID is the index of its Raft entry, unless an earlier rollout has taken that number. */
+  private long highestIdAt(long index) {
+    long id = index;
+    while (stored(id).isPresent()) {
+      id++;
+    }
+    return id;
   }
 
   /** Whether tasks of the current version have failed. */

@@ -119,8 +119,7 @@ public final class Rollout {
               obstacle(
                   last.updateAndGet(
                       progress ->
-                          follow(new DeployCalls(poll), request)
-                              .orElseGet(() -> compute(poll, polled, request)))));
+                          follow(poll, request).orElseGet(() -> compute(poll, polled, request)))));
     } catch (WaitTimeoutException e) {
       throw last.get().getRollbackCause().isEmpty()
           ? e
@@ -134,7 +133,9 @@ public final class Rollout {
   }
 
   /** A wait continues with a newer version, unless this rollout was aborted or rolled back. */
-  private Optional<ServiceProgress> follow(DeployCalls calls, ServiceProgressRequest current) {
+  private Optional<ServiceProgress> follow(
+      RetryingManagerConnection poll, ServiceProgressRequest current) {
+    DeployCalls calls = new DeployCalls(poll);
     return calls
         .progress(current.toBuilder().setRollout(rollout()).build())
         .flatMap(
@@ -143,9 +144,18 @@ public final class Rollout {
               boolean abandoned =
                   outcome == ServiceRollout.Outcome.ABORTED
                       || (outcome == ServiceRollout.Outcome.FAILED
-                          && !own.getRollbackCause().isEmpty());
+                          && (!own.getRollbackCause().isEmpty() || hasPreviousTasks(poll)));
               return own.getReplaced() && !abandoned ? calls.progress(current) : Optional.of(own);
             });
+  }
+
+  /** Any later change, such as scaling, clears the status that shows a rollback. */
+  private boolean hasPreviousTasks(RetryingManagerConnection poll) {
+    return new Services(poll)
+        .byId(id())
+        .getSpec()
+        .getTask()
+        .equals(service.getPreviousSpec().getTask());
   }
 
   private long rollout() {

@@ -58,11 +58,17 @@ final class Declarations {
   /**
    * Returns the change that forgets a declaration that was rolled back. It must accompany the
    * service's next spec, after which nothing shows that there was a rollback.
+   *
+   * @param returns whether that next spec itself returns to the previous version
    */
-  static Optional<Change> forgetIfRolledBack(Snapshot state, ServiceId service) {
-    return find(state, service)
-        .filter(last -> isRolledBack(state, last))
-        .map(last -> put(service, stored(state, service)));
+  static Optional<Change> forgetIfRolledBack(Rollouts rollouts, boolean returns) {
+    ServiceId service = rollouts.service().id();
+    return find(rollouts.state(), service)
+        .filter(
+            last ->
+                isRolledBack(rollouts.state(), last)
+                    || (returns && rollouts.isUnfinishedSince(last.meta().version())))
+        .map(last -> put(service, last.declaration().toBuilder().clearDigest().build()));
   }
 
   private static Change put(ServiceId service, Declaration declaration) {

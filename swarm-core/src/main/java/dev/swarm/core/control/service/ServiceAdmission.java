@@ -178,7 +178,8 @@ public final class ServiceAdmission {
     rollouts
         .store(outcomeOfOld(rollouts, made), behindCanaries.filter(spec -> onTrial))
         .ifPresent(change::add);
-    Declarations.forgetIfRolledBack(state, old.id()).ifPresent(change::add);
+    Declarations.forgetIfRolledBack(rollouts, !sameTasks && returns(old, made))
+        .ifPresent(change::add);
     return outcome.service();
   }
 
@@ -212,13 +213,15 @@ public final class ServiceAdmission {
     if (rollouts.hasFailures()) {
       return ServiceRollout.Outcome.FAILED;
     }
-    boolean returns =
-        change.origin().restores()
-            || old.previous()
-                .map(spec -> Service.create(old.id(), spec, made.endpoint(), 0).template())
-                .filter(made.template()::runsLike)
-                .isPresent();
-    return returns ? ServiceRollout.Outcome.ABORTED : ServiceRollout.Outcome.SUPERSEDED;
+    return returns(old, made) ? ServiceRollout.Outcome.ABORTED : ServiceRollout.Outcome.SUPERSEDED;
+  }
+
+  private boolean returns(Service old, Service made) {
+    return change.origin().restores()
+        || old.previous()
+            .map(spec -> Service.create(old.id(), spec, made.endpoint(), 0).template())
+            .filter(made.template()::runsLike)
+            .isPresent();
   }
 
   private boolean keepsTasks(Service old, Endpoint endpoint) {
