@@ -95,6 +95,18 @@
 
   <profiles>
     <profile>
+      <!-- .ci/run has copied the classes from its other build. -->
+      <id>already-compiled</id>
+      <activation>
+        <property>
+          <name>proto.compiled</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+      </properties>
+    </profile>
+    <profile>
       <id>release</id>
       <activation>
         <property>

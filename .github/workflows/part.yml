@@ -41,7 +41,7 @@ jobs:
       - run: .ci/run ${{ inputs.part }}
       # An archive keeps the files' modes, and the times that the AOT caches check.
       - if: inputs.part == 'build'
-        run: tar -cf build.tar target ./*/target
+        run: tar -cf build.tar ./*/target
       - if: inputs.part == 'build'
         uses: actions/upload-artifact@v4
         with:
