@@ -18,6 +18,7 @@ import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.TaskContext;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.TaskState;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import java.time.Duration;
 import java.util.List;
@@ -131,6 +132,46 @@ class DeclarationTest {
     services.scale("app", 2);
 
     assertFails(second);
+  }
+
+  @Test
+  void failedReleaseWithAnotherShardCountIsRolledBack() {
+    assertRuns("v1", services.apply(release("v1", FailureAction.ROLLBACK).sharded().replicas(3)));
+    ServiceBuilder second = release("v2", FailureAction.ROLLBACK).sharded().replicas(4);
+
+    assertFails(services.apply(second));
+
+    assertRuns("v1", services.rollout("app"));
+    brokenPayload = "none";
+    assertRuns("v2", services.apply(second));
+  }
+
+  @Test
+  void scalingDoesNotResumeAnUpdateThatAFailurePaused() {
+    assertRuns("v1", services.apply(release("v1", FailureAction.PAUSE).replicas(3)));
+    assertFails(
+        services.apply(
+            release("v2", FailureAction.PAUSE)
+                .replicas(3)
+                .spec(
+                    spec ->
+                        spec.getUpdateBuilder()
+                            .setParallelism(1)
+                            .getDelayBuilder()
+                            .setSeconds(10))));
+
+    assertFails(services.scale("app", 4));
+    assertFails(services.scale("app", 5));
+
+    assertEquals(
+        2,
+        cluster.client().tasks().list().stream()
+            .filter(
+                task ->
+                    task.getStatus().getState() == TaskState.RUNNING
+                        && payload(task.getSpec()).equals("v1"))
+            .count());
+    assertRuns("v1", services.rollback("app"));
   }
 
   @Test

@@ -15,6 +15,7 @@ import dev.swarm.v1.Declaration;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Decides whether the spec that an application declares at each start replaces the stored one. */
 final class Declarations {
@@ -61,13 +62,14 @@ final class Declarations {
    *
    * @param returns whether that next spec itself returns to the previous version
    */
-  static Optional<Change> forgetIfRolledBack(Rollouts rollouts, boolean returns) {
+  static Optional<Change> forgetIfRolledBack(Rollouts rollouts, BooleanSupplier returns) {
     ServiceId service = rollouts.service().id();
     return find(rollouts.state(), service)
         .filter(
             last ->
                 isRolledBack(rollouts.state(), last)
-                    || (returns && rollouts.isUnfinishedSince(last.meta().version())))
+                    || (returns.getAsBoolean()
+                        && rollouts.isUnfinishedSince(last.meta().version())))
         .map(last -> put(service, last.declaration().toBuilder().clearDigest().build()));
   }
 

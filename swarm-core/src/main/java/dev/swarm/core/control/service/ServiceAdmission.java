@@ -10,6 +10,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
@@ -178,7 +179,7 @@ public final class ServiceAdmission {
     rollouts
         .store(outcomeOfOld(rollouts, made), behindCanaries.filter(spec -> onTrial))
         .ifPresent(change::add);
-    Declarations.forgetIfRolledBack(rollouts, !sameTasks && returns(old, made))
+    Declarations.forgetIfRolledBack(rollouts, () -> !sameTasks && returns(old, outcome.service()))
         .ifPresent(change::add);
     return outcome.service();
   }
@@ -245,10 +246,22 @@ public final class ServiceAdmission {
                       && started.getState() == UpdateStatus.UpdateState.ROLLBACK_PAUSED)
               .build());
     }
-    // Scaling, or a change of labels, does not undo a user's pause.
+    // Scaling, or a change of labels, does not undo a user's pause. After a failure it resumes the
+    // update, as in Docker, but not for an embedded service, which programs scale unattended.
     return old.updateStatus()
-        .filter(UpdateStatus::getPausedOnRequest)
+        .filter(
+            status ->
+                status.getPausedOnRequest()
+                    || (status.getState() == UpdateStatus.UpdateState.PAUSED
+                        && onlyScalesEmbedded(old)))
         .filter(status -> sameTasks && !change.spec().equals(old.spec()) && old.stable().isEmpty());
+  }
+
+  private boolean onlyScalesEmbedded(Service old) {
+    return EmbeddedService.isReplicated(old.spec())
+        && change
+            .spec()
+            .equals(old.spec().toBuilder().setReplicated(change.spec().getReplicated()).build());
   }
 
   private static boolean runsOnUpdate(Service service) {
