@@ -48,6 +48,7 @@ class RaftRandomFaultInjectionTest {
             options ->
                 options
                     .withSnapshots(40, 1 << 20, 1, 5)
+                    .withElectionTimeouts(Duration.ofMillis(300), Duration.ofMillis(600))
                     .withTimeouts(Duration.ofSeconds(3), Duration.ofSeconds(30)))) {
       up.put("one", raftTestCluster.bootstrap("one"));
       up.put("two", raftTestCluster.join("two"));

@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -86,10 +85,8 @@ final class RaftTestCluster implements AutoCloseable {
   }
 
   RatisLog log(String id, Start start) {
-    Duration min = Duration.ofMillis(300);
-    RaftOptions options =
-        RaftOptions.of(home(id), CLUSTER, peer(id), start)
-            .withElectionTimeouts(min, min.multipliedBy(2));
+    // With shorter election timeouts than the daemon's, a busy machine deposes the leader.
+    RaftOptions options = RaftOptions.of(home(id), CLUSTER, peer(id), start);
     return new RatisLog(tune.apply(options), sealer(), this::dial);
   }
 
