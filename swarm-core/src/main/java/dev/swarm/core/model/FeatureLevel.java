@@ -113,7 +113,10 @@ public final class FeatureLevel {
   /** The format version that adds the HTTPS proxy. */
   public static final int PROXY = 9;
 
-  private static final int KNOWN = BACKUPS;
+  /** The format version that adds what a Compose project keeps across {@code down}. */
+  public static final int PROJECT_STATE = 10;
+
+  private static final int KNOWN = PROJECT_STATE;
 
   private FeatureLevel() {}
 

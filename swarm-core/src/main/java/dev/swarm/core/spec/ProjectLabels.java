@@ -25,6 +25,9 @@ public final class ProjectLabels {
   /** On a service that {@code compose stop} scaled to zero; has its former number of replicas. */
   public static final String STOPPED = "swarm.compose.stopped";
 
+  /** On a service that mounts files in the project's directory; has the ID of their node. */
+  public static final String NODE = "swarm.compose.node";
+
   /** On a service from an earlier version, whose writable files stay read-only configs. */
   public static final String READ_ONLY_FILES = "swarm.compose.read-only-files";
 
