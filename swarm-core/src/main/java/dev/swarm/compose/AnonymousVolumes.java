@@ -16,9 +16,11 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -34,18 +36,28 @@ final class AnonymousVolumes {
   private final StackNamespace stack;
   private final Map<String, ServiceSpec> deployed;
   private final Set<String> renewed;
+  private final List<AdoptedContainer> adopted;
   private final Set<String> notes = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
 
   /** Letters only, because the digits in a name identify the replica. */
-  private final String token =
-      new SecureRandom()
-          .ints(TOKEN_LENGTH, 'a', 'z' + 1)
-          .mapToObj(Character::toString)
-          .collect(Collectors.joining());
+  private final String token;
 
   /** {@code renewed} are the full names of the services that get new volumes. */
-  AnonymousVolumes(StackNamespace stack, Map<String, ServiceSpec> deployed, Set<String> renewed) {
+  AnonymousVolumes(
+      StackNamespace stack,
+      Map<String, ServiceSpec> deployed,
+      Set<String> renewed,
+      List<AdoptedContainer> adopted) {
+    // A repeated adoption must find the volumes to which an interrupted one has given the data.
+    Random random =
+        adopted.isEmpty() ? new SecureRandom() : new Random(adopted.getFirst().id().hashCode());
+    token =
+        random
+            .ints(TOKEN_LENGTH, 'a', 'z' + 1)
+            .mapToObj(Character::toString)
+            .collect(Collectors.joining());
+    this.adopted = adopted;
     this.stack = stack;
     this.deployed = deployed;
     this.renewed = renewed;
@@ -59,6 +71,23 @@ final class AnonymousVolumes {
         .anyMatch(
             source ->
                 source.equals(volume) || source.equals(volume.replaceFirst("-[0-9]+\\z", SLOT)));
+  }
+
+  /** Whether the engine named a volume, or this class did. */
+  static boolean isAnonymous(StackNamespace stack, String volume) {
+    return volume.matches(
+        "[0-9a-f]{64}|"
+            + Pattern.quote(stack.scope(PREFIX))
+            + ".+-[a-z]{"
+            + TOKEN_LENGTH
+            + "}(-\\d+)?");
+  }
+
+  /** Returns the volume behind an anonymous mount. The first replica has the number 1. */
+  static String nameFor(ServiceSpec service, Mount mount, int replica) {
+    return mount
+        .getSource()
+        .replace(SLOT, "-" + (service.hasReplicatedJob() ? replica - 1 : replica));
   }
 
   /** Describes the volumes that the last call of {@link #keep} added. */
@@ -118,6 +147,9 @@ final class AnonymousVolumes {
     }
     Set<String> targets = new TreeSet<>(known ? List.of() : kept.keySet());
     targets.addAll(image.getPathsList());
+    adopted.stream()
+        .filter(old -> stack.scope(old.service()).equals(name))
+        .forEach(old -> targets.addAll(old.anonymousVolumes().keySet()));
     container.getMountsList().forEach(mount -> targets.remove(mount.getTarget()));
     embedded.forEach(each -> targets.remove(each.target()));
     targets.forEach(

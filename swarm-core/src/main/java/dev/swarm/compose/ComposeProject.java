@@ -3,6 +3,8 @@ package dev.swarm.compose;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.deploy.StackSource;
+import dev.swarm.core.model.Node;
+import dev.swarm.v1.ListVolumesResponse;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +26,7 @@ public final class ComposeProject {
   private final ComposeLoader loader;
   private final ServiceSelection selection;
   private final List<String> warnings;
+  private final Optional<InPlaceFiles> inPlace;
   private final Map<String, Map<String, String>> optionLabels = new LinkedHashMap<>();
 
   /**
@@ -37,6 +40,7 @@ public final class ComposeProject {
     this.whole = whole;
     this.tree = tree;
     this.loader = loader;
+    inPlace = Optional.empty();
     ComposeWarnings composeWarnings = loader.shared().warnings;
     for (String name : serviceNames()) {
       optionLabels.put(
@@ -55,7 +59,8 @@ public final class ComposeProject {
     this.warnings = composeWarnings.texts();
   }
 
-  private ComposeProject(ComposeProject original, Mapping tree) {
+  private ComposeProject(ComposeProject original, Mapping tree, Optional<InPlaceFiles> inPlace) {
+    this.inPlace = inPlace;
     this.tree = tree;
     whole = original.whole;
     loader = original.loader;
@@ -163,7 +168,21 @@ public final class ComposeProject {
   }
 
   ComposeProject withTree(Mapping translated) {
-    return new ComposeProject(this, translated);
+    return new ComposeProject(this, translated, inPlace);
+  }
+
+  ComposeProject withInPlace(Optional<InPlaceFiles> files) {
+    return new ComposeProject(this, tree, files);
+  }
+
+  /** Returns the project with its stored choice of where its writable files are. */
+  ComposeProject asStored(ListVolumesResponse listing, List<Node> nodes) {
+    return withInPlace(InPlaceFiles.stored(loader.folder(), listing, nodes));
+  }
+
+  /** Returns empty if the writable files are copied to volumes. */
+  Optional<InPlaceFiles> inPlace() {
+    return inPlace;
   }
 
   boolean isProject() {

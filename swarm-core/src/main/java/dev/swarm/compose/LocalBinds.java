@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -32,6 +33,8 @@ final class LocalBinds {
   private final StackNamespace stack;
   private final Path realFolder;
   private final Map<Path, String> inHome = new HashMap<>();
+  private final Optional<InPlaceFiles> inPlace;
+  private final Set<Path> writtenInPlace = new TreeSet<>();
   private final Set<Path> files = new HashSet<>();
   private final Map<Path, String> former = new TreeMap<>();
   private final Set<String> names = new HashSet<>();
@@ -47,6 +50,7 @@ final class LocalBinds {
       ComposeProject project, StackNamespace stack, Set<Path> readOnly, Set<String> existing) {
     this.loader = project.loader();
     this.stack = stack;
+    inPlace = project.inPlace();
     realFolder = real(loader.folder());
     loader
         .shared()
@@ -86,6 +90,11 @@ final class LocalBinds {
                     && (Files.isRegularFile(path)
                         || Stream.iterate(path, Objects::nonNull, Path::getParent)
                             .noneMatch(written::contains)));
+    if (inPlace.isPresent()) {
+      writtenInPlace.addAll(written);
+      volumes.clear();
+      files.clear();
+    }
     volumes.keySet().forEach(path -> names.add(volumeName(path)));
     former.values().removeIf(name -> names.contains(name) || !existing.contains(name));
   }
@@ -150,8 +159,19 @@ final class LocalBinds {
     return volumes;
   }
 
+  Optional<InPlaceFiles> inPlace() {
+    return inPlace;
+  }
+
+  /** Whether tasks can write the source on the project's node, or could in an earlier deploy. */
+  boolean staysInPlace(Path source) {
+    return writtenInPlace.stream().anyMatch(source::startsWith)
+        || inPlace.filter(stored -> stored.covers(shown(source))).isPresent();
+  }
+
+  /** Returns the sources in a directory that have a volume, or that tasks write in place. */
   List<Path> volumesBelow(Path directory) {
-    return volumes.keySet().stream()
+    return Stream.concat(volumes.keySet().stream(), writtenInPlace.stream())
         .filter(path -> path.startsWith(directory) && !path.equals(directory))
         .toList();
   }

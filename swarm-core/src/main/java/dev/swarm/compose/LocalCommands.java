@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +20,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Runs the user's {@code docker}. */
+/** Runs the user's {@code docker}, and other programs of the client's machine. */
 final class LocalCommands {
   private static final int ERROR_LINES = 5;
 
   private LocalCommands() {}
+
+  /** Returns the output of {@code docker}, without its warnings. */
+  static String output(List<String> arguments) throws IOException {
+    List<String> lines = new ArrayList<>();
+    docker(arguments, lines::add);
+    lines.removeIf(line -> line.startsWith("WARNING"));
+    return String.join("\n", lines);
+  }
 
   static void docker(List<String> arguments, Consumer<String> output) throws IOException {
     docker(arguments, Map.of(), in -> {}, output);
@@ -39,9 +48,21 @@ final class LocalCommands {
       PipedContent.Writer input,
       Consumer<String> output)
       throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(Stream.concat(Stream.of("docker"), arguments.stream()).toList())
-            .redirectErrorStream(true);
+    run(Stream.concat(Stream.of("docker"), arguments.stream()).toList(), variables, input, output);
+  }
+
+  /** Runs another program, which must have an argument. */
+  static void run(PipedContent.Writer input, String... command) throws IOException {
+    run(List.of(command), Map.of(), input, line -> {});
+  }
+
+  private static void run(
+      List<String> command,
+      Map<String, String> variables,
+      PipedContent.Writer input,
+      Consumer<String> output)
+      throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().putAll(variables);
     Process process = start(builder);
     Deque<String> last = new ArrayDeque<>();
@@ -61,7 +82,7 @@ final class LocalCommands {
       }
       if (exitCode(process) != 0) {
         throw new IOException(
-            "docker " + arguments.getFirst() + " failed:\n" + String.join("\n", last));
+            command.get(0) + " " + command.get(1) + " failed:\n" + String.join("\n", last));
       }
     } finally {
       process.destroy();

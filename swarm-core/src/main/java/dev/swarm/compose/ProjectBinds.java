@@ -4,6 +4,7 @@ import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.host.tar.LocalTree;
+import dev.swarm.v1.ProjectDirectory.Source;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -104,6 +106,10 @@ final class ProjectBinds {
         keep();
         return;
       }
+      if (local.staysInPlace(source) || belongsToNode(source)) {
+        addInPlace(source, target);
+        return;
+      }
       if (local.volumes().containsKey(source)) {
         addVolume(source, target);
       } else if (Files.isRegularFile(source)) {
@@ -122,10 +128,48 @@ final class ProjectBinds {
       }
       for (Path inner : local.volumesBelow(source)) {
         String at = below(source.relativize(inner));
-        if (!isHidden(at)) {
+        if (isHidden(at)) {
+          continue;
+        }
+        if (local.staysInPlace(inner)) {
+          addInPlace(inner, at);
+        } else {
           addVolume(inner, at);
         }
       }
+    }
+
+    /**
+     * Whether a read-only source of an in-place project is data on the node, like an inbox or a
+     * media library, and not configuration that every checkout has.
+     */
+    private boolean belongsToNode(Path source) throws IOException {
+      if (local.inPlace().isEmpty() || isGlobal()) {
+        return false;
+      }
+      if (!InPlaceFiles.hasContent(source)) {
+        return true;
+      }
+      return local.inPlace().get().isHere()
+          && !(Files.isDirectory(source)
+              ? configEntries(source).isPresent()
+              : Files.isRegularFile(source) && fits(source));
+    }
+
+    private boolean isGlobal() {
+      return service.child("deploy").text("mode").orElse("").startsWith("global");
+    }
+
+    private void addInPlace(Path source, String at) {
+      if (isGlobal()) {
+        throw mount
+            .position()
+            .error(
+                "a global service cannot mount a directory that stays on one node; use a named volume, or a path outside the project");
+      }
+      Source onNode =
+          local.inPlace().orElseThrow().mount(local.shown(source), source, mount.position());
+      addBind(mount.with("source", onNode.getPath()).with("target", at), !onNode.getFile());
     }
 
     private void keep() {
@@ -133,18 +177,21 @@ final class ProjectBinds {
       String source = mount.text("source").orElse("");
       if (type.equals("bind")) {
         notes.add(source + ": a path on the task's node; nothing is sent");
+        addBind(mount, !source.endsWith(".sock"));
+      } else {
+        add("volumes", mount);
       }
+    }
+
+    private void addBind(Mapping bind, boolean isDirectory) {
       boolean creates =
-          type.equals("bind")
-              && !mount.on("read_only")
-              && !source.endsWith(".sock")
-              && !mount.child("bind").has("create_host_path");
+          isDirectory && !bind.on("read_only") && !bind.child("bind").has("create_host_path");
       add(
           "volumes",
           creates
-              ? mount.edit(
-                  "bind", bind -> bind.with("create_host_path", Scalar.yes(mount.position())))
-              : mount);
+              ? bind.edit(
+                  "bind", options -> options.with("create_host_path", Scalar.yes(bind.position())))
+              : bind);
     }
 
     private void sendFile(Path source) throws IOException {
@@ -159,16 +206,24 @@ final class ProjectBinds {
       }
     }
 
-    private void sendDirectory(Path source) throws IOException {
+    /** Returns a directory's files and empty directories, if they fit in configs. */
+    private Optional<List<Path>> configEntries(Path source) throws IOException {
       List<Path> entries = new ArrayList<>();
-      if (!collect(source, source, entries)
-          || entries.stream().mapToLong(entry -> entry.toFile().length()).sum()
-              > DIRECTORY_BYTES_MAX) {
+      boolean fit =
+          collect(source, source, entries)
+              && entries.stream().mapToLong(entry -> entry.toFile().length()).sum()
+                  <= DIRECTORY_BYTES_MAX;
+      return fit ? Optional.of(entries) : Optional.empty();
+    }
+
+    private void sendDirectory(Path source) throws IOException {
+      Optional<List<Path>> entries = configEntries(source);
+      if (entries.isEmpty()) {
         embed(source);
         return;
       }
       addDirectory(target);
-      for (Path entry : entries) {
+      for (Path entry : entries.get()) {
         if (Files.isDirectory(entry)) {
           addDirectory(below(source.relativize(entry)));
         } else {
@@ -188,7 +243,7 @@ final class ProjectBinds {
         entries.add(directory);
       }
       for (Path child : children) {
-        if (local.volumes().containsKey(child) || isHidden(below(root.relativize(child)))) {
+        if (local.volumesBelow(root).contains(child) || isHidden(below(root.relativize(child)))) {
           continue;
         }
         if (entries.size() >= FILES_MAX) {

@@ -8,6 +8,7 @@ import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.SyncVolumeRequest;
+import dev.swarm.v1.UpdateProjectRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,6 +37,16 @@ public interface ProjectCluster {
 
   /** Sends the data of a sync, and returns the node's result. */
   ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException;
+
+  /** Changes the state that {@link #volumes} returns; called only if it returns one. */
+  default void updateProject(UpdateProjectRequest request) throws IOException {
+    throw new IOException("this client cannot store a project's state");
+  }
+
+  /** Runs the client's {@code docker}, and returns its output. */
+  default String docker(List<String> arguments) throws IOException {
+    return LocalCommands.output(arguments);
+  }
 
   /** Shows a line of progress. */
   void report(String line);

@@ -40,6 +40,8 @@ public final class ProjectDeploy {
   private final DeployRequest header;
   private final Map<String, ServiceSpec> deployed = new HashMap<>();
   private final List<Node> nodes;
+  private final ProjectOrigin origin;
+  private final ProjectTags tags;
   private final WritableFiles files;
   private final AnonymousVolumes anonymous;
   private final ProjectVolumes volumes;
@@ -66,26 +68,50 @@ public final class ProjectDeploy {
       ProjectOptions options,
       ProjectCluster cluster)
       throws IOException {
+    this(file, header, lookups, when, options, ProjectMode.STORED, cluster);
+  }
+
+  /**
+   * Like the other constructor. If the result {@link #adopts}, a {@link ProjectAdoption} deploys
+   * it.
+   */
+  public ProjectDeploy(
+      ComposeFile file,
+      DeployRequest header,
+      ImageLookups lookups,
+      ResolveImage when,
+      ProjectOptions options,
+      ProjectMode mode,
+      ProjectCluster cluster)
+      throws IOException {
     this.cluster = cluster;
     this.header = header;
-    project = file.contents();
     stack = StackNamespace.named(header.getStack());
     cluster.services().forEach(spec -> deployed.put(spec.getAnnotations().getName(), spec));
     nodes = cluster.nodes();
     ListVolumesResponse listing = cluster.volumes();
+    origin = new ProjectOrigin(file.contents(), stack, listing, nodes, mode, cluster);
+    project = origin.project();
+    tags = new ProjectTags(origin, stack, deployed, lookups, cluster);
+    if (adopts() && (options.renew() || when == ResolveImage.ALWAYS)) {
+      throw origin.cannotAdopt(
+          "an adoption keeps the images and volumes; pull or renew them in the next deploy");
+    }
     Set<String> existing =
         listing.getCopiesList().stream().map(VolumeCopy::getName).collect(Collectors.toSet());
     Set<String> named =
         project.selection().named().stream().map(stack::scope).collect(Collectors.toSet());
     recreated.addAll(options.recreate() ? named : Set.of());
-    anonymous = new AnonymousVolumes(stack, deployed, options.renew() ? named : Set.of());
+    anonymous =
+        new AnonymousVolumes(
+            stack, deployed, options.renew() ? named : Set.of(), origin.replaced());
     files = new WritableFiles(project, stack, deployed, existing, options);
     translator = new ProjectTranslator(project, stack, files.readOnly(), existing);
-    base = withImages(translator.toSpec(), lookups, when);
+    base = withImages(translator.toSpec(), when);
     replan(ImageInspection.PRESENT_IMAGES);
     if (files.giveUpUnplaced(plan, volume -> nodeFor(volume).isPresent())) {
       translator = new ProjectTranslator(project, stack, files.readOnly(), existing);
-      base = withImages(translator.toSpec(), lookups, when);
+      base = withImages(translator.toSpec(), when);
       replan(ImageInspection.PRESENT_IMAGES);
     }
     volumes =
@@ -118,16 +144,43 @@ public final class ProjectDeploy {
     return plan;
   }
 
+  /** Whether the deploy replaces containers of Docker Compose. */
+  public boolean adopts() {
+    return !origin.containers().isEmpty();
+  }
+
+  ProjectOrigin origin() {
+    return origin;
+  }
+
+  ProjectImages images() {
+    return translator.images();
+  }
+
   /** Describes what becomes of each mount. */
   public List<String> mountNotes() {
-    return Stream.of(translator.binds().notes(), volumes.notes(), anonymous.notes())
+    return Stream.of(translator.binds().notes(), inPlaceNotes(), volumes.notes(), anonymous.notes())
         .flatMap(Collection::stream)
         .toList();
   }
 
-  /** Describes only the volumes that are new. */
+  private List<String> inPlaceNotes() {
+    if (origin.client().isPresent()
+        && !volumes.created().isEmpty()
+        && volumes.existing().isEmpty()) {
+      return List.of(
+          "Tasks write to the volumes, not to this directory. To keep their files here, deploy with --in-place (once the volumes exist, after 'swarm compose eject').");
+    }
+    return project.inPlace().map(InPlaceFiles::notes).orElse(List.of());
+  }
+
+  /** Describes only the volumes that are new, and where a new stack's files are. */
   public List<String> newVolumeNotes() {
-    return Stream.concat(volumes.created().stream().map(volumes::note), anonymous.notes().stream())
+    return Stream.of(
+            volumes.created().stream().map(volumes::note).toList(),
+            deployed.isEmpty() ? inPlaceNotes() : List.<String>of(),
+            anonymous.notes())
+        .flatMap(Collection::stream)
         .toList();
   }
 
@@ -148,6 +201,8 @@ public final class ProjectDeploy {
   public List<String> warnings() {
     boolean inspected = request.getInspect() == ImageInspection.ALL_IMAGES;
     return Stream.of(
+            origin.warnings(),
+            tags.warnings(),
             translator.warnings(),
             files.warnings(),
             volumes.warnings(),
@@ -176,7 +231,7 @@ public final class ProjectDeploy {
     return stack.descope(spec.getAnnotations().getName());
   }
 
-  private StackSpec withImages(StackSpec spec, ImageLookups lookups, ResolveImage when) {
+  private StackSpec withImages(StackSpec spec, ResolveImage when) throws IOException {
     Map<String, String> pushed = new HashMap<>();
     translator
         .images()
@@ -184,27 +239,17 @@ public final class ProjectDeploy {
         .forEach(name -> pushed.put(name, translator.images().pushedName(name)));
     // Without an image, a service is not looked up in a registry.
     StackSpec resolved =
-        lookups.addTo(
+        tags.resolve(
             withImages(
                 spec,
                 pushed.keySet().stream().collect(Collectors.toMap(name -> name, unused -> ""))),
-            when,
-            () -> deployed.values().stream().filter(this::keepsDigest).toList());
+            when);
     for (ServiceSpec each : deployed.values()) {
       String image = each.getTask().getContainer().getImage();
       pushed.computeIfPresent(
           nameOf(each), (key, name) -> image.contains("/" + name + "@") ? image : name);
     }
     return withImages(resolved, pushed);
-  }
-
-  private boolean keepsDigest(ServiceSpec service) {
-    return !service.getAnnotations().containsLabels(ProjectLabels.PULLED)
-        && !project
-            .services()
-            .child(nameOf(service))
-            .text("pull_policy")
-            .equals(Optional.of("always"));
   }
 
   private StackSpec withImages(StackSpec spec, Map<String, String> images) {
@@ -234,6 +279,13 @@ public final class ProjectDeploy {
   private void adapt(ServiceSpec.Builder service) {
     String name = service.getAnnotations().getName();
     ServiceSpec old = deployed.get(name);
+    origin
+        .nodeOf(service.build())
+        .or(
+            () ->
+                Optional.ofNullable(old)
+                    .map(spec -> spec.getAnnotations().getLabelsMap().get(ProjectLabels.NODE)))
+        .ifPresent(node -> service.getAnnotationsBuilder().putLabels(ProjectLabels.NODE, node));
     if (old == null) {
       return;
     }
@@ -295,17 +347,16 @@ public final class ProjectDeploy {
   public static Map<String, String> build(ComposeFile file, ProjectCluster cluster)
       throws IOException {
     StackNamespace stack = StackNamespace.named(file.projectName().orElseThrow());
-    return new ProjectTranslator(file.contents(), stack)
+    return new ProjectTranslator(
+            file.contents().asStored(cluster.volumes(), cluster.nodes()), stack)
         .build(cluster, cluster.nodes(), cluster.services());
   }
 
   /** Builds and pushes the images, sends the files, and returns the request to deploy. */
   public DeployRequest prepare() throws IOException {
     volumes.created().forEach(volumes::requireUnused);
-    Map<String, String> built = translator.build(cluster, nodes, deployed.values());
-    built.keySet().retainAll(project.selection().all());
-    base = built.isEmpty() ? base : withImages(base, push(built));
-    pull();
+    prepareImages();
+    storeDirectory();
     for (SourceVolume volume : volumes.created()) {
       Optional<String> node = requireNode(volume);
       if (node.isPresent()) {
@@ -317,6 +368,20 @@ public final class ProjectDeploy {
       volume.sendEdits();
     }
     return request.toBuilder().clearInspect().build();
+  }
+
+  void prepareImages() throws IOException {
+    Map<String, String> built = translator.build(cluster, nodes, deployed.values());
+    built.keySet().retainAll(project.selection().all());
+    built.putAll(tags.localImages());
+    base = built.isEmpty() ? base : withImages(base, push(built));
+    pull();
+  }
+
+  void storeDirectory() throws IOException {
+    if (project.inPlace().isPresent()) {
+      project.inPlace().get().store(origin.listing().getProject(), cluster);
+    }
   }
 
   /** Pushes local images, and returns their references by service. */

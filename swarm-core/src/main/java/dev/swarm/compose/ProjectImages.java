@@ -115,7 +115,7 @@ final class ProjectImages {
     return project.allServices().child(name);
   }
 
-  private boolean isPushed(String name) {
+  boolean isPushed(String name) {
     return builderOf(name).isPresent()
         || service(name).text("pull_policy").orElse("").equals("never")
         || !embeddedIn(name).isEmpty();
@@ -126,13 +126,13 @@ final class ProjectImages {
   }
 
   /** A service without {@code build:} can name the image that another service builds. */
-  private Optional<String> builderOf(String name) {
+  Optional<String> builderOf(String name) {
     return service(name).has("build")
         ? Optional.of(name)
         : Optional.ofNullable(builders.get(localName(name)));
   }
 
-  private String localName(String name) {
+  String localName(String name) {
     return ImageReference.normalized(service(name).text("image").orElse(pushedName(name)));
   }
 

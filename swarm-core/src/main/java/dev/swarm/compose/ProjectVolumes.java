@@ -2,8 +2,6 @@ package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.text.Printable;
-import dev.swarm.v1.ComposeContainer;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackSpec;
 import dev.swarm.v1.VolumeCopy;
@@ -14,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -41,9 +38,6 @@ final class ProjectVolumes {
     this.stack = stack;
     this.local = local;
     this.listing = listing;
-    listing.getComposeContainersList().stream()
-        .sorted(Comparator.comparing(ComposeContainer::getRunning).reversed())
-        .forEach(this::checkContainer);
     deployed.forEach(this::checkDeployed);
     project.tree().child("volumes").names().forEach(this::checkNamed);
   }
@@ -110,8 +104,13 @@ final class ProjectVolumes {
         .forEach(
             (source, volume) ->
                 warnings.add(
-                    "%s: it is read-only, so tasks get the local files and not what they wrote to volume %s; remove that volume if it is obsolete"
-                        .formatted(local.shown(source), volume)));
+                    "%s: %s and not what they wrote to volume %s; remove that volume if it is obsolete"
+                        .formatted(
+                            local.shown(source),
+                            local.staysInPlace(source)
+                                ? "it stays in place, so tasks get the node's files"
+                                : "it is read-only, so tasks get the local files",
+                            volume)));
     return warnings;
   }
 
@@ -140,55 +139,6 @@ final class ProjectVolumes {
     return nodesWith(local.volumeName(directory)).isEmpty();
   }
 
-  private void checkContainer(ComposeContainer container) {
-    Mapping services = project.services();
-    String which =
-        Printable.of(
-            "container %s on node %s".formatted(container.getName(), container.getNodeName()));
-    SourcePosition position = services.at(container.getService());
-    String remedy = "run 'docker compose down' on that node, which keeps the volumes";
-    List<String> stranded =
-        listing.getComposeContainersList().stream().flatMap(this::strandedData).distinct().toList();
-    if (!stranded.isEmpty()) {
-      remedy +=
-          ". Then deploy once from the project's directory on that node, to copy the data in "
-              + Printable.of(String.join(", ", stranded));
-    }
-    if (container.getRunning()) {
-      throw position.error("Docker Compose still runs " + which + "; " + remedy);
-    }
-    Mapping networks = project.tree().child("networks");
-    // The engine cannot create an overlay network while it has Compose's bridge of that name.
-    boolean blocksNetwork =
-        ComposeObjectConverter.usedNetworks(services).stream()
-            .filter(name -> !networks.child(name).on("external"))
-            .anyMatch(
-                name ->
-                    container
-                        .getNetworksList()
-                        .contains(ComposeValues.name(stack, name, networks.child(name))));
-    if (blocksNetwork || !stranded.isEmpty()) {
-      throw position.error("Docker Compose still has the stopped " + which + "; " + remedy);
-    }
-  }
-
-  /**
-   * Returns the container's host directories that this client would not copy to their new volumes.
-   */
-  private Stream<String> strandedData(ComposeContainer container) {
-    return project.services().child(container.getService()).mappings("volumes").stream()
-        .flatMap(
-            mount -> {
-              String onNode = container.getBindsOrDefault(mount.text("target").orElseThrow(), "");
-              return local
-                  .source(mount)
-                  .filter(path -> !onNode.isEmpty() && getsNewVolume(path))
-                  .filter(path -> !path.toString().equals(onNode) || Files.notExists(path))
-                  .map(path -> onNode)
-                  .stream();
-            });
-  }
-
   /** After {@code stack deploy}, the data of a relative bind is on the task's node. */
   private void checkDeployed(ServiceSpec deployed) {
     String name = deployed.getAnnotations().getName();
@@ -201,7 +151,7 @@ final class ProjectVolumes {
           throw mount
               .position()
               .error(
-                  "service %s has its data in %s on its node; remove the service, and deploy once from that node to copy the data"
+                  "service %s has its data in %s on its node; deploy once from that directory with --in-place"
                       .formatted(name, old.getSource()));
         }
       }

@@ -63,6 +63,7 @@ final class ServiceChanges {
     result
         .getAnnotationsBuilder()
         .removeLabels(StackNamespace.IMAGE_LABEL)
+        .removeLabels(ProjectLabels.TAG)
         .removeLabels(ProjectLabels.STOPPED)
         .removeLabels(ProjectLabels.RECREATED)
         .removeLabels(ProjectLabels.PULLED);

@@ -137,7 +137,7 @@ record ApiServices(
             .allow(VIEWER, "ListVolumes", "GetVolumeMove")
             .allowAudited(ADMIN, "RemoveVolume", "ResolveVolume", "MoveVolume", "CancelVolumeMove")
             .allowAudited(DEPLOYER, "ExportVolume", "SyncVolume")
-            .allowAudited(ADMIN, "ImportVolume"),
+            .allowAudited(ADMIN, "ImportVolume", "HandOverVolume"),
         GrpcService.of(
                 new StatsService(control, dispatcher.requests(), clock, blocking),
                 MANAGER,
@@ -213,7 +213,7 @@ record ApiServices(
                 OF_PEOPLE)
             .allow(VIEWER, "GetDeploy", "GetServiceProgress")
             // A plan shows whether a value equals a secret's, so guessing must leave a trace.
-            .allowAudited(DEPLOYER, "Deploy", "PlanDeploy", "CancelDeploy"),
+            .allowAudited(DEPLOYER, "Deploy", "PlanDeploy", "CancelDeploy", "UpdateProject"),
         GrpcService.of(
                 new DrainService(control, whatIf, volumeMoves::withProgress, clock, portCalls),
                 MANAGER,

@@ -121,6 +121,7 @@ class GrpcAuthorizationTest {
           Control/CreateConfig Control/UpdateConfig Control/RemoveConfig Logs/SubscribeLogs Exec/Run
           Images/ResolveImage Revisions/ApplyData Revisions/RotateData Revisions/RollBackStack
           Revisions/RecordRevision Revisions/FinishRevision Revisions/RemoveRevisions
+          Deploys/UpdateProject
           Deploys/Deploy Deploys/PlanDeploy Deploys/CancelDeploy TaskMoves/RestartService Jobs/RunJob
           Updates/PromoteService Updates/PromoteStack Updates/PauseUpdate Updates/ResumeUpdate
           PushedImages/BeginPush PushedImages/WriteLayer PushedImages/FinishPush
@@ -133,7 +134,7 @@ class GrpcAuthorizationTest {
           """
           CA/GetUnlockKey Control/UpdateNode Control/RemoveNode Control/RemoveTask
           Control/UpdateCluster Volumes/RemoveVolume Volumes/ResolveVolume Volumes/MoveVolume
-          Volumes/CancelVolumeMove Volumes/ImportVolume Images/PruneImages
+          Volumes/CancelVolumeMove Volumes/ImportVolume Volumes/HandOverVolume Images/PruneImages
           Maintenance/StartMaintenance Maintenance/AdvanceMaintenance Maintenance/ResumeMaintenance
           Maintenance/AbortMaintenance Recovery/ReadIndex Recovery/DescribeRestore
           Recovery/FinishRestore Recovery/ReadmitNode Invitations/CreateInvitation

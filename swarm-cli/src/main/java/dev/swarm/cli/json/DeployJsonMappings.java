@@ -5,6 +5,7 @@ import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.StackPlan;
+import dev.swarm.v1.UpdateProjectRequest;
 
 /** JSON mappings for deploys, their plans and the progress of services. */
 public final class DeployJsonMappings {
@@ -27,6 +28,9 @@ public final class DeployJsonMappings {
           WhatIfJsonMappings.PREDICTION);
   public static final ProtobufJsonMapping SERVICE_PROGRESS =
       ProtobufJsonMapping.conventional(ServiceProgress.getDefaultInstance());
+
+  public static final ProtobufJsonMapping PROJECT_UPDATE =
+      ProtobufJsonMapping.conventional(UpdateProjectRequest.getDefaultInstance());
 
   private DeployJsonMappings() {}
 }

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import dev.swarm.v1.ComposeContainer;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.MoveVolumeRequest;
+import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.RemoveVolumeResponse;
 import dev.swarm.v1.ResolveVolumeRequest;
 import dev.swarm.v1.ResolveVolumeResponse;
@@ -59,6 +60,12 @@ public final class VolumeJsonMappings {
               "ComposeContainers",
               "compose_containers",
               ProtobufJsonMapping.conventional(ComposeContainer.getDefaultInstance()))
+          .field(
+              "Project",
+              "project",
+              ProtobufJsonMapping.conventional(
+                  ProjectState.getDefaultInstance(), CommonJsonMappings.PLATFORM))
+          .field("Machines", "machines")
           .build();
 
   public static final ProtobufJsonMapping REMOVED =

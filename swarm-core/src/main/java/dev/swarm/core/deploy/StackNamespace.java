@@ -13,7 +13,7 @@ public record StackNamespace(String name) {
   public static final String LABEL = StackLabel.KEY;
 
   /** The label that records a service's image as written in the Compose file. */
-  public static final String IMAGE_LABEL = "com.docker.stack.image";
+  public static final String IMAGE_LABEL = StackLabel.IMAGE;
 
   /**
    * Validates a stack name.

@@ -6,6 +6,7 @@ import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.Project;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
@@ -98,6 +99,7 @@ record ChangeRules(Scope scope) {
       // The service is the request's, or is created with it.
       case ServiceDeclaration declaration -> {}
       case Deploy deploy -> scope.requireStack(deploy.id());
+      case Project project -> scope.requireStack(project.id());
       case PushedImage image -> scope.requireStack(image.stack());
       default -> throw unlisted();
     }
@@ -130,7 +132,7 @@ record ChangeRules(Scope scope) {
                   .table(StoredKinds.VOLUME_OPERATIONS)
                   .find(remove.id())
                   .filter(VolumeOperation::isUnsuccessful));
-    } else if (kind.equals(StoredKinds.DEPLOYS)) {
+    } else if (kind.equals(StoredKinds.DEPLOYS) || kind.equals(StoredKinds.PROJECTS)) {
       scope.requireStack(remove.id());
     } else if (kind.equals(StoredKinds.PUSHED_IMAGES)) {
       scope.requireStack(stored(state.table(StoredKinds.PUSHED_IMAGES).find(remove.id())).stack());

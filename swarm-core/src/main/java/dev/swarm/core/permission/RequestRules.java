@@ -28,6 +28,7 @@ import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.RunJobRequest;
 import dev.swarm.v1.StopTimeout;
 import dev.swarm.v1.UpdateActionRequest;
+import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.WhatIfRequest;
 import dev.swarm.v1.WriteLayerRequest;
@@ -66,6 +67,10 @@ record RequestRules(Scope scope) {
       case PromoteStackRequest it -> scope.requireStack(it.getStack());
       case CancelDeployRequest it -> scope.requireStack(it.getStack());
       case StopTimeout it -> service(it.getServiceId());
+      // An admin's next deploy would mount the directory.
+      case UpdateProjectRequest it when it.hasDirectory() ->
+          throw scope.denial("change a project's directory on a node");
+      case UpdateProjectRequest it -> scope.requireStack(it.getStack());
       case RunJobRequest it -> service(it.getServiceId());
       case UpdateSecretRequest it -> byId("secret", state.secrets(), it.getSecretId());
       case UpdateConfigRequest it -> byId("config", state.configs(), it.getConfigId());

@@ -137,8 +137,10 @@ final class VisibleFields {
           ImageReport: images warnings; PushedImageList: images;
           PushedImageInfo: stack reference platform size_bytes pushed_at current kept_for copies;
           NodeImage: id names size_bytes pulled in_use last_used_at node_id node_name kept_for;
-          ListVolumesResponse: copies warnings compose_containers;
-          ComposeContainer: name node_name service running binds networks;
+          ListVolumesResponse: copies warnings compose_containers project machines;
+          ProjectState: stack directory images; KeptImage: service tag image platforms;
+          ProjectDirectory: node_id path sources; ProjectDirectory.Source: name path file;
+          ComposeContainer: name node_name service running binds networks id volumes;
           VolumeCopy: name node_id node_name state driver services in_use size_bytes data_left_on conflicts_with
             move kind;
           VolumeMove: id name source_node_id source_node_name destination_node_id

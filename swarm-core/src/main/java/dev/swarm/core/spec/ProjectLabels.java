@@ -16,6 +16,9 @@ public final class ProjectLabels {
   /** On a service whose tasks keep running while their health check fails. */
   public static final String KEEP_UNHEALTHY = "swarm.compose.keep-unhealthy";
 
+  /** On an adopted service whose image was pushed; has the tag that the image stands for. */
+  public static final String TAG = "swarm.compose.tag";
+
   /** On a service that {@code compose pull} found a newer image for. */
   public static final String PULLED = "swarm.compose.pulled";
 

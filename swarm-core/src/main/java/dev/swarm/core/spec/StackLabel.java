@@ -9,6 +9,9 @@ public final class StackLabel {
   /** Replaces {@link #KEY} on a secret or config that its stack declares as external. */
   public static final String FORMER_KEY = "dev.swarm.former-stack";
 
+  /** Has a service's image as its stack names it, without the digest that it was pinned to. */
+  public static final String IMAGE = "com.docker.stack.image";
+
   private StackLabel() {}
 
   /** Returns the name of an object's stack; empty if it is in none. */

@@ -2,15 +2,17 @@ package dev.swarm.core.store;
 
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
+import dev.swarm.core.model.Project;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.log.v1.DeployPartRecord;
 import dev.swarm.log.v1.DeployRecord;
+import dev.swarm.log.v1.ProjectRecord;
 import dev.swarm.log.v1.RolloutHistoryRecord;
 import java.util.Optional;
 
-/** Converts deploys, their parts and rollouts to and from their Raft log records. */
+/** Converts deploys, their parts, rollouts and projects to and from their Raft log records. */
 final class DeployCodec {
   private DeployCodec() {}
 
@@ -55,5 +57,16 @@ final class DeployCodec {
         FromWire.meta(record.getMeta()),
         record.getEndedList(),
         Optional.of(record.getCompleted()).filter(spec -> record.hasCompleted()));
+  }
+
+  static ProjectRecord encode(Project project) {
+    return ProjectRecord.newBuilder()
+        .setMeta(ToWire.meta(project.meta()))
+        .setState(project.state())
+        .build();
+  }
+
+  static Project decode(ProjectRecord record) {
+    return new Project(FromWire.meta(record.getMeta()), record.getState());
   }
 }

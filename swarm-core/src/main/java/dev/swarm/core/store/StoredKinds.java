@@ -10,6 +10,7 @@ import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Project;
 import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RequestReceipt;
@@ -33,6 +34,7 @@ import dev.swarm.log.v1.DeployPartRecord;
 import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
+import dev.swarm.log.v1.ProjectRecord;
 import dev.swarm.log.v1.ProxyRecord;
 import dev.swarm.log.v1.PushedImageRecord;
 import dev.swarm.log.v1.RequestReceiptRecord;
@@ -422,6 +424,26 @@ public final class StoredKinds {
                   Change.Builder::setRemoveDeclaration),
               ImageHeader::getDeclarations,
               ImageHeader.Builder::setDeclarations));
+
+  public static final StoredKind<Project> PROJECTS =
+      define(
+          Project.class,
+          FeatureLevel.PROJECT_STATE,
+          Project::id,
+          Project::meta,
+          Project::withMeta,
+          new KindCodec<>(
+              ProjectRecord.parser(),
+              DeployCodec::encode,
+              DeployCodec::decode,
+              new Field<>(
+                  KindCase.PUT_PROJECT, Change::getPutProject, Change.Builder::setPutProject),
+              new Field<>(
+                  KindCase.REMOVE_PROJECT,
+                  Change::getRemoveProject,
+                  Change.Builder::setRemoveProject),
+              ImageHeader::getProjects,
+              ImageHeader.Builder::setProjects));
 
   public static final StoredKind<ProxyObject> PROXY =
       define(

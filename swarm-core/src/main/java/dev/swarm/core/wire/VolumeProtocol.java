@@ -2,6 +2,7 @@ package dev.swarm.core.wire;
 
 import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupJobStatus;
+import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeAnswer;
@@ -19,6 +20,9 @@ public final class VolumeProtocol {
 
   public static final AgentMethod<VolumeReference, VolumeAnswer> REMOVE =
       new AgentMethod<>("volume-remove", VolumeReference.parser(), VolumeAnswer.parser());
+
+  public static final AgentMethod<HandOverVolumeRequest, VolumeAnswer> HAND_OVER =
+      new AgentMethod<>("volume-hand-over", HandOverVolumeRequest.parser(), VolumeAnswer.parser());
 
   public static final AgentMethod<VolumeInvitation, VolumeAnswer> INVITE =
       new AgentMethod<>("volume-transfer", VolumeInvitation.parser(), VolumeAnswer.parser());

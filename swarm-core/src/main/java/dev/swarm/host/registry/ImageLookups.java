@@ -52,6 +52,7 @@ public record ImageLookups(
       ServiceSpec old =
           stored.getOrDefault(spec.getAnnotations().getName(), ServiceSpec.getDefaultInstance());
       if (when != ResolveImage.NEVER
+          && !service.hasImageLookup()
           && ImagePinning.isUnpinned(spec)
           && !ImagePinning.isUnchanged(spec, old)) {
         unpinned.computeIfAbsent(image, key -> new ArrayList<>()).add(service);

@@ -1,5 +1,7 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.Project;
+import dev.swarm.v1.ProjectState;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.BackupObject;
@@ -168,6 +170,7 @@ final class RandomObjectChanges {
                         Meta.NONE,
                         Declaration.newBuilder().setVersion(dice.nextInt(9)).build()))
                 : new Change.Remove(StoredKinds.DECLARATIONS, id),
+ put ? new Change.Put<>(StoredKinds.PROJECTS, new Project(Meta.NONE, ProjectState.newBuilder().setStack(id).build())) : new Change.Remove(StoredKinds.PROJECTS, id),
             put
                 ? new Change.Put<>(
                     StoredKinds.PROXY,

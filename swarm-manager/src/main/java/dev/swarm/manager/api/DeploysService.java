@@ -2,6 +2,7 @@ package dev.swarm.manager.api;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.RetriedRequest;
+import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.deploy.DeployCancellation;
 import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.deploy.DeployRequests;
@@ -25,6 +26,8 @@ import dev.swarm.v1.GetDeployRequest;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.StackPlan;
+import dev.swarm.v1.UpdateProjectRequest;
+import dev.swarm.v1.UpdateProjectResponse;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
 import java.util.List;
@@ -148,6 +151,12 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
   @Override
   public void cancelDeploy(CancelDeployRequest request, StreamObserver<DeployStatus> observer) {
     Replies.submit(requests, DeployCancellation.cancel(request), observer);
+  }
+
+  @Override
+  public void updateProject(
+      UpdateProjectRequest request, StreamObserver<UpdateProjectResponse> observer) {
+    Replies.submit(requests, ProjectControl.update(request), observer);
   }
 
   @Override

@@ -2,7 +2,9 @@ package dev.swarm.manager.volume;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeQueries;
+import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -64,6 +66,7 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
     Map<NodeId, List<VolumeCopy>> reports = new ConcurrentHashMap<>();
     Set<String> warnings = new ConcurrentSkipListSet<>();
     Queue<ComposeContainer> containers = new ConcurrentLinkedQueue<>();
+    Map<String, String> machines = new ConcurrentHashMap<>();
     Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
     for (Node node : snapshot.nodes().values()) {
       if (selected.isNone() || selected.equals(node.id())) {
@@ -75,6 +78,10 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
                 (answer, failure) -> {
                   if (failure == null) {
                     reports.put(node.id(), answer.getCopiesList());
+                    answer
+                        .getMachinesMap()
+                        .values()
+                        .forEach(machine -> machines.put(node.idText(), machine));
                     answer
                         .getComposeContainersList()
                         .forEach(
@@ -90,11 +97,20 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
       }
     }
     permits.acquireUninterruptibly(CONCURRENT_REQUESTS_MAX);
-    return ListVolumesResponse.newBuilder()
+    return describeProject(snapshot, request.getComposeProject())
         .addAllCopies(VolumeReport.copies(snapshot, request.getName(), selected, reports))
+        .putAllMachines(machines)
         .addAllWarnings(warnings)
         .addAllComposeContainers(containers)
         .build();
+  }
+
+  private static ListVolumesResponse.Builder describeProject(Snapshot snapshot, String project) {
+    ListVolumesResponse.Builder response = ListVolumesResponse.newBuilder();
+    if (!project.isEmpty() && snapshot.featureLevel() >= FeatureLevel.PROJECT_STATE) {
+      response.setProject(ProjectControl.find(snapshot, project));
+    }
+    return response;
   }
 
   /** Returns the copy on the given node, or else the only current copy, or else the only copy. */

@@ -18,6 +18,7 @@ import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.stream.DuplexCalls;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.RequestIds;
+import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.MoveVolumeRequest;
@@ -25,6 +26,7 @@ import dev.swarm.v1.RemoveVolumeRequest;
 import dev.swarm.v1.RemoveVolumeResponse;
 import dev.swarm.v1.ResolveVolumeRequest;
 import dev.swarm.v1.ResolveVolumeResponse;
+import dev.swarm.v1.VolumeAnswer;
 import dev.swarm.v1.VolumeCopy;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeFrame.KindCase;
@@ -139,6 +141,27 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
                   : NodeQueries.resolve(snapshot, request.getKeepNode());
           String message = submit(VolumeControl.resolve(request.getName(), keep));
           return ResolveVolumeResponse.newBuilder().setMessage(message).build();
+        });
+  }
+
+  @Override
+  public void handOverVolume(HandOverVolumeRequest request, StreamObserver<VolumeAnswer> out) {
+    answer(
+        out,
+        snapshot -> {
+          VolumeControl copy = finder.onlyCopy(snapshot, request.getVolume());
+          Refuse.ifPresent(VolumeProtocol.nameProblem(request.getReceiver()).map(Refuse::invalid));
+          Refuse.ifPresent(copy.refusalOfRemoval(snapshot, false));
+          try {
+            return broker
+                .agents()
+                .ask(copy.node(), VolumeProtocol.HAND_OVER, request, REMOVAL_TIMEOUT)
+                .toCompletableFuture()
+                .join();
+          } catch (CompletionException e) {
+            throw new RejectedException(
+                copy.refusal(snapshot, "hand over", TransferBroker.explain(e)));
+          }
         });
   }
 

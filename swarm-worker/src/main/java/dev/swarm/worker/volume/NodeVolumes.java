@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.host.DurableFiles;
+import dev.swarm.host.net.MachineId;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeCopy;
@@ -64,6 +65,7 @@ final class NodeVolumes {
     }
     if (!request.getComposeProject().isEmpty()) {
       response.addAllComposeContainers(store.composeContainers(request.getComposeProject()));
+      MachineId.read().ifPresent(machine -> response.putMachines("", machine));
     }
     return response.build();
   }
@@ -74,6 +76,33 @@ final class NodeVolumes {
       requireUnused(name, unused -> true);
       store.remove(name);
     }
+  }
+
+  /** Gives a volume's directory to an empty volume, unless an earlier call has done that. */
+  void handOver(String name, String receiver) throws IOException {
+    MarkFile from = new MarkFile(get(name));
+    MarkFile to = new MarkFile(get(receiver));
+    requireUnused(name, unused -> true);
+    requireUnused(receiver, unused -> true);
+    if (to.hasFiles()) {
+      if (from.hasFiles()) {
+        throw new IOException("volume %s has files too".formatted(receiver));
+      }
+      return;
+    }
+    Path source = directory(from.volume());
+    Map<String, Object> attributes = Files.readAttributes(source, "unix:uid,gid,mode");
+    synchronized (marks) {
+      // The kernel replaces a directory only if it is empty.
+      Files.move(source, directory(to.volume()), StandardCopyOption.ATOMIC_MOVE);
+      Files.createDirectories(source);
+      for (Map.Entry<String, Object> attribute : attributes.entrySet()) {
+        Files.setAttribute(source, "unix:" + attribute.getKey(), attribute.getValue());
+      }
+      from.delete();
+    }
+    DurableFiles.force(parent(directory(to.volume())));
+    DurableFiles.force(parent(source));
   }
 
   Volume get(String name) throws IOException {

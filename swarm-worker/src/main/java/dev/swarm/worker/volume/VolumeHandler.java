@@ -77,6 +77,9 @@ public final class VolumeHandler {
                         .ask(job)));
     requests.register(VolumeProtocol.LIST, request -> async(() -> volumes().list(request)));
     requests.register(VolumeProtocol.REMOVE, volume -> async(() -> remove(volume.getName())));
+    requests.register(
+        VolumeProtocol.HAND_OVER,
+        request -> async(() -> handOver(request.getVolume().getName(), request.getReceiver())));
     requests.registerWithLink(VolumeProtocol.INVITE, this::accept);
   }
 
@@ -144,6 +147,15 @@ public final class VolumeHandler {
     volumes().remove(name);
     scan();
     LOG.info("removed volume {} at the leader's request", name);
+    return VolumeAnswer.getDefaultInstance();
+  }
+
+  private VolumeAnswer handOver(String name, String receiver) throws IOException {
+    checkName(name);
+    checkName(receiver);
+    volumes().handOver(name, receiver);
+    scan();
+    LOG.info("gave the files of volume {} to volume {} at the leader's request", name, receiver);
     return VolumeAnswer.getDefaultInstance();
   }
 

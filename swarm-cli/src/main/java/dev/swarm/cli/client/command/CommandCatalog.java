@@ -60,6 +60,7 @@ import dev.swarm.cli.client.command.stack.ComposeCopyCommand;
 import dev.swarm.cli.client.command.stack.ComposeProjectCommands;
 import dev.swarm.cli.client.command.stack.ComposeRunCommand;
 import dev.swarm.cli.client.command.stack.ComposeServiceCommands;
+import dev.swarm.cli.client.command.stack.ComposeTakeoverCommands;
 import dev.swarm.cli.client.command.stack.ComposeUpCommand;
 import dev.swarm.cli.client.command.stack.StackCancelCommand;
 import dev.swarm.cli.client.command.stack.StackConfigCommand;
@@ -214,6 +215,7 @@ final class CommandCatalog {
           "stack config",
           "compose up",
           "compose down",
+          "compose eject",
           "compose config",
           "compose ps",
           "compose logs",
@@ -413,6 +415,7 @@ final class CommandCatalog {
           case "compose pull" -> ComposeProjectCommands.pull();
           case "compose ps" -> ComposeServiceCommands.ps();
           case "compose logs" -> ComposeServiceCommands.logs();
+          case "compose eject" -> ComposeTakeoverCommands.eject();
           case "compose exec" -> ComposeServiceCommands.exec();
           case "compose restart" -> ComposeServiceCommands.restart();
           case "compose stop" -> ComposeServiceCommands.stop();

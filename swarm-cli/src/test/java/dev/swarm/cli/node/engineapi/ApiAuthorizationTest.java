@@ -67,6 +67,7 @@ class ApiAuthorizationTest {
           GET /swarm/volumes
           DELETE /swarm/volumes/{name}
           POST /swarm/volumes/{name}/resolve
+          POST /swarm/volumes/{name}/hand-over
           POST /swarm/volumes/{name}/move
           GET /swarm/volumes/{name}/move
           POST /swarm/volumes/{name}/cancel-move
@@ -141,6 +142,7 @@ class ApiAuthorizationTest {
           POST /stacks/{id}/revisions/finish
           DELETE /stacks/{id}/revisions
           POST /stacks/{id}/cancel
+          POST /stacks/{id}/project
           POST /stacks/{id}/promote
           POST /stacks/{id}/rollback
           POST /stacks/{id}/deploy

@@ -48,6 +48,7 @@ class BadRequestsTest {
       GET /swarm/volumes | /swarm/volumes?sizes=maybe | | 400 | invalid value for sizes
       DELETE /swarm/volumes/{name} | /swarm/volumes/pg?force=maybe | | 400 | invalid value for force
       POST /swarm/volumes/{name}/resolve | /swarm/volumes/pg/resolve | {"KeepNode":7} | 400 | KeepNode
+      POST /swarm/volumes/{name}/hand-over | /swarm/volumes/%20/hand-over | | 400 | volume
       POST /swarm/volumes/{name}/move | /swarm/volumes/pg/move | {"Destination":7} | 400 | Destination
       GET /swarm/volumes/{name}/move | /swarm/volumes/%20/move | | 400 | volume
       POST /swarm/volumes/{name}/cancel-move | /swarm/volumes/%20/cancel-move | | 400 | volume
@@ -148,6 +149,7 @@ class BadRequestsTest {
       POST /services/{id}/pause | /services/taken/pause | | 400 | no update is in progress
       POST /services/{id}/resume | /services/taken/resume | | 400 | no update is paused
       POST /stacks/{id}/cancel | /stacks/app/cancel | | 404 | stack app has no deploy
+      POST /stacks/{id}/project | /stacks/app/project | {"Directory":{"Path":"srv"}} | 400 | must be absolute
       POST /stacks/{id}/promote | /stacks/app/promote | | 404 | nothing found in stack: app
       POST /services/{id}/runs | /services/nope/runs | | 404 | service nope not found
       GET /services/{id}/runs | /services/nope/runs | | 404 | service nope not found

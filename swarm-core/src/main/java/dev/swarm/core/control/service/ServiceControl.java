@@ -13,7 +13,6 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.spec.SystemService;
-import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.Declaration;
@@ -193,7 +192,7 @@ public final class ServiceControl {
       return service.isSystem() && !request.getForce()
           ? Verdict.reject(Refuse.precondition(SystemService.removalRefusal(service.name())))
           : Verdict.accept(
-              List.of(new Change.RemoveService(id)),
+              ProjectControl.remove(draft, service),
               snapshot -> RemoveServiceResponse.getDefaultInstance());
     };
   }

@@ -103,12 +103,15 @@ record DockerVolumeStore(
     ComposeContainer.Builder container =
         ComposeContainer.newBuilder()
             .setName(json.path("Names").path(0).asText().replaceFirst("^/", ""))
+            .setId(json.path("Id").asText())
             .setService(json.path("Labels").path("com.docker.compose.service").asText())
             .setRunning(json.path("State").asText().matches("running|paused|restarting"));
     json.at("/NetworkSettings/Networks").fieldNames().forEachRemaining(container::addNetworks);
     for (JsonNode mount : json.path("Mounts")) {
       if (mount.path("Type").asText().equals("bind") && mount.path("RW").asBoolean()) {
         container.putBinds(mount.path("Destination").asText(), mount.path("Source").asText());
+      } else if (mount.path("Type").asText().equals("volume")) {
+        container.addVolumes(mount.path("Name").asText());
       }
     }
     return container.build();

@@ -4,19 +4,16 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DataPrompt;
-import dev.swarm.cli.client.command.service.ImageDigestResolver;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.UserJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectDeploy;
+import dev.swarm.compose.ProjectPull;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.docker.ImageReference;
-import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.text.Printable;
-import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.UserRole;
 import dev.swarm.v1.UserSpec;
@@ -88,7 +85,7 @@ public final class ComposeProjectCommands {
         "[SERVICE...]",
         0,
         Command.ANY,
-        "Look up newer images for the deployed services, which the next 'up' rolls out",
+        "Look up newer images, which the next 'up' rolls out",
         ComposeInvocation.flags(
             List.of(
                 Flag.toggle("quiet", "Print only errors").withLetter('q'),
@@ -99,39 +96,27 @@ public final class ComposeProjectCommands {
   private static int runPull(CommandContext context, ParsedFlags flags, List<String> services)
       throws IOException {
     ComposeInvocation compose = new ComposeInvocation(context, flags);
-    String stack = ComposeInvocation.nameOf(only(compose, services));
-    int code = 0;
+    ComposeFile file = only(compose, services);
+    String stack = ComposeInvocation.nameOf(file);
+    ProjectPull pull =
+        new ProjectPull(
+            file,
+            StackDeployRequest.lookups(context, flags.on("with-registry-auth")),
+            new RemoteProjectCluster(context, stack, flags, false));
     for (Service service : compose.services(stack, List.of())) {
-      String name = new StackNamespace(stack).descope(ComposeInvocation.nameOf(service));
-      String deployed = service.getSpec().getTask().getContainer().getImage();
-      String tag =
-          service.getSpec().getAnnotations().getLabelsOrDefault(StackNamespace.IMAGE_LABEL, "");
-      if ((!services.isEmpty() && !services.contains(name))
-          || !ImageReference.isTagOnly(tag)
-          || PushedReference.isPushed(deployed)) {
-        continue;
-      }
-      ImageLookup found =
-          ImageDigestResolver.lookUp(
-              context, ImageReference.normalized(tag), flags.on("with-registry-auth"));
-      if (found.getDigest().isEmpty()) {
-        context.warn(
-            Printable.of("%s: cannot look up image %s: %s".formatted(name, tag, found.getError())));
-        code = 1;
-        continue;
-      }
-      boolean newer = !deployed.endsWith("@" + found.getDigest());
-      if (newer) {
+      if (pull.isOutdated(service.getSpec())) {
         var _ =
             compose.edit(
                 service,
                 spec -> spec.getAnnotationsBuilder().putLabels(ProjectLabels.PULLED, "true"));
       }
-      if (!flags.on("quiet")) {
-        context.line(name + (newer ? ": the next 'up' rolls out a newer image" : ": up to date"));
-      }
     }
-    return code;
+    pull.forgetImages();
+    if (!flags.on("quiet")) {
+      pull.notes().forEach(context::line);
+    }
+    pull.failures().forEach(failure -> context.warn(Printable.of(failure)));
+    return pull.failures().isEmpty() ? 0 : 1;
   }
 
   public static Command down() {

@@ -142,11 +142,16 @@ public final class ComposeServiceCommands {
         "Stop a project's services, and keep them with their volumes",
         List.of(ComposeInvocation.timeoutFlag()),
         (compose, stack, all) -> {
-          for (List<Service> stage : stages(compose, stack, all).reversed()) {
-            stopStage(compose, stack, stage);
-          }
+          stop(compose, stack, all);
           return 0;
         });
+  }
+
+  static void stop(ComposeInvocation compose, String stack, List<Service> services)
+      throws IOException {
+    for (List<Service> stage : stages(compose, stack, services).reversed()) {
+      stopStage(compose, stack, stage);
+    }
   }
 
   private static void stopStage(ComposeInvocation compose, String stack, List<Service> services)

@@ -8,6 +8,7 @@ import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectDeploy;
+import dev.swarm.compose.ProjectMode;
 import dev.swarm.compose.ProjectOptions;
 import dev.swarm.compose.ProjectReader;
 import dev.swarm.core.deploy.DeployRequests;
@@ -46,9 +47,15 @@ public final class ComposeUpCommand {
     flags.addAll(fileFlags());
     flags.addAll(
         List.of(
+            Flag.toggle(
+                "adopt",
+                "Take over the project that Docker Compose runs on this node, with its images and data"),
             Flag.toggle("build", "Accepted for compatibility: images are always built"),
             Flag.toggle("dry-run", "Only print the plan, and exit with 2 if there are changes"),
             Flag.toggle("force-recreate", "Replace the tasks of unchanged services too"),
+            Flag.toggle(
+                "in-place",
+                "Keep the writable directories on this node, instead of copying them to volumes"),
             Flag.toggle("no-deps", "Do not deploy the dependencies of the named services"),
             Flag.value(
                     "pull",
@@ -86,6 +93,16 @@ public final class ComposeUpCommand {
         renew,
         compose.flags().values("send", compose.directory()::resolve),
         compose.flags().values("skip", compose.directory()::resolve));
+  }
+
+  private static ProjectMode mode(ParsedFlags flags) {
+    if (flags.on("adopt")) {
+      return ProjectMode.ADOPT;
+    }
+    if (flags.on("in-place")) {
+      return ProjectMode.IN_PLACE;
+    }
+    return flags.on("dry-run") ? ProjectMode.PREVIEW : ProjectMode.STORED;
   }
 
   private static void select(ProjectReader reader, ParsedFlags flags, List<String> services) {
@@ -146,7 +163,13 @@ public final class ComposeUpCommand {
             StackDeployRequest.lookups(context, flags.on("with-registry-auth")),
             when,
             options(compose, flags.on("force-recreate"), flags.on("renew-anon-volumes")),
+            mode(flags),
             cluster);
+    if (deploy.adopts()) {
+      warnings.forEach(warning -> context.warn(Printable.lines(warning)));
+      warnings.clear();
+      return ComposeTakeoverCommands.adopt(compose, deploy, cluster);
+    }
     if (flags.on("dry-run")) {
       warnings.addAll(deploy.warnings());
       deploy.planNotes().forEach(note -> context.line(Printable.of(note)));

@@ -10,6 +10,7 @@ import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestBody;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.compose.ProjectCluster;
 import dev.swarm.core.model.Node;
@@ -21,6 +22,7 @@ import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.SyncVolumeRequest;
+import dev.swarm.v1.UpdateProjectRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,7 +33,7 @@ import java.util.Base64;
 import java.util.List;
 
 /** Sends a project's requests to the daemon. */
-final class RemoteProjectCluster implements ProjectCluster {
+sealed class RemoteProjectCluster implements ProjectCluster permits RemoteTakeoverCluster {
   /** A build that ends sooner, as one from the cache does, prints nothing. */
   private static final Duration QUIET_BUILD = Duration.ofSeconds(5);
 
@@ -76,6 +78,16 @@ final class RemoteProjectCluster implements ProjectCluster {
   @Override
   public String push(String name, ImageSource image) throws IOException {
     return ImagePushCommand.push(context, stack, name, image, pushes).getReference();
+  }
+
+  @Override
+  public void updateProject(UpdateProjectRequest request) throws IOException {
+    var _ =
+        context
+            .api()
+            .post(
+                RequestTarget.of("stacks", stack, "project"),
+                DeployJsonMappings.PROJECT_UPDATE.write(request));
   }
 
   @Override

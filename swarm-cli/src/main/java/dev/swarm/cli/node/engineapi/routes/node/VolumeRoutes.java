@@ -11,6 +11,7 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.Printable;
 import dev.swarm.manager.volume.ArchiveCall;
 import dev.swarm.v1.ExportVolumeRequest;
+import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.ImportVolumeRequest;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.MoveVolumeRequest;
@@ -74,6 +75,16 @@ public final class VolumeRoutes extends LeaderRoutes<VolumesBlockingStub> {
             .setName(exchange.variable("name"))
             .build();
     exchange.reply(200, VolumeJsonMappings.RESOLVED.write(leader().resolveVolume(request)));
+  }
+
+  public void handOver(ApiExchange exchange) throws IOException {
+    HandOverVolumeRequest request =
+        HandOverVolumeRequest.newBuilder()
+            .setVolume(reference(exchange))
+            .setReceiver(exchange.parameter("receiver").orElse(""))
+            .build();
+    var _ = slowVolumes().handOverVolume(request);
+    exchange.reply(204);
   }
 
   public void move(ApiExchange exchange) throws IOException {

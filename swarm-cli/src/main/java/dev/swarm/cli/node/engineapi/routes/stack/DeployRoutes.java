@@ -15,6 +15,7 @@ import dev.swarm.v1.DeploysGrpc;
 import dev.swarm.v1.DeploysGrpc.DeploysBlockingStub;
 import dev.swarm.v1.GetDeployRequest;
 import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.UpdateProjectRequest;
 import java.io.IOException;
 import java.util.Locale;
 
@@ -50,6 +51,15 @@ public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
         200,
         DeployJsonMappings.STATUS.write(
             rollback ? deploy.cancelAndRollBack().response().getStatus() : deploy.cancel()));
+  }
+
+  public void updateProject(ApiExchange exchange) throws IOException {
+    UpdateProjectRequest request =
+        exchange.body(DeployJsonMappings.PROJECT_UPDATE, UpdateProjectRequest.class).toBuilder()
+            .setStack(stackName(exchange))
+            .build();
+    var _ = leader().updateProject(request);
+    exchange.reply(204);
   }
 
   public void status(ApiExchange exchange) throws IOException {

@@ -1,0 +1,109 @@
+package dev.swarm.cli.client.command.stack;
+
+import dev.swarm.cli.client.command.framework.DaemonPoller;
+import dev.swarm.cli.http.FileDownloadResponse;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.DeployJsonMappings;
+import dev.swarm.cli.json.TaskJsonMappings;
+import dev.swarm.compose.TakeoverCluster;
+import dev.swarm.core.deploy.DeployRequests;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployResponse;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.HandOverVolumeRequest;
+import dev.swarm.v1.VolumeReference;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+
+/** Sends the requests of an adoption or an ejection to the daemon. */
+final class RemoteTakeoverCluster extends RemoteProjectCluster implements TakeoverCluster {
+  private final ComposeInvocation compose;
+  private final StackRequests requests;
+  private final DaemonPoller poller;
+
+  RemoteTakeoverCluster(ComposeInvocation compose, String stack) {
+    super(compose.context(), stack, compose.flags(), true);
+    this.compose = compose;
+    requests = new StackRequests(compose.context(), stack);
+    poller = new DaemonPoller(compose.context(), "the project");
+  }
+
+  @Override
+  public DeployResponse deploy(DeployRequest request) throws IOException {
+    return DeployJsonMappings.RESPONSE.readResponse(
+        DeployResponse.class,
+        requests
+            .postIfSupported(requests.target("deploy"), request)
+            .orElseThrow(() -> new IOException(DeployRequests.tooLarge().message())));
+  }
+
+  @Override
+  public DeployStatus status(String deployId) throws IOException {
+    return requests.status(poller, deployId);
+  }
+
+  @Override
+  public List<Task> tasks() throws IOException {
+    return TaskJsonMappings.TASK.readResponses(
+        Task.class, compose.fetcher(requests.stack()).all("tasks"));
+  }
+
+  @Override
+  public void stopServices() throws IOException {
+    ComposeServiceCommands.stop(
+        compose, requests.stack(), compose.services(requests.stack(), List.of()));
+  }
+
+  @Override
+  public void removeStack() throws IOException {
+    if (StackRmCommand.remove(
+            compose.context(), List.of(new StackNamespace(requests.stack())), true)
+        != 0) {
+      throw new IOException("cannot remove stack " + requests.stack());
+    }
+  }
+
+  @Override
+  public void handOver(HandOverVolumeRequest request) throws IOException {
+    var _ =
+        compose
+            .context()
+            .api()
+            .post(
+                RequestTarget.of("swarm", "volumes", request.getVolume().getName(), "hand-over")
+                    .with("node", request.getVolume().getNode())
+                    .with("receiver", request.getReceiver()),
+                null);
+  }
+
+  @Override
+  public void removeVolume(VolumeReference volume) throws IOException {
+    compose
+        .context()
+        .api()
+        .delete(
+            RequestTarget.of("swarm", "volumes", volume.getName()).with("node", volume.getNode()));
+  }
+
+  @Override
+  public void export(String volume, OutputStream out) throws IOException {
+    try (FileDownloadResponse archive =
+        compose
+            .context()
+            .api()
+            .downloadWithoutTimeout(
+                RequestTarget.of("swarm", "volumes", volume, "export")
+                    .with("sparse", "1")
+                    .with("stop", "1"))) {
+      archive.body().transferTo(out);
+    }
+  }
+
+  @Override
+  public void pause() throws IOException {
+    poller.pause();
+  }
+}

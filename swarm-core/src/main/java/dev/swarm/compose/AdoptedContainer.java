@@ -1,0 +1,80 @@
+package dev.swarm.compose;
+
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.image.ImageVolumeQuery;
+import dev.swarm.core.text.Printable;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** A container of Docker Compose, as it was before the adoption. */
+record AdoptedContainer(Inspected details) {
+  static final String LABEL = "com.docker.compose.";
+
+  String id() {
+    return details.text("Id");
+  }
+
+  String name() {
+    return Printable.of(details.text("Name").replaceFirst("^/", ""));
+  }
+
+  String service() {
+    return label("service");
+  }
+
+  int number() {
+    String number = label("container-number");
+    return number.matches("\\d{1,9}") ? Integer.parseInt(number) : 1;
+  }
+
+  /** Whether {@code docker compose run} created it. */
+  boolean isOneOff() {
+    return label("oneoff").equals("True");
+  }
+
+  boolean isRunning() {
+    return details.on("State", "Running");
+  }
+
+  /** Whether the engine would start it at boot, even after a stop. */
+  boolean restartsAlways() {
+    return details.text("HostConfig", "RestartPolicy", "Name").equals("always");
+  }
+
+  String imageId() {
+    return details.text("Image");
+  }
+
+  /** Returns its endpoints by the names of their networks. */
+  Inspected networks() {
+    return details.at("NetworkSettings", "Networks");
+  }
+
+  /** Returns the volumes' names and the host paths that it can write, by their targets. */
+  Map<String, String> written() {
+    Map<String, String> sources = new TreeMap<>();
+    for (Inspected mount : details.at("Mounts").items()) {
+      String type = mount.text("Type");
+      if (mount.on("RW") && type.matches("volume|bind")) {
+        sources.put(
+            ImageVolumeQuery.normalized(mount.text("Destination")),
+            mount.text(type.equals("bind") ? "Source" : "Name"));
+      }
+    }
+    return sources;
+  }
+
+  /** Returns the names of its anonymous volumes, by their targets. */
+  Map<String, String> anonymousVolumes() {
+    Map<String, String> volumes = written();
+    volumes
+        .values()
+        .removeIf(
+            name -> !AnonymousVolumes.isAnonymous(new StackNamespace(label("project")), name));
+    return volumes;
+  }
+
+  private String label(String name) {
+    return details.text("Config", "Labels", LABEL + name);
+  }
+}

@@ -1,0 +1,37 @@
+package dev.swarm.compose;
+
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.host.net.MachineId;
+import dev.swarm.v1.ListVolumesResponse;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the node on which the client runs. */
+final class ClientNode {
+  private ClientNode() {}
+
+  static Optional<Node> find(ListVolumesResponse listing, List<Node> nodes) {
+    return MachineId.read()
+        .flatMap(
+            machine ->
+                nodes.stream()
+                    .filter(node -> machine.equals(listing.getMachinesOrDefault(node.idText(), "")))
+                    .findAny());
+  }
+
+  /** Like {@link #find}, for an operation that works only on a node. */
+  static Node require(ListVolumesResponse listing, List<Node> nodes, String operation) {
+    if (!listing.hasProject()) {
+      throw new ComposeError(
+          "cannot %s: that requires feature level %d; upgrade all managers"
+              .formatted(operation, FeatureLevel.PROJECT_STATE));
+    }
+    return find(listing, nodes)
+        .orElseThrow(
+            () ->
+                new ComposeError(
+                    "cannot %s: this machine is not a ready node of the swarm, or its daemon is an older version; run the command in the project's directory on its node"
+                        .formatted(operation)));
+  }
+}

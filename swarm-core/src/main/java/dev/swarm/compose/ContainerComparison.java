@@ -1,0 +1,195 @@
+package dev.swarm.compose;
+
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.image.ImageVolumeQuery;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.v1.PendingTask;
+import dev.swarm.v1.StackPlan;
+import dev.swarm.v1.StackService;
+import dev.swarm.v1.TaskChange;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Compares Docker Compose's containers with the planned tasks, which must get all their data. */
+record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String node) {
+  /**
+   * Returns the names of the tasks' anonymous volumes, by those of the containers'.
+   *
+   * @throws ComposeError if a task would not replace a container, or would mount other data
+   */
+  Map<String, String> matchVolumes() {
+    List<AdoptedContainer> replaced = deploy.origin().replaced();
+    for (AdoptedContainer container : deploy.origin().containers()) {
+      if (container.isOneOff() && container.isRunning()) {
+        throw refusal(
+            "'docker compose run' still runs container %s; wait for it, or stop it"
+                .formatted(container.name()));
+      }
+      if (!container.isOneOff()
+          && !replaced.contains(container)
+          && (container.isRunning() || !container.anonymousVolumes().isEmpty())) {
+        throw refusal(
+            "this deploy lacks service %s of container %s; select the service, pass its --profile or --file, or remove the container"
+                .formatted(container.service(), container.name()));
+      }
+    }
+    Map<String, String> volumes = new LinkedHashMap<>();
+    Map<String, Integer> replicas = new HashMap<>();
+    for (AdoptedContainer container : replaced) {
+      ServiceSpec service = serviceOf(container);
+      int replica = replicas.merge(container.service(), 1, Integer::sum);
+      if (replica
+          > Math.max(
+              1,
+              Math.max(
+                  service.getReplicated().getReplicas(),
+                  service.getReplicatedJob().getTotalCompletions()))) {
+        throw refusal(
+            "service %1$s has more containers than replicas; set deploy.replicas, or pass --scale %1$s=N"
+                .formatted(container.service()));
+      }
+      container
+          .written()
+          .forEach(
+              (target, source) -> {
+                Mount mount = mountAt(service, target);
+                if (ProjectLabels.isAnonymous(mount)
+                    && container.anonymousVolumes().containsKey(target)) {
+                  volumes.put(source, AnonymousVolumes.nameFor(service, mount, replica));
+                } else if (!isSame(source, mount)) {
+                  throw refusal(
+                      "container %s has %s at %s, but its task would have %s; use the directory, files and variables that Docker Compose had, or apply the change with 'docker compose up -d' first"
+                          .formatted(
+                              container.name(),
+                              source,
+                              target,
+                              mount.getSource().isEmpty() ? "other files" : mount.getSource()));
+                }
+              });
+    }
+    return volumes;
+  }
+
+  private static Mount mountAt(ServiceSpec service, String target) {
+    return service.getTask().getContainer().getMountsList().stream()
+        .filter(mount -> ImageVolumeQuery.normalized(mount.getTarget()).equals(target))
+        .findAny()
+        .orElse(Mount.getDefaultInstance());
+  }
+
+  private static boolean isSame(String source, Mount mount) {
+    return mount.getSource().startsWith("/")
+        ? InPlaceFiles.isSame(Path.of(source), Path.of(mount.getSource()))
+        : source.equals(mount.getSource());
+  }
+
+  /**
+   * A deploy pushes some images by their local tags, which may have moved since the containers
+   * began.
+   */
+  void requireSameLocalImages(ProjectCluster cluster) {
+    ProjectImages images = deploy.images();
+    for (AdoptedContainer container : deploy.origin().replaced()) {
+      String name = container.service();
+      if (images.services().contains(name)
+          && images.builderOf(name).isEmpty()
+          && Inspected.image(cluster, images.localName(name))
+              .filter(image -> image.text("Id").equals(container.imageId()))
+              .isEmpty()) {
+        throw refusal(
+            "%s is no longer the image of container %s; apply the change with 'docker compose up -d' first"
+                .formatted(images.localName(name), container.name()));
+      }
+    }
+  }
+
+  /**
+   * Rejects a plan in which a task waits, or starts on another node than its data.
+   *
+   * @param withAnonymous whether the managers know the anonymous volumes yet
+   */
+  void requirePlacement(StackPlan plan, boolean withAnonymous) {
+    if (plan.getPrediction().getPendingCount() > 0) {
+      PendingTask task = plan.getPrediction().getPending(0);
+      throw refusal("task %s would not start: %s".formatted(task.getTask(), task.getReason()));
+    }
+    Map<String, Long> needed =
+        deploy.origin().replaced().stream()
+            .filter(
+                container ->
+                    container.written().keySet().stream()
+                        .map(target -> mountAt(serviceOf(container), target))
+                        .anyMatch(
+                            mount ->
+                                ProjectLabels.isAnonymous(mount)
+                                    ? withAnonymous
+                                    : hasData(mount, plan)))
+            .collect(
+                Collectors.groupingBy(
+                    container -> stack.scope(container.service()), Collectors.counting()));
+    needed.forEach(
+        (service, containers) -> {
+          List<String> nodes =
+              plan.getPrediction().getChangesList().stream()
+                  .filter(task -> task.getService().equals(service))
+                  .map(TaskChange::getToNode)
+                  .toList();
+          if (Collections.frequency(nodes, node) < Math.min(containers, nodes.size())) {
+            throw refusal(
+                "service %s would start on another node, without its data; activate node %s, and let the service's placement choose it"
+                    .formatted(service, node));
+          }
+        });
+  }
+
+  private boolean hasData(Mount mount, StackPlan plan) {
+    return mount.getType() == Mount.Type.BIND
+        ? deploy.origin().project().inPlace().orElseThrow().isSourceOf(mount)
+        : plan.getVolumesList().stream()
+            .anyMatch(
+                volume ->
+                    volume.getName().equals(mount.getSource()) && !volume.getNodesList().isEmpty());
+  }
+
+  /** Names the variables that the tasks get with other values, but never the values. */
+  List<String> warnings() {
+    Set<String> warnings = new LinkedHashSet<>();
+    for (AdoptedContainer container : deploy.origin().replaced()) {
+      List<String> had = container.details().at("Config", "Env").texts();
+      List<String> changed =
+          serviceOf(container).getTask().getContainer().getEnvList().stream()
+              .filter(
+                  variable ->
+                      variable.contains("=") && !variable.contains("{{") && !had.contains(variable))
+              .map(variable -> variable.split("=", 2)[0])
+              .toList();
+      if (container.isRunning() && !changed.isEmpty()) {
+        warnings.add(
+            "%s: these variables differ from its container's: %s"
+                .formatted(container.service(), String.join(", ", changed)));
+      }
+    }
+    return List.copyOf(warnings);
+  }
+
+  private ServiceSpec serviceOf(AdoptedContainer container) {
+    return deploy.request().getSpec().getServicesList().stream()
+        .map(StackService::getSpec)
+        .filter(spec -> spec.getAnnotations().getName().equals(stack.scope(container.service())))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private ComposeError refusal(String reason) {
+    return deploy.origin().cannotAdopt(reason);
+  }
+}

@@ -1,0 +1,141 @@
+package dev.swarm.compose;
+
+import dev.swarm.core.control.service.ProjectControl;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.model.PushedImage;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.v1.KeptImage;
+import dev.swarm.v1.ProjectState;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Points the tags in the client's engine to the images that a project's tasks ran. */
+final class EjectedImages {
+  private final ComposeProject project;
+  private final StackNamespace stack;
+  private final ProjectCluster cluster;
+  private final ProjectImages names;
+  private final Map<String, String> idsByService = new HashMap<>();
+  private final Map<String, String> idsByTag = new TreeMap<>();
+  private final List<String> warnings = new ArrayList<>();
+
+  /** Finds or pulls the images of the deployed services, and of those that were removed. */
+  EjectedImages(
+      ComposeProject project,
+      List<ServiceSpec> services,
+      ProjectState state,
+      ProjectCluster cluster)
+      throws IOException {
+    this.project = project;
+    this.cluster = cluster;
+    stack = new StackNamespace(state.getStack());
+    names = new ProjectImages(project, stack, List.of());
+    for (KeptImage kept : state.getImagesList()) {
+      if (!kept.getImage().isEmpty()
+          && project.allServices().has(stack.descope(kept.getService()))
+          && services.stream()
+              .noneMatch(service -> service.getAnnotations().getName().equals(kept.getService()))) {
+        find(kept.getImage(), kept.getTag())
+            .ifPresent(image -> idsByTag.put(kept.getTag(), image.text("Id")));
+      }
+    }
+    for (ServiceSpec service : services) {
+      if (service.getTask().hasContainer()) {
+        add(service);
+      }
+    }
+  }
+
+  private void add(ServiceSpec service) throws IOException {
+    String name = stack.descope(service.getAnnotations().getName());
+    String localName = names.localName(name);
+    Optional<String> tag =
+        ProjectControl.imageOf(service)
+            .map(KeptImage::getTag)
+            .or(() -> Optional.of(localName).filter(unused -> names.isPushed(name)));
+    Optional<Inspected> image = find(service.getTask().getContainer().getImage(), localName);
+    image.ifPresent(found -> tag.ifPresent(text -> idsByTag.put(text, found.text("Id"))));
+    for (Mount mount : service.getTask().getContainer().getMountsList()) {
+      if (ProjectLabels.isAnonymous(mount)) {
+        Inspected holder =
+            image
+                .or(() -> Inspected.image(cluster, localName))
+                .orElseThrow(
+                    () ->
+                        new IOException(
+                            "this node lacks the image of service %s; run 'docker compose build' or 'docker compose pull' first"
+                                .formatted(name)));
+        requireInherited(name, mount.getTarget(), holder);
+        idsByService.put(name, holder.text("Id"));
+      }
+    }
+  }
+
+  /**
+   * Docker Compose compares the paths as text, and so misses a {@code VOLUME} that ends in a slash.
+   */
+  private void requireInherited(String name, String target, Inspected image) {
+    boolean declared =
+        project.allServices().child(name).mappings("volumes").stream()
+            .anyMatch(mount -> mount.text("target").equals(Optional.of(target)));
+    if (!declared && !image.at("Config", "Volumes").keys().contains(target)) {
+      throw project
+          .allServices()
+          .at(name)
+          .error(
+              "Docker Compose would start without the anonymous volume at %1$s; add \"- %1$s\" to the service's volumes"
+                  .formatted(target));
+    }
+  }
+
+  /** Returns empty for a pushed image that has run only on other nodes. */
+  private Optional<Inspected> find(String image, String tag) throws IOException {
+    if (!PushedReference.isPushed(image)) {
+      if (Inspected.image(cluster, image).isEmpty()) {
+        cluster.report("Pulling image " + image);
+        cluster.docker(List.of("pull", "--", image));
+      }
+      return Inspected.image(cluster, image);
+    }
+    Optional<Inspected> found =
+        cluster
+            .docker(
+                List.of(
+                    "images", "--all", "--digests", "--no-trunc", "--format={{.Digest}} {{.ID}}"))
+            .lines()
+            .map(line -> line.split(" ", 2))
+            .filter(row -> image.endsWith("@" + PushedImage.publicDigest(row[0])))
+            .findFirst()
+            .flatMap(row -> Inspected.image(cluster, row[1]));
+    if (found.isEmpty()) {
+      warnings.add(
+          "This node lacks the pushed image that ran as %s. Docker Compose uses its own; pass --build if that is outdated."
+              .formatted(tag));
+    }
+    return found;
+  }
+
+  /** Returns the image of a service that has anonymous volumes. */
+  String idOf(String service) {
+    return Objects.requireNonNull(idsByService.get(service));
+  }
+
+  List<String> warnings() {
+    return warnings;
+  }
+
+  void tag() throws IOException {
+    for (Map.Entry<String, String> tag : idsByTag.entrySet()) {
+      cluster.docker(List.of("tag", "--", tag.getValue(), tag.getKey()));
+    }
+  }
+}

@@ -1,0 +1,253 @@
+package dev.swarm.compose;
+
+import dev.swarm.core.deploy.DeployRequests;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.host.tar.TarEncoder;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployResponse;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.FileSync;
+import dev.swarm.v1.HandOverVolumeRequest;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.Progress;
+import dev.swarm.v1.SyncVolumeRequest;
+import dev.swarm.v1.UpdateProjectRequest;
+import dev.swarm.v1.VolumeReference;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Replaces the containers of a Docker Compose project on the client's node with tasks that have the
+ * same images and data. If the deploy fails, the containers run again.
+ */
+public final class ProjectAdoption {
+  /** Without a limit, a task that never starts would keep the project down. */
+  private static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(5);
+
+  private final ProjectDeploy deploy;
+  private final TakeoverCluster cluster;
+  private final String stack;
+  private final Node node;
+  private final ContainerComparison check;
+  private final ComposeContainers containers;
+
+  /** Whether an interrupted adoption has deployed the services, whose volumes have the data. */
+  private final boolean resumed;
+
+  /** The names of the tasks' anonymous volumes, by those of the containers'. */
+  private final Map<String, String> volumes;
+
+  private final Set<String> handedOver = new HashSet<>();
+  private boolean submitted;
+  private volatile boolean cancelled;
+
+  /**
+   * Checks a deploy that {@link ProjectDeploy#adopts}, and changes nothing.
+   *
+   * @throws ComposeError if the tasks would not start, or would lack a container's data
+   */
+  public ProjectAdoption(ProjectDeploy deploy, TakeoverCluster cluster) throws IOException {
+    this.deploy = deploy;
+    this.cluster = cluster;
+    stack = deploy.request().getStack();
+    node = deploy.origin().client().orElseThrow();
+    resumed = !cluster.services().isEmpty();
+    check = new ContainerComparison(deploy, new StackNamespace(stack), node.name());
+    volumes = check.matchVolumes();
+    check.requireSameLocalImages(cluster);
+    check.requirePlacement(deploy.plan(), false);
+    containers = new ComposeContainers(deploy.origin(), deploy.request().getSpec(), cluster);
+  }
+
+  /** Describes what becomes of each container. */
+  public List<String> notes() {
+    List<String> notes = new ArrayList<>();
+    for (AdoptedContainer container : deploy.origin().containers()) {
+      notes.add(
+          deploy.origin().replaced().contains(container)
+              ? "%s: a task replaces it, with %s"
+                  .formatted(
+                      container.name(),
+                      deploy.images().builderOf(container.service()).isPresent()
+                          ? "its volumes and a new build of its image"
+                          : "its volumes and its image")
+              : container.name() + ": is stopped, and is removed");
+    }
+    notes.addAll(check.warnings());
+    notes.add(
+        "The containers' logs, and their files outside of volumes and directories, are not kept.");
+    return notes;
+  }
+
+  /**
+   * Builds, pushes and pulls the images while the containers still run, and returns the request.
+   */
+  public DeployRequest prepare() throws IOException {
+    deploy.prepareImages();
+    DeployRequest.Builder request =
+        deploy.request().toBuilder().clearInspect().clearRollbackOnFailure();
+    if (Durations.toJava(request.getTimeout()).isZero()) {
+      request.setTimeout(Durations.toWire(TIMEOUT_DEFAULT));
+    }
+    return DeployRequests.untilHealthy(request.build());
+  }
+
+  /** Makes {@link #run} fail soon. Thread-safe. */
+  public void cancel() {
+    cancelled = true;
+  }
+
+  /**
+   * Replaces the containers, and returns once the deploy has succeeded.
+   *
+   * @throws IOException if it failed; the message says what runs now
+   */
+  public DeployResponse run(DeployRequest request) throws IOException {
+    reserve(request);
+    DeployResponse response;
+    try {
+      cluster.report("Stopping Docker Compose's containers");
+      containers.stop();
+      for (Map.Entry<String, String> volume : volumes.entrySet()) {
+        handedOver.add(volume.getKey());
+        if (!resumed) {
+          handOver(volume.getKey(), volume.getValue());
+        }
+      }
+      requireNotCancelled();
+      cluster.report("Starting the tasks");
+      submitted = true;
+      response = await(cluster.deploy(request));
+    } catch (IOException | RuntimeException e) {
+      throw new IOException(
+          "cannot adopt project %s: %s\n%s".formatted(stack, Reason.of(e), undo()), e);
+    }
+    return removeContainers(response);
+  }
+
+  /** Creates the anonymous volumes, so that the managers plan their tasks on this node. */
+  private void reserve(DeployRequest request) throws IOException {
+    ListVolumesResponse listing = cluster.volumes();
+    if (!ids(listing).equals(ids(deploy.origin().listing()))) {
+      throw deploy.origin().cannotAdopt("its containers have changed since the plan; try again");
+    }
+    deploy.storeDirectory();
+    List<String> created = new ArrayList<>();
+    try {
+      for (String volume : volumes.values()) {
+        if (listing.getCopiesList().stream().noneMatch(copy -> copy.getName().equals(volume))) {
+          create(volume);
+          created.add(volume);
+        }
+      }
+      check.requirePlacement(cluster.plan(request), true);
+      requireNotCancelled();
+    } catch (IOException | RuntimeException e) {
+      for (String volume : created) {
+        cluster.removeVolume(onNode(volume));
+      }
+      throw e;
+    }
+  }
+
+  private static Set<String> ids(ListVolumesResponse listing) {
+    return listing.getComposeContainersList().stream()
+        .map(each -> each.getId() + each.getRunning())
+        .collect(Collectors.toSet());
+  }
+
+  private void create(String volume) throws IOException {
+    ByteArrayOutputStream data = new ByteArrayOutputStream();
+    FileSync.getDefaultInstance().writeDelimitedTo(data);
+    new TarEncoder(data, false).finish();
+    var unused =
+        cluster.sync(
+            SyncVolumeRequest.newBuilder().setCreate(true).setVolume(onNode(volume)).build(),
+            new ByteArrayInputStream(data.toByteArray()));
+  }
+
+  private DeployResponse await(DeployResponse started) throws IOException {
+    DeployStatus status = started.getStatus();
+    while (status.getProgress().getState() == Progress.State.WAITING) {
+      requireNotCancelled();
+      cluster.pause();
+      status = cluster.status(status.getDeployment().getId());
+    }
+    if (status.getProgress().getState() != Progress.State.DONE) {
+      throw new IOException(status.getProgress().getMessage());
+    }
+    return started.toBuilder().setStatus(status).build();
+  }
+
+  private void requireNotCancelled() throws IOException {
+    if (cancelled) {
+      throw new IOException("the adoption was interrupted");
+    }
+  }
+
+  private DeployResponse removeContainers(DeployResponse response) {
+    try {
+      containers.remove();
+      for (String emptied : volumes.keySet()) {
+        cluster.docker(List.of("volume", "rm", emptied));
+      }
+      return response;
+    } catch (IOException e) {
+      return response.toBuilder()
+          .addWarnings(
+              "The tasks run, but Docker Compose's stopped containers or their empty volumes remain: "
+                  + Reason.of(e))
+          .build();
+    }
+  }
+
+  /** Returns the project to Docker Compose, and says what runs afterwards. */
+  private String undo() {
+    boolean interrupted = Thread.interrupted();
+    try {
+      // A container must not start while a task may still write the same files.
+      if (submitted || resumed) {
+        cluster.removeStack();
+        cluster.updateProject(
+            UpdateProjectRequest.newBuilder().setStack(stack).setForgetImages(true).build());
+      }
+      for (Map.Entry<String, String> volume : volumes.entrySet()) {
+        if (resumed || handedOver.contains(volume.getKey())) {
+          handOver(volume.getValue(), volume.getKey());
+          cluster.removeVolume(onNode(volume.getValue()));
+        }
+      }
+      containers.start();
+      return containers.wereRunning()
+          ? "Docker Compose's containers run again."
+          : "Docker Compose has the project again; start it with 'docker compose up -d'.";
+    } catch (IOException | RuntimeException e) {
+      return "Docker Compose's containers are still stopped: %s\nNo data was deleted. Run 'swarm compose up --adopt' again, which finishes or undoes the adoption."
+          .formatted(Reason.of(e));
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private void handOver(String volume, String receiver) throws IOException {
+    cluster.handOver(
+        HandOverVolumeRequest.newBuilder().setVolume(onNode(volume)).setReceiver(receiver).build());
+  }
+
+  private VolumeReference onNode(String volume) {
+    return VolumeReference.newBuilder().setName(volume).setNode(node.idText()).build();
+  }
+}

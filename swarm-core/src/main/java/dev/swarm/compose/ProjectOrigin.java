@@ -1,0 +1,227 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.text.Printable;
+import dev.swarm.v1.ComposeContainer;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.VolumeCopy;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides what a deploy starts from: the directory that has the project's data, and the containers
+ * of Docker Compose that it takes over.
+ */
+final class ProjectOrigin {
+  private final ComposeProject project;
+  private final StackNamespace stack;
+  private final ListVolumesResponse listing;
+  private final Optional<Node> client;
+  private final List<String> warnings = new ArrayList<>();
+  private Optional<InPlaceFiles> inPlace;
+  private List<AdoptedContainer> containers = List.of();
+
+  ProjectOrigin(
+      ComposeProject project,
+      StackNamespace stack,
+      ListVolumesResponse listing,
+      List<Node> nodes,
+      ProjectMode mode,
+      ProjectCluster cluster)
+      throws IOException {
+    this.project = project;
+    this.stack = stack;
+    this.listing = listing;
+    client = ClientNode.find(listing, nodes);
+    inPlace = InPlaceFiles.stored(project.loader().folder(), listing, nodes);
+    Optional<ComposeContainer> obstacle =
+        listing.getComposeContainersList().stream()
+            .filter(this::blocksDeploy)
+            .max(Comparator.comparing(ComposeContainer::getRunning));
+
+    if (mode == ProjectMode.ADOPT
+        && (listing.getComposeContainersCount() > 0 || inPlace.isEmpty())) {
+      adopt(ClientNode.require(listing, nodes, "adopt the project"), cluster);
+    } else if (obstacle.isPresent() && mode != ProjectMode.PREVIEW) {
+      throw project.services().at(obstacle.get().getService()).error(explain(obstacle.get()));
+    } else if (obstacle.isPresent()) {
+      warnings.add(explain(obstacle.get()));
+      if (client.map(Node::name).equals(obstacle.map(ComposeContainer::getNodeName))) {
+        adopt(client.orElseThrow(), cluster);
+      }
+    } else if (mode == ProjectMode.IN_PLACE) {
+      keepInPlace(nodes);
+    }
+    inPlace.ifPresent(files -> files.requirePresent(client));
+  }
+
+  ComposeProject project() {
+    return project.withInPlace(inPlace);
+  }
+
+  ListVolumesResponse listing() {
+    return listing;
+  }
+
+  /** Returns the node on which the client runs. */
+  Optional<Node> client() {
+    return client;
+  }
+
+  /** Returns all containers that an adoption removes, sorted by service and number. */
+  List<AdoptedContainer> containers() {
+    return containers;
+  }
+
+  /** Returns the containers that tasks replace. */
+  List<AdoptedContainer> replaced() {
+    return containers.stream()
+        .filter(each -> !each.isOneOff() && project.selection().all().contains(each.service()))
+        .toList();
+  }
+
+  List<String> warnings() {
+    return Stream.concat(
+            warnings.stream(), inPlace.stream().flatMap(files -> files.warnings().stream()))
+        .toList();
+  }
+
+  /** Returns the node of a service's files, if this deploy knows it. */
+  Optional<String> nodeOf(ServiceSpec service) {
+    List<Mount> mounts = service.getTask().getContainer().getMountsList();
+    boolean adoptsData =
+        !containers.isEmpty()
+            && mounts.stream().anyMatch(mount -> mount.getType() != Mount.Type.TMPFS);
+    return inPlace
+        .filter(files -> adoptsData || mounts.stream().anyMatch(files::isSourceOf))
+        .map(InPlaceFiles::nodeId);
+  }
+
+  private void adopt(Node node, ProjectCluster cluster) throws IOException {
+    List<ComposeContainer> all = listing.getComposeContainersList();
+    if (all.isEmpty()) {
+      throw cannotAdopt(
+          listing.getWarningsCount() > 0
+              ? listing.getWarnings(0)
+              : "Docker Compose has no container of it. If the project has another name there, pass --project-name; to use this directory's files without containers, pass --in-place");
+    }
+    for (ComposeContainer container : all) {
+      if (!container.getNodeName().equals(node.name())) {
+        throw cannotAdopt(
+            "Docker Compose has %s; run the command on that node, or remove the container"
+                .formatted(describe(container)));
+      }
+    }
+    inPlace = inPlace.filter(InPlaceFiles::isHere);
+    // Only an interrupted adoption leaves both services and stopped containers on the same files.
+    if (!cluster.services().isEmpty()
+        && (inPlace.isEmpty() || all.stream().anyMatch(ComposeContainer::getRunning))) {
+      throw cannotAdopt(
+          "the swarm runs it too. To keep Docker Compose's version, run 'swarm compose down' first; to keep the swarm's, run 'docker compose rm --stop'");
+    }
+    inPlace = inPlace.or(() -> Optional.of(InPlaceFiles.at(project.loader().folder(), node)));
+    containers =
+        Inspected.all(cluster, "container", all.stream().map(ComposeContainer::getId).toList())
+            .stream()
+            .map(AdoptedContainer::new)
+            .sorted(
+                Comparator.comparing(AdoptedContainer::service)
+                    .thenComparingInt(AdoptedContainer::number))
+            .toList();
+  }
+
+  ComposeError cannotAdopt(String reason) {
+    return new ComposeError(
+        Printable.of("cannot adopt project %s: %s".formatted(stack.name(), reason)));
+  }
+
+  private void keepInPlace(List<Node> nodes) {
+    if (inPlace.isPresent()) {
+      inPlace
+          .filter(files -> !files.isHere())
+          .ifPresent(
+              files ->
+                  warnings.add(
+                      "The project's files stay in %s. To use this directory instead, run 'swarm compose down --forget' first."
+                          .formatted(files.location())));
+      return;
+    }
+    Node node = ClientNode.require(listing, nodes, "keep the project's files in place");
+    LocalBinds copied = copiedBinds();
+    copied
+        .volumes()
+        .forEach(
+            (source, position) -> {
+              if (volumeNames().contains(copied.volumeName(source))) {
+                throw position.error(
+                    "cannot keep %s in place: its data is in volume %s; run 'swarm compose eject' to copy it back, or remove the volume if it is obsolete"
+                        .formatted(copied.shown(source), copied.volumeName(source)));
+              }
+            });
+    inPlace = Optional.of(InPlaceFiles.at(project.loader().folder(), node));
+  }
+
+  private LocalBinds copiedBinds() {
+    return new LocalBinds(project, stack, Set.of(), volumeNames());
+  }
+
+  private Set<String> volumeNames() {
+    return listing.getCopiesList().stream().map(VolumeCopy::getName).collect(Collectors.toSet());
+  }
+
+  /** Whether tasks would collide with the container, or start without its data. */
+  private boolean blocksDeploy(ComposeContainer container) {
+    Mapping networks = project.tree().child("networks");
+    // The engine cannot create an overlay network while it has Compose's bridge of that name.
+    return container.getRunning()
+        || ComposeObjectConverter.usedNetworks(project.services()).stream()
+            .filter(name -> !networks.child(name).on("external"))
+            .map(name -> ComposeValues.name(stack, name, networks.child(name)))
+            .anyMatch(container.getNetworksList()::contains)
+        || container.getVolumesList().stream()
+            .anyMatch(name -> AnonymousVolumes.isAnonymous(stack, name))
+        || hasStrandedData(container);
+  }
+
+  /** Whether the container has a directory that this client would not copy to its new volume. */
+  private boolean hasStrandedData(ComposeContainer container) {
+    LocalBinds local = copiedBinds();
+    for (Mapping mount : project.services().child(container.getService()).mappings("volumes")) {
+      String onNode = container.getBindsOrDefault(mount.text("target").orElseThrow(), "");
+      Optional<Path> stranded =
+          local
+              .source(mount)
+              .filter(
+                  path ->
+                      local.volumes().containsKey(path)
+                          && !volumeNames().contains(local.volumeName(path)))
+              .filter(path -> !path.toString().equals(onNode) || Files.notExists(path));
+      if (!onNode.isEmpty() && stranded.isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static String explain(ComposeContainer container) {
+    return "Docker Compose still %s %s; to take the project over with its data, run 'swarm compose up --adopt' in its directory on that node"
+        .formatted(container.getRunning() ? "runs" : "has the stopped", describe(container));
+  }
+
+  private static String describe(ComposeContainer container) {
+    return Printable.of(
+        "container %s on node %s".formatted(container.getName(), container.getNodeName()));
+  }
+}

@@ -1,0 +1,37 @@
+package dev.swarm.compose;
+
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployResponse;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.HandOverVolumeRequest;
+import dev.swarm.v1.VolumeReference;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+
+/** The additional requests that move a project between Docker Compose and the swarm. */
+public interface TakeoverCluster extends ProjectCluster {
+  DeployResponse deploy(DeployRequest request) throws IOException;
+
+  DeployStatus status(String deployId) throws IOException;
+
+  /** Returns the tasks of the stack's services. */
+  List<Task> tasks() throws IOException;
+
+  /** Stops the stack's services like {@code compose stop}, and waits for their tasks. */
+  void stopServices() throws IOException;
+
+  /** Removes the stack, and waits until its tasks have stopped. */
+  void removeStack() throws IOException;
+
+  void handOver(HandOverVolumeRequest request) throws IOException;
+
+  void removeVolume(VolumeReference volume) throws IOException;
+
+  /** Writes a volume as a tar archive, and throws if the archive is incomplete. */
+  void export(String volume, OutputStream out) throws IOException;
+
+  /** Waits for a moment between two polls. */
+  void pause() throws IOException;
+}
