@@ -45,11 +45,6 @@ record AdoptedContainer(Inspected details) {
     return details.text("Image");
   }
 
-  /** Returns its endpoints by the names of their networks. */
-  Inspected networks() {
-    return details.at("NetworkSettings", "Networks");
-  }
-
   /** Returns the volumes' names and the host paths that it can write, by their targets. */
   Map<String, String> written() {
     Map<String, String> sources = new TreeMap<>();

@@ -3,7 +3,6 @@ package dev.swarm.compose;
 import dev.swarm.core.port.Reason;
 import dev.swarm.v1.StackSpec;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,7 +18,9 @@ final class ComposeContainers {
   private final TakeoverCluster cluster;
   private final List<AdoptedContainer> containers;
 
-  /** The engine cannot have an overlay network and a bridge of the same name. */
+  /**
+   * Docker Compose's networks. While they exist, the node gives the stack's networks other names.
+   */
   private final List<Inspected> bridges;
 
   /** The running containers, with dependencies before their users. */
@@ -91,29 +92,20 @@ final class ComposeContainers {
     for (List<AdoptedContainer> stage : stages.reversed()) {
       docker(List.of("stop"), stage);
     }
-    for (Inspected bridge : bridges) {
-      cluster.docker(List.of("network", "rm", bridge.text("Id")));
-    }
   }
 
   /** Keeps the volumes. */
   void remove() throws IOException {
     docker(List.of("rm"), containers);
+    for (Inspected bridge : bridges) {
+      cluster.docker(List.of("network", "rm", bridge.text("Id")));
+    }
   }
 
   /** Undoes {@link #stop}, also if that failed halfway. */
   void start() throws IOException {
     // The engine continues a stop whose client was interrupted, and would ignore the start.
     docker(List.of("stop"), containers);
-    List<String> present =
-        cluster.docker(List.of("network", "ls", "--quiet", "--no-trunc")).lines().toList();
-    for (Inspected bridge : bridges) {
-      if (!present.contains(bridge.text("Id"))) {
-        awaitRemoval(cluster, List.of(bridge.text("Name")));
-        create(bridge);
-        reconnect(bridge.text("Name"));
-      }
-    }
     docker(List.of("update", "--restart=always"), restartingAlways());
     for (List<AdoptedContainer> stage : stages) {
       startWhenPortsAreFree(stage);
@@ -130,63 +122,6 @@ final class ComposeContainers {
           throw e;
         }
         cluster.pause();
-      }
-    }
-  }
-
-  private void create(Inspected bridge) throws IOException {
-    List<String> words =
-        new ArrayList<>(
-            List.of(
-                "network",
-                "create",
-                "--driver=" + bridge.text("Driver"),
-                "--internal=" + bridge.on("Internal"),
-                "--attachable=" + bridge.on("Attachable"),
-                "--ipv6=" + bridge.on("EnableIPv6")));
-    bridge
-        .at("Labels")
-        .keys()
-        .forEach(key -> words.add("--label=" + key + "=" + bridge.text("Labels", key)));
-    bridge
-        .at("Options")
-        .keys()
-        .forEach(key -> words.add("--opt=" + key + "=" + bridge.text("Options", key)));
-    words.add(bridge.text("Name"));
-    List<String> withAddresses = new ArrayList<>(words);
-    for (Inspected pool : bridge.at("IPAM", "Config").items()) {
-      Stream.of(
-              "--subnet=" + pool.text("Subnet"),
-              "--gateway=" + pool.text("Gateway"),
-              "--ip-range=" + pool.text("IPRange"))
-          .filter(flag -> !flag.endsWith("="))
-          .forEach(withAddresses::add);
-    }
-    try {
-      cluster.docker(withAddresses);
-    } catch (IOException subnetTaken) {
-      cluster.docker(words);
-    }
-  }
-
-  /** A container refers to its network by ID. */
-  private void reconnect(String network) throws IOException {
-    for (AdoptedContainer container : containers) {
-      if (container.networks().keys().contains(network)) {
-        cluster.docker(List.of("network", "disconnect", "--force", network, container.id()));
-        List<String> words =
-            new ArrayList<>(List.of("network", "connect", network, container.id()));
-        container
-            .networks()
-            .at(network, "Aliases")
-            .texts()
-            .forEach(alias -> words.add("--alias=" + alias));
-        container
-            .networks()
-            .at(network, "Links")
-            .texts()
-            .forEach(link -> words.add("--link=" + link));
-        cluster.docker(words);
       }
     }
   }

@@ -206,7 +206,7 @@ public final class ProjectAdoption {
     } catch (IOException e) {
       return response.toBuilder()
           .addWarnings(
-              "The tasks run, but Docker Compose's stopped containers or their empty volumes remain: "
+              "The tasks run, but Docker Compose's containers, networks or empty volumes remain: "
                   + Reason.of(e))
           .build();
     }

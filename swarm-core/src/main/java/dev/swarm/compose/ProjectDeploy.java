@@ -90,7 +90,9 @@ public final class ProjectDeploy {
     cluster.services().forEach(spec -> deployed.put(spec.getAnnotations().getName(), spec));
     nodes = cluster.nodes();
     ListVolumesResponse listing = cluster.volumes();
-    origin = new ProjectOrigin(file.contents(), stack, listing, nodes, mode, cluster);
+    origin =
+        new ProjectOrigin(
+            file.contents(), stack, listing, nodes, !deployed.isEmpty(), mode, cluster);
     project = origin.project();
     tags = new ProjectTags(origin, stack, deployed, lookups, cluster);
     if (adopts() && (options.renew() || when == ResolveImage.ALWAYS)) {

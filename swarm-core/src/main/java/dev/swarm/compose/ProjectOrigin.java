@@ -29,6 +29,7 @@ final class ProjectOrigin {
   private final StackNamespace stack;
   private final ListVolumesResponse listing;
   private final Optional<Node> client;
+  private final boolean deployed;
   private final List<String> warnings = new ArrayList<>();
   private Optional<InPlaceFiles> inPlace;
   private List<AdoptedContainer> containers = List.of();
@@ -38,12 +39,14 @@ final class ProjectOrigin {
       StackNamespace stack,
       ListVolumesResponse listing,
       List<Node> nodes,
+      boolean deployed,
       ProjectMode mode,
       ProjectCluster cluster)
       throws IOException {
     this.project = project;
     this.stack = stack;
     this.listing = listing;
+    this.deployed = deployed;
     client = ClientNode.find(listing, nodes);
     inPlace = InPlaceFiles.stored(project.loader().folder(), listing, nodes);
     Optional<ComposeContainer> obstacle =
@@ -126,8 +129,7 @@ final class ProjectOrigin {
     }
     inPlace = inPlace.filter(InPlaceFiles::isHere);
     // Only an interrupted adoption leaves both services and stopped containers on the same files.
-    if (!cluster.services().isEmpty()
-        && (inPlace.isEmpty() || all.stream().anyMatch(ComposeContainer::getRunning))) {
+    if (deployed && (inPlace.isEmpty() || all.stream().anyMatch(ComposeContainer::getRunning))) {
       throw cannotAdopt(
           "the swarm runs it too. To keep Docker Compose's version, run 'swarm compose down' first; to keep the swarm's, run 'docker compose rm --stop'");
     }
@@ -184,14 +186,14 @@ final class ProjectOrigin {
   /** Whether tasks would collide with the container, or start without its data. */
   private boolean blocksDeploy(ComposeContainer container) {
     Mapping networks = project.tree().child("networks");
-    // The engine cannot create an overlay network while it has Compose's bridge of that name.
     return container.getRunning()
         || ComposeObjectConverter.usedNetworks(project.services()).stream()
             .filter(name -> !networks.child(name).on("external"))
             .map(name -> ComposeValues.name(stack, name, networks.child(name)))
             .anyMatch(container.getNetworksList()::contains)
-        || container.getVolumesList().stream()
-            .anyMatch(name -> AnonymousVolumes.isAnonymous(stack, name))
+        || (!deployed
+            && container.getVolumesList().stream()
+                .anyMatch(name -> AnonymousVolumes.isAnonymous(stack, name)))
         || hasStrandedData(container);
   }
 

@@ -211,11 +211,14 @@ class ProjectDeployTest {
             .setRunning(true);
     expectRejection("still runs container app-db-1 on node one");
     container.setRunning(false).putBinds("/data", "/srv/app/data");
-    expectRejection("copy the data in /srv/app/data");
+    expectRejection("still has the stopped container app-db-1");
     container.putBinds("/data", folder.resolve("data").toString());
     assertEquals(1, deploy().request().getSpec().getServicesCount());
     container.addNetworks("app_default");
-    expectRejection("docker compose down");
+    expectRejection("up --adopt");
+
+    container.clearNetworks().addVolumes("a".repeat(64));
+    expectRejection("up --adopt");
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.swarm.core.control.network.NetworkControl;
 import dev.swarm.core.control.revision.DataVersionControl;
 import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.control.secret.SecretControl;
+import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeId;
@@ -28,10 +29,12 @@ import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.DataKind;
+import dev.swarm.v1.ProjectDirectory;
 import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.StackRevision;
+import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.WhatIfRequest;
 import docker.swarmkit.v1.ContainerSpec;
@@ -103,6 +106,18 @@ class DeployerRulesTest {
 
   private <Q extends Message> Q admit(Q request) throws RejectedException {
     return DEPLOYER.admit(Role.DEPLOYER, request, shop.api.snapshot);
+  }
+
+  @Test
+  void deployerPullsForItsOwnProjectButSetsNoDirectory() throws RejectedException {
+    UpdateProjectRequest pull =
+        UpdateProjectRequest.newBuilder().setStack("shop").addPulledTags("db:15").build();
+    shop.allowed(ProjectControl.update(admit(pull)));
+
+    DeployerFixture.deniedCheck("bank", () -> admit(pull.toBuilder().setStack("bank").build()));
+    DeployerFixture.deniedCheck(
+        "directory",
+        () -> admit(pull.toBuilder().setDirectory(ProjectDirectory.getDefaultInstance()).build()));
   }
 
   @Test

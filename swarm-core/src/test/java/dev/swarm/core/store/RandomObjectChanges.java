@@ -1,7 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.model.Project;
-import dev.swarm.v1.ProjectState;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.BackupObject;
@@ -12,6 +10,7 @@ import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Project;
 import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RequestReceipt;
@@ -34,6 +33,7 @@ import dev.swarm.v1.Deployment;
 import dev.swarm.v1.DomainRecord;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
+import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.ProxyData;
 import dev.swarm.v1.ReceiverInfo;
 import dev.swarm.v1.ReceiverSpec;
@@ -170,7 +170,11 @@ final class RandomObjectChanges {
                         Meta.NONE,
                         Declaration.newBuilder().setVersion(dice.nextInt(9)).build()))
                 : new Change.Remove(StoredKinds.DECLARATIONS, id),
- put ? new Change.Put<>(StoredKinds.PROJECTS, new Project(Meta.NONE, ProjectState.newBuilder().setStack(id).build())) : new Change.Remove(StoredKinds.PROJECTS, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.PROJECTS,
+                    new Project(Meta.NONE, ProjectState.newBuilder().setStack(id).build()))
+                : new Change.Remove(StoredKinds.PROJECTS, id),
             put
                 ? new Change.Put<>(
                     StoredKinds.PROXY,

@@ -51,6 +51,8 @@ final class ComposeTakeoverIT {
         check:
           image: busybox
           command: sh -c '${CHECK:-true}'
+          deploy: {placement: {constraints: [node.role == manager]}}
+      networks: {default: {ipam: {config: [subnet: 172.28.0.0/24]}}}
       volumes: {named: {}}
       == app.db
       == conf/setting

@@ -1,0 +1,155 @@
+package dev.swarm.compose;
+
+import static dev.swarm.compose.ProjectMode.IN_PLACE;
+import static dev.swarm.compose.ProjectMode.STORED;
+import static dev.swarm.compose.TakeoverFixture.NEW;
+import static dev.swarm.compose.TakeoverFixture.OLD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.testing.ComposeFixture;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Mount;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what a project keeps across {@code down}: its images, and where its files are. */
+class ProjectStateTest {
+  @TempDir Path root;
+  private final TakeoverFixture cluster = new TakeoverFixture();
+
+  private Path checkout(String name, String volumes, String files) throws IOException {
+    return ComposeFixture.write(
+        root.resolve(name),
+        "== compose.yaml\nservices: {db: {image: db, volumes: [%s]}}\n%s"
+            .formatted(volumes, files));
+  }
+
+  private void assertDeploys(String digest, Path folder) throws IOException {
+    assertEquals("db:latest@" + digest, cluster.upAs(STORED, folder).getImage());
+  }
+
+  private static List<String> binds(ContainerSpec container) {
+    return container.getMountsList().stream()
+        .filter(mount -> mount.getType() == Mount.Type.BIND)
+        .map(Mount::getSource)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void tagKeepsItsDigestAcrossDownUntilAPull(boolean pullWhileDown) throws IOException {
+    Path folder = checkout("server", "/cache", "");
+    assertDeploys(OLD, folder);
+    cluster.newest = NEW;
+    cluster.removeStack();
+    assertDeploys(OLD, folder);
+
+    cluster.haveOldImage();
+    if (pullWhileDown) {
+      cluster.removeStack();
+    }
+    cluster.pull(folder);
+    cluster.removeStack();
+    assertDeploys(NEW, folder);
+  }
+
+  @Test
+  void newServiceGetsTheDigestThatItsTagHasInTheProject() throws IOException {
+    Path folder = checkout("server", "", "");
+    assertDeploys(OLD, folder);
+    cluster.newest = NEW;
+    assertDeploys(
+        OLD, ComposeFixture.write(folder, "== compose.yaml\nservices: {renamed: {image: db}}"));
+  }
+
+  @Test
+  void firstDeployOnANodeKeepsTheEnginesImage() throws IOException {
+    cluster.haveOldImage();
+    assertDeploys(OLD, checkout("server", "'./data:/data'", ""));
+  }
+
+  @Test
+  void everyCheckoutDeploysTheSameMountsAndSendsNothing() throws IOException {
+    String volumes = "'./data:/data', './app.db:/app.db', './media:/media:ro', './conf:/conf:ro'";
+    Path server =
+        checkout(
+            "server", volumes, "== app.db\n== conf/a\n1\n== media/film\n" + "x".repeat(2 << 20));
+    ContainerSpec first = cluster.upAs(IN_PLACE, server);
+    assertEquals(
+        Set.of(server + "/data", server + "/app.db", server + "/media"), Set.copyOf(binds(first)));
+    assertTrue(Files.isDirectory(server.resolve("data")));
+
+    cluster.removeStack();
+    cluster.listing.clearMachines();
+    Path laptop = checkout("laptop", volumes, "== conf/a\n1\n== data/rows\n== media/.gitkeep\n");
+    assertEquals(first, cluster.upAs(STORED, laptop));
+    assertEquals(first, cluster.upAs(IN_PLACE, laptop));
+    assertEquals(Map.of(), cluster.created);
+    assertLinesMatch(
+        List.of("./data: the local files are not sent.*"),
+        cluster.planAs(STORED, laptop).warnings());
+  }
+
+  @Test
+  void directoryStaysInPlaceWhenItBecomesReadOnly() throws IOException {
+    Path server = checkout("server", "'./data:/data'", "== data/rows\n");
+    cluster.upAs(IN_PLACE, server);
+    assertEquals(
+        List.of(server + "/data"),
+        binds(cluster.upAs(STORED, checkout("server", "'./data:/data:ro'", ""))));
+  }
+
+  @Test
+  void movedDirectoryIsRefusedInsteadOfCreatedEmpty() throws IOException {
+    Path server = checkout("server", "'./data:/data'", "");
+    cluster.upAs(IN_PLACE, server);
+    Path moved = Files.move(server, root.resolve("moved"));
+    assertTrue(
+        assertThrows(ComposeError.class, () -> cluster.upAs(STORED, moved))
+            .toString()
+            .contains("is gone"));
+  }
+
+  @Test
+  void ejectReplacesNestedSourcesOnlyAfterEveryDownloadIsComplete() throws IOException {
+    Path server =
+        checkout(
+            "server",
+            "'./code:/code', './code/data:/data', './app.db:/app.db'",
+            "== code/main\nvolume\n== code/data/rows\nvolume\n== app.db\nvolume\n");
+    cluster.upAs(STORED, server);
+    ComposeFixture.write(
+        server, "== code/data/rows\nlocal\n== code/data/stale\n== app.db\nlocal\n");
+    assertThrows(ComposeError.class, () -> cluster.planAs(IN_PLACE, server));
+
+    cluster.failing = "export app_dir-code-.*";
+    assertThrows(IOException.class, () -> eject(server));
+    assertEquals("local\n", Files.readString(server.resolve("app.db")));
+    assertEquals(1, cluster.deployed.size());
+
+    cluster.failing = "";
+    eject(server);
+    for (String file : List.of("code/main", "code/data/rows", "app.db")) {
+      assertEquals("volume\n", Files.readString(server.resolve(file)));
+    }
+    assertFalse(Files.exists(server.resolve("code/data/stale")));
+    assertEquals("local\n", Files.readString(server.resolve("code.before-eject/data/rows")));
+    assertEquals(3, binds(cluster.upAs(STORED, server)).size());
+  }
+
+  private void eject(Path folder) throws IOException {
+    new ProjectEjection(TakeoverFixture.read(folder), "app", cluster).run();
+  }
+}

@@ -1,0 +1,255 @@
+package dev.swarm.compose;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.swarm.core.control.service.ProjectControl;
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.deploy.ImagePinning;
+import dev.swarm.core.deploy.ResolveImage;
+import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.host.net.MachineId;
+import dev.swarm.host.registry.ImageLookups;
+import dev.swarm.host.registry.JsonParser;
+import dev.swarm.testing.FakeProjectCluster;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployResponse;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.FileSync;
+import dev.swarm.v1.HandOverVolumeRequest;
+import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.Prediction;
+import dev.swarm.v1.Progress;
+import dev.swarm.v1.StackPlan;
+import dev.swarm.v1.StackService;
+import dev.swarm.v1.UpdateProjectRequest;
+import dev.swarm.v1.VolumeReference;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.RemoveServiceRequest;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** A swarm on whose node the client runs. It stores the project's state, and logs each change. */
+final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluster {
+  static final String OLD = "sha256:" + "1".repeat(64);
+  static final String NEW = "sha256:" + "2".repeat(64);
+  static final String ANONYMOUS = "a".repeat(64);
+
+  /** The fields that are read, as Engine 28.5 reports them. */
+  private static final String CONTAINER =
+      """
+      [{"Id": "c1", "Name": "/app-db-1", "Image": "sha256:id", "State": {"Running": true},
+        "HostConfig": {"RestartPolicy": {"Name": "always"}},
+        "Config": {"Image": "db", "Env": ["KEY=old"], "Labels": {
+          "com.docker.compose.project": "app", "com.docker.compose.service": "db",
+          "com.docker.compose.container-number": "1", "com.docker.compose.oneoff": "False"}},
+        "Mounts": [{"Type": "bind", "Source": "FOLDER/data", "Destination": "/data", "RW": true},
+          {"Type": "volume", "Name": "VOLUME", "Destination": "/uploads", "RW": true}]}]
+      """;
+
+  final List<String> changes = new ArrayList<>();
+  final Prediction.Builder prediction = Prediction.newBuilder();
+
+  /** Matches the changes that fail. */
+  String failing = "";
+
+  /** The digest of every tag in the registry. */
+  String newest = OLD;
+
+  /** The engine's answer about every image; empty if it has none. */
+  String localImage = "[]";
+
+  String container = "[]";
+  Consumer<String> onChange = change -> {};
+
+  private final ClusterFixture managers = new ClusterFixture();
+  private final ImageLookups lookups =
+      new ImageLookups(
+          name ->
+              ImageLookup.newBuilder()
+                  .setDigest(ImageReference.parse(name).digest().orElse(newest))
+                  .build(),
+          name -> "");
+
+  TakeoverFixture() {
+    assumeTrue(MachineId.read().isPresent(), "needs Linux");
+    managers.historyLimit(5);
+    managers.node("1");
+    listing.putMachines("1", MachineId.read().orElseThrow());
+  }
+
+  void runUnderCompose(Path folder) {
+    listing
+        .addComposeContainersBuilder()
+        .setId("c1")
+        .setName("app-db-1")
+        .setService("db")
+        .setNodeName("one")
+        .setRunning(true);
+    container = CONTAINER.replace("FOLDER", folder.toString()).replace("VOLUME", ANONYMOUS);
+    haveOldImage();
+  }
+
+  void haveOldImage() {
+    localImage = "[{\"Id\": \"sha256:id\", \"RepoDigests\": [\"db@%s\"]}]".formatted(OLD);
+    newest = NEW;
+  }
+
+  static ComposeFile read(Path folder) throws IOException {
+    return ComposeFile.project(folder).variables(Map.of()).name("app").read();
+  }
+
+  ProjectDeploy planAs(ProjectMode mode, Path folder) throws IOException {
+    return new ProjectDeploy(
+        read(folder),
+        DeployRequest.newBuilder().setStack("app").build(),
+        lookups,
+        ResolveImage.CHANGED,
+        ProjectOptions.DEFAULTS,
+        mode,
+        this);
+  }
+
+  /** Returns the first service's container. */
+  ContainerSpec upAs(ProjectMode mode, Path folder) throws IOException {
+    deploy(planAs(mode, folder).prepare());
+    return deployed.getFirst().getTask().getContainer();
+  }
+
+  void pull(Path folder) throws IOException {
+    ProjectPull pull = new ProjectPull(read(folder), lookups, this);
+    deployed.replaceAll(
+        spec -> pull.isOutdated(spec) ? label(spec, ProjectLabels.PULLED, "true") : spec);
+    pull.forgetImages();
+  }
+
+  private static ServiceSpec label(ServiceSpec spec, String key, String value) {
+    return spec.toBuilder()
+        .setAnnotations(spec.getAnnotations().toBuilder().putLabels(key, value))
+        .build();
+  }
+
+  private void change(String what) throws IOException {
+    String text = what.replace(ANONYMOUS, "theirs").replaceAll("app_anon-\\S+", "ours");
+    changes.add(text);
+    onChange.accept(text);
+    if (text.matches(failing)) {
+      throw new IOException(text + " failed");
+    }
+  }
+
+  @Override
+  public ListVolumesResponse volumes() {
+    return listing.setProject(ProjectControl.find(managers.snapshot(), "app")).build();
+  }
+
+  @Override
+  public StackPlan plan(DeployRequest request) {
+    return super.plan(request).toBuilder().setPrediction(prediction).build();
+  }
+
+  @Override
+  public void updateProject(UpdateProjectRequest request) {
+    managers.accept(ProjectControl.update(request));
+  }
+
+  @Override
+  public JsonParser json() {
+    return text -> new ObjectMapper().readValue(text, Map.class);
+  }
+
+  @Override
+  public String docker(List<String> arguments) throws IOException {
+    return switch (arguments.getFirst()) {
+      case "container" -> container;
+      case "image" -> localImage;
+      case "network", "ps" -> "";
+      default -> {
+        change("docker " + String.join(" ", arguments));
+        yield "";
+      }
+    };
+  }
+
+  @Override
+  public DeployResponse deploy(DeployRequest request) throws IOException {
+    deployed.clear();
+    for (StackService service : request.getSpec().getServicesList()) {
+      ServiceSpec.Builder spec =
+          label(
+              service.getSpec(),
+              StackLabel.IMAGE,
+              service.getSpec().getTask().getContainer().getImage())
+              .toBuilder();
+      var unused = ImagePinning.pin(spec, service.getImageLookup());
+      deployed.add(spec.build());
+    }
+    change("deploy");
+    return DeployResponse.getDefaultInstance();
+  }
+
+  @Override
+  public DeployStatus status(String deployId) {
+    return DeployStatus.newBuilder()
+        .setProgress(Progress.newBuilder().setState(Progress.State.DONE))
+        .build();
+  }
+
+  @Override
+  public List<Task> tasks() {
+    return List.of();
+  }
+
+  @Override
+  public void stopServices() throws IOException {
+    change("stop services");
+  }
+
+  @Override
+  public void removeStack() throws IOException {
+    change("remove stack");
+    for (ServiceSpec spec : deployed) {
+      managers.accept(
+          ServiceControl.remove(
+              RemoveServiceRequest.newBuilder()
+                  .setServiceId(managers.service(spec).value())
+                  .build()));
+    }
+    deployed.clear();
+  }
+
+  @Override
+  public void handOver(HandOverVolumeRequest request) throws IOException {
+    change("give " + request.getVolume().getName() + " to " + request.getReceiver());
+  }
+
+  @Override
+  public void removeVolume(VolumeReference volume) throws IOException {
+    change("remove " + volume.getName());
+  }
+
+  /** Writes the files that the volume was created with. */
+  @Override
+  public void export(String volume, OutputStream out) throws IOException {
+    InputStream data = Objects.requireNonNull(created.get(volume)).newInput();
+    var unused = FileSync.parseDelimitedFrom(data);
+    data.transferTo(out);
+    change("export " + volume);
+  }
+
+  @Override
+  public void pause() {}
+}
