@@ -52,6 +52,7 @@ import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.manager.servicelogs.LogsService;
 import dev.swarm.manager.stats.StatsService;
 import dev.swarm.manager.user.UsersService;
+import dev.swarm.manager.volume.HostPathAgents;
 import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.manager.volume.TransferBroker;
 import dev.swarm.manager.volume.VolumesService;
@@ -206,6 +207,7 @@ record ApiServices(
                     whatIf,
                     new OutdatedImages(dispatcher.requests(), blocking)::warnings,
                     new ImageVolumeFinder(dispatcher.requests(), pushedImages, blocking)::addTo,
+                    HostPathAgents.of(dispatcher.requests())::ask,
                     clock,
                     ids,
                     blocking),

@@ -95,6 +95,8 @@ import dev.swarm.manager.tls.LocalCallers;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
 import dev.swarm.manager.tls.UserAuthenticator;
+import dev.swarm.manager.volume.HostPathAgents;
+import dev.swarm.manager.volume.HostPathProbe;
 import dev.swarm.manager.volume.LastWriteProbe;
 import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.manager.volume.TransferBroker;
@@ -303,6 +305,7 @@ public final class Manager implements AutoCloseable {
     volumeMoves = new MoveRunner(control, transfers, stateConditionNotifier::when, clock, blocking);
     control.listen(volumeMoves);
     control.listen(new LastWriteProbe(control, transfers));
+    control.listen(new HostPathProbe(control, HostPathAgents.of(dispatcher.requests()), logEvents));
     images = new ClusterImages(control, dispatcher.requests(), clock, blocking);
     recovery = new RecoveryService(control, log.log(), dispatcher::returned, clock);
     backups =

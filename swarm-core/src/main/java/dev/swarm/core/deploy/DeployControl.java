@@ -58,15 +58,31 @@ public final class DeployControl {
     return new StagedCluster(stack, snapshot, StoredDeploys.trial(snapshot, now), caller);
   }
 
-  private static DryRun dryRun(StagedCluster trial, DeployRequest request, Instant now)
+  /** Returns the state in which a valid, new deploy ends, whatever its effect on data. */
+  static Optional<Snapshot> outcome(
+      Snapshot snapshot, DeployRequest request, Instant now, Permissions caller)
+      throws RejectedException {
+    StagedCluster trial = trial(snapshot, request.getStack(), now, caller);
+    return !isRepeated(snapshot, request) && validate(trial, request).isValid()
+        ? Optional.of(trial.snapshot())
+        : Optional.empty();
+  }
+
+  private static DryRun validate(StagedCluster trial, DeployRequest request)
       throws RejectedException {
     requireLevel(trial.snapshot());
     if (!DeployRequests.fits(request)) {
       throw new RejectedException(DeployRequests.tooLarge());
     }
+    return DryRun.of(trial.admit(request), trial);
+  }
+
+  private static DryRun dryRun(StagedCluster trial, DeployRequest request, Instant now)
+      throws RejectedException {
     Snapshot before = trial.snapshot();
-    DryRun run = DryRun.of(trial.admit(request), trial);
+    DryRun run = validate(trial, request);
     if (run.isValid()) {
+      HostPathCheck.run(trial, request);
       Refuse.ifPresent(DataGate.refusal(request.getKeepData(), before, trial.snapshot(), now));
     }
     return run;

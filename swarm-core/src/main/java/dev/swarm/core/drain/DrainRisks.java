@@ -11,6 +11,7 @@ import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.PendingTask;
@@ -71,6 +72,7 @@ public final class DrainRisks {
         new DrainRisks(snapshot, DrainNodeRequest.newBuilder().setNodeId(node.value()).build());
     return risks
         .replicatedServices()
+        .filter(service -> !risks.hasHostPath(service))
         .flatMap(
             service ->
                 MountWarnings.ofMove(service.spec())
@@ -217,11 +219,19 @@ public final class DrainRisks {
         .toList();
   }
 
-  /** Whether the service has a local volume, or its constraints match no other node. */
+  /**
+   * Whether the service has a local volume or a tracked host path, or its constraints match no
+   * other node.
+   */
   private boolean isTied(Service service) {
     return Storage.of(service.spec().getTask()) == Storage.LOCAL
         || new VolumeRule(snapshot).hasData(service)
+        || hasHostPath(service)
         || matchesNoOtherNode(service);
+  }
+
+  private boolean hasHostPath(Service service) {
+    return new HostPathRule(snapshot, service).limits().home().isPresent();
   }
 
   private boolean matchesNoOtherNode(Service service) {

@@ -41,4 +41,15 @@ final class DownNodeMessageFormatter {
                 : "bring the node back; " + restore + "the service also needs a suitable node"
             : "bring the node back; " + restore + drain);
   }
+
+  /** Neither a drain nor a timeout releases tasks from a project's host path. */
+  static void describeHostPath(Wait wait, String path, ProblemList problems) {
+    problems.add(
+        ProblemKind.TASKS_WAITING,
+        wait.serviceName(),
+        "service %s waits for Down node %s, which has host path %s"
+            .formatted(wait.serviceName(), wait.nodeName(), path),
+        "bring the node back, or restore the path on another node and give its services the"
+            + " constraint node.hostname==NODE");
+  }
 }

@@ -11,6 +11,8 @@ import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.core.volume.HostPathLimits.Limit;
+import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.Volumes;
 import java.time.Duration;
 import java.util.Comparator;
@@ -122,6 +124,15 @@ public final class HealthRules {
     }
     checkUnreached(facts, problems);
     for (NodeWaits.Wait wait : facts.waits()) {
+      Optional<Limit> path =
+          state
+              .serviceNamed(wait.serviceName())
+              .flatMap(service -> new HostPathRule(state, service).limits().home())
+              .filter(home -> home.allows(wait.node()));
+      if (path.isPresent()) {
+        DownNodeMessageFormatter.describeHostPath(wait, path.get().mount().path(), problems);
+        continue;
+      }
       String restore =
           BackupHealthRules.restoreRemedy(
               state,

@@ -5,12 +5,17 @@ import dev.swarm.core.image.ImageKeys;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
 import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.HostPathLimits;
+import dev.swarm.core.volume.HostPathRule;
+import dev.swarm.core.volume.VolumeRemedy;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.VolumeRule.Home;
 import dev.swarm.core.volume.Volumes;
@@ -20,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reports a service whose next task could not start, although no task shows that yet. */
 final class NextStartHealthRules {
@@ -38,8 +44,10 @@ final class NextStartHealthRules {
         state.services().stream().sorted(Comparator.comparing(Service::name)).toList()) {
       checkImage(service, lostImages, problems);
       if (!reported.contains(service.name())) {
-        rule.needed(service).stream()
-            .flatMap(homes -> obstacle(state, rule, service, homes).stream())
+        Stream.concat(
+                hostPathObstacle(state, service).stream(),
+                rule.needed(service).stream()
+                    .flatMap(homes -> obstacle(state, rule, service, homes).stream()))
             .findFirst()
             .ifPresent(
                 obstacle ->
@@ -123,6 +131,31 @@ final class NextStartHealthRules {
             : new Obstacle(
                 where + (node.isDrained() ? "is drained" : "is paused"),
                 "run 'swarm node update --availability active %s'%s".formatted(node.name(), move)));
+  }
+
+  private static Optional<Obstacle> hostPathObstacle(Snapshot state, Service service) {
+    HostPathRule rule = new HostPathRule(state, service);
+    HostPathLimits limits = rule.forReplica(rule.limits(), new Slot.Replica(1));
+    return limits
+        .home()
+        .flatMap(
+            home ->
+                limits
+                    .obstacle(state)
+                    .or(
+                        () ->
+                            state
+                                .nodes()
+                                .find(home.nodes().getFirst())
+                                .filter(
+                                    node -> !node.isActive() || !VolumeUsers.admits(service, node))
+                                .map(
+                                    node ->
+                                        home.describe(state)
+                                            + " but cannot run it"
+                                            + VolumeRemedy.RECOVER_PATH_NODE.suffix())))
+        .flatMap(VolumeRemedy::split)
+        .map(parts -> new Obstacle("it needs node " + parts.problem(), parts.remedy()));
   }
 
   private static boolean isMoving(Snapshot state, VolumeRule rule, Home home) {

@@ -2,6 +2,7 @@ package dev.swarm.core.model;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.constraint.Subject;
+import dev.swarm.core.spec.TaskPolicy;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.IssuanceStatus;
 import docker.swarmkit.v1.NodeDescription;
@@ -172,6 +173,30 @@ public record Node(
   /** Whether the node reports that its container engine is unresponsive. */
   public boolean lacksItsEngine() {
     return hasPlugin(RUNTIME_PLUGIN, ENGINE_AWAY);
+  }
+
+  /**
+   * Whether the node supports a task's runtime. A node whose container engine is unresponsive still
+   * counts as supporting containers, so that it keeps its tasks.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  public boolean supportsRuntime(String runtime) {
+    return offers(runtime) || (runtime.equals(TaskPolicy.CONTAINER) && lacksItsEngine());
+  }
+
+  private boolean offers(String runtime) {
+    boolean declaresRuntimes = false;
+    for (PluginDescription plugin : description().getEngine().getPluginsList()) {
+      if (plugin.getType().equals(RUNTIME_PLUGIN)) {
+        declaresRuntimes = true;
+        if (plugin.getName().equals(runtime)) {
+          return true;
+        }
+      }
+    }
+    return !declaresRuntimes && runtime.equals(TaskPolicy.CONTAINER);
   }
 
   /** Whether the node advertises a network driver with this name. */

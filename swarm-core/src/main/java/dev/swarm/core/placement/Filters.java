@@ -31,6 +31,7 @@ public final class Filters {
           new PluginFilter(),
           new ConstraintFilter(),
           new PlatformFilter(),
+          new HostPathFilter(),
           new HostAddressFilter(),
           new NetworkReachabilityFilter(),
           new NetworkConflictFilter(),

@@ -5,6 +5,9 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.HostPathLimits;
+import dev.swarm.core.volume.HostPathRule;
+import docker.swarmkit.v1.TaskSpec;
 
 /** The placement requirements of a service's tasks that have the same spec. */
 public record Needs(
@@ -12,7 +15,18 @@ public record Needs(
     TaskPolicy policy,
     TaskNetworks networks,
     Neighbors neighbors,
-    boolean system) {
+    boolean system,
+    HostPathLimits hostPaths) {
+  /** Creates requirements that ignore host paths. */
+  public Needs(
+      ServiceId service,
+      TaskPolicy policy,
+      TaskNetworks networks,
+      Neighbors neighbors,
+      boolean system) {
+    this(service, policy, networks, neighbors, system, HostPathLimits.NONE);
+  }
+
   /** Creates requirements that ignore the rules between services. */
   public Needs(ServiceId service, TaskPolicy policy, TaskNetworks networks) {
     this(service, policy, networks, Neighbors.NONE, false);
@@ -20,7 +34,18 @@ public record Needs(
 
   public static Needs of(
       Snapshot snapshot, Service service, TaskPolicy policy, TaskNetworks networks) {
+    return of(snapshot, service, service.spec().getTask(), policy, networks);
+  }
+
+  /** Returns the requirements of tasks that may have an earlier spec than their service. */
+  public static Needs of(
+      Snapshot snapshot, Service service, TaskSpec task, TaskPolicy policy, TaskNetworks networks) {
     return new Needs(
-        service.id(), policy, networks, Neighbors.of(snapshot, service), service.isSystem());
+        service.id(),
+        policy,
+        networks,
+        Neighbors.of(snapshot, service),
+        service.isSystem(),
+        new HostPathRule(snapshot, service).limits(task));
   }
 }

@@ -17,6 +17,8 @@ import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.HostPathLimits.Limit;
+import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.RebalanceRequest;
@@ -135,6 +137,10 @@ public final class Rebalancer {
     TaskSpec spec = service.spec().getTask();
     if (Storage.of(spec) == Storage.LOCAL || new VolumeRule(reserved).hasData(service)) {
       return Optional.of("its tasks use the local " + Storage.describeLocal(spec));
+    }
+    Optional<Limit> home = new HostPathRule(reserved, service).limits().home();
+    if (home.isPresent()) {
+      return Optional.of("its tasks stay on node " + home.get().describe(reserved));
     }
     // Only the operator knows whether a host directory is shared between nodes.
     boolean asked = named || AutoRebalance.delay(service.spec()).isPresent();

@@ -62,7 +62,7 @@ final class BatchScheduler {
     this.plan = plan;
     networks = TaskNetworks.of(snapshot, first.template(), new AddressBook(snapshot));
     policy = Scheduler.policyOf(service, first);
-    needs = Needs.of(snapshot, service, policy, networks);
+    needs = Needs.of(snapshot, service, first.template().spec(), policy, networks);
     volumes = new VolumeAffinity(snapshot, service, needs, now);
   }
 

@@ -26,6 +26,7 @@ import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.Table;
+import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.VolumeRule;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -214,7 +215,14 @@ public final class Scheduler {
       TaskNetworks networks =
           networksOf.computeIfAbsent(
               task.template(), key -> TaskNetworks.of(snapshot, key, addressBook));
-      Needs needs = new Needs(service.id(), policy, networks, neighbors, service.isSystem());
+      Needs needs =
+          new Needs(
+              service.id(),
+              policy,
+              networks,
+              neighbors,
+              service.isSystem(),
+              new HostPathRule(snapshot, service.at(task.slot())).limits(task.template().spec()));
       VolumeAffinity volumes = new VolumeAffinity(snapshot, service, needs, now);
       if (volumes.access(task, node) == VolumeAffinity.Access.FORBIDDEN) {
         explain(

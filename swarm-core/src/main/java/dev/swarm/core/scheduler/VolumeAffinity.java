@@ -21,6 +21,7 @@ import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeRemedy;
 import dev.swarm.core.volume.VolumeRule;
@@ -98,10 +99,13 @@ final class VolumeAffinity {
   }
 
   /**
-   * Whether the service's replicas write one single volume whose node is open, so that the first
-   * chooses for all.
+   * Whether the service's replicas write one single volume or host path whose node is open, so that
+   * the first chooses for all.
    */
   boolean choosesForSiblings(Task task) {
+    if (needs.hostPaths().choosesNode()) {
+      return true;
+    }
     return VolumeNames.written(task.template()).stream()
         .map(mount -> name(task, mount))
         .filter(
@@ -120,7 +124,7 @@ final class VolumeAffinity {
     if (!concerns(task)) {
       return Access.ALLOWED;
     }
-    if (VolumeRule.hold(snapshot, task, node).isPresent()) {
+    if (VolumeRule.hold(snapshot, task, node).isPresent() || !hostPaths(task).allows(node)) {
       return Access.FORBIDDEN;
     }
     List<Home> missed = missed(task, node.id());
@@ -188,7 +192,24 @@ final class VolumeAffinity {
     return choices.computeIfAbsent(task.id(), key -> decide(task));
   }
 
+  private HostPathAffinity hostPaths(Task task) {
+    return new HostPathAffinity(
+        snapshot, new HostPathRule(snapshot, service).forReplica(needs.hostPaths(), task.slot()));
+  }
+
   private Choice decide(Task task) {
+    if (needs.hostPaths().limits().isEmpty()) {
+      return byVolumes(task);
+    }
+    List<Home> binding =
+        homes(task).stream()
+            .filter(home -> rule.binds(service, home) && !rule.isShared(home))
+            .toList();
+    return hostPaths(task)
+        .decide(byVolumes(task), binding, (node, otherwise) -> place(task, node, needs, otherwise));
+  }
+
+  private Choice byVolumes(Task task) {
     if (!(task.slot() instanceof Slot.Replica)) {
       return ANYWHERE;
     }
@@ -348,12 +369,13 @@ final class VolumeAffinity {
   /** A replica stays with the host paths that it writes, unless the operator chose its node. */
   private Optional<Choice> byHostPath(Task task) {
     return Storage.writtenHostPath(task.template().spec())
-        .filter(unused -> task.node().isNone())
+        .filter(unused -> task.node().isNone() && needs.hostPaths().home().isEmpty())
         .flatMap(
             path ->
                 VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
                     .flatMap(snapshot.nodes()::find)
                     .filter(node -> isUsable(node.id()))
+                    .filter(node -> needs.hostPaths().allows(node.id()))
                     .filter(node -> VolumeRule.hold(snapshot, task, node).isEmpty())
                     .map(
                         node ->
@@ -455,7 +477,8 @@ final class VolumeAffinity {
             anywhere,
             needs.networks(),
             needs.neighbors(),
-            node.isDrained() || needs.system()),
+            node.isDrained() || needs.system(),
+            needs.hostPaths()),
         unused -> wait);
   }
 

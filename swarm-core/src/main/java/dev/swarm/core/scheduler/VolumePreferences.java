@@ -11,6 +11,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.VolumeUsers.User;
+import dev.swarm.core.volume.HostPathGroups;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
 import docker.swarmkit.v1.Mount;
@@ -27,6 +28,7 @@ import java.util.function.Predicate;
 final class VolumePreferences implements Predicate<Node> {
   private final Snapshot snapshot;
   private final VolumeRule rule;
+  private final Predicate<Node> byHostPaths;
   private final Set<String> visited = new HashSet<>();
 
   /** The services that must run where the task does. */
@@ -38,6 +40,7 @@ final class VolumePreferences implements Predicate<Node> {
   VolumePreferences(Snapshot snapshot, Service service, Slot slot) {
     this.snapshot = snapshot;
     rule = new VolumeRule(snapshot);
+    byHostPaths = HostPathGroups.preference(snapshot, service);
     add(service, slot);
     withData.removeIf(
         id ->
@@ -97,7 +100,8 @@ final class VolumePreferences implements Predicate<Node> {
   @Override
   public boolean test(Node node) {
     return withData.isEmpty()
-        ? companions.values().stream().allMatch(other -> VolumeUsers.admits(other, node))
+        ? byHostPaths.test(node)
+            && companions.values().stream().allMatch(other -> VolumeUsers.admits(other, node))
         : withData.contains(node.id());
   }
 }

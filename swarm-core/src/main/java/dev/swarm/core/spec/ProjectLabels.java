@@ -28,6 +28,9 @@ public final class ProjectLabels {
   /** On a service that mounts files in the project's directory; has the ID of their node. */
   public static final String NODE = "swarm.compose.node";
 
+  /** On a service or its containers; lists the host paths that are the same on all nodes. */
+  public static final String SHARED_PATHS = "swarm.compose.shared-paths";
+
   /** On a service from an earlier version, whose writable files stay read-only configs. */
   public static final String READ_ONLY_FILES = "swarm.compose.read-only-files";
 

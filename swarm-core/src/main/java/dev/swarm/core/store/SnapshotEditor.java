@@ -52,6 +52,7 @@ final class SnapshotEditor {
   private final TaskEditor edit;
   private final Instant massDownBefore;
   private final VolumeRecorder recorder = new VolumeRecorder(this);
+  private final HostPathRecorder hostPaths = new HostPathRecorder(this);
   private VolumeIndex volumes;
   private Rotation rotation;
   private TakenNames secretNames;
@@ -240,6 +241,21 @@ final class SnapshotEditor {
     return id == null ? null : services.get(id);
   }
 
+  Table<ServiceId, Service> services() {
+    return services.build();
+  }
+
+  /**
+   * Returns the existing nodes on which a service's replicas last ran with a writable host path.
+   */
+  List<NodeId> hostPathNodes(ServiceId service) {
+    return volumeNodes.build().getOrDefault(service, Table.empty()).stream()
+        .filter(nodes::contains)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   VolumeUsers volumeUsers() {
     return VolumeUsers.of(services.build());
   }
@@ -344,6 +360,7 @@ final class SnapshotEditor {
     }
     if (featureLevel() >= FeatureLevel.VOLUMES) {
       recorder.advanced(before, after);
+      hostPaths.advanced(before, after);
       if (VolumeNodes.hasHeldHostPath(after)
           && !VolumeNodes.hasRun(before)
           && before.isRunnable()
@@ -389,6 +406,9 @@ final class SnapshotEditor {
       convertVolumeNodes();
     } else if (before < FeatureLevel.VOLUME_MARKS) {
       new VolumeTakeover(this).convert();
+    }
+    if (before < FeatureLevel.PROJECT_STATE) {
+      hostPaths.convert();
     }
   }
 
@@ -484,6 +504,7 @@ final class SnapshotEditor {
     }
     indexPlacementRules(made);
     tasks.serviceChanged(made.id(), old, made);
+    hostPaths.serviceChanged(old, made);
     changedServices.add(changed(old, made));
   }
 
@@ -506,6 +527,7 @@ final class SnapshotEditor {
       placementRules.remove(id);
       volumeNodes.removeAll(id);
       recorder.serviceRemoved();
+      hostPaths.serviceRemoved(old);
       addresses.service(old, null);
       tasks.serviceChanged(id, old, null);
       changedServices.add(changed(old, null));

@@ -6,6 +6,7 @@ import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
@@ -31,6 +32,7 @@ import dev.swarm.log.v1.Change.KindCase;
 import dev.swarm.log.v1.DeclarationRecord;
 import dev.swarm.log.v1.DeployPartRecord;
 import dev.swarm.log.v1.DeployRecord;
+import dev.swarm.log.v1.HostPathRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
 import dev.swarm.log.v1.ProxyRecord;
@@ -439,6 +441,26 @@ public final class StoredKinds {
                   KindCase.REMOVE_PROXY, Change::getRemoveProxy, Change.Builder::setRemoveProxy),
               ImageHeader::getProxyObjects,
               ImageHeader.Builder::setProxyObjects));
+
+  public static final StoredKind<HostPath> HOST_PATHS =
+      define(
+          HostPath.class,
+          FeatureLevel.PROJECT_STATE,
+          HostPath::id,
+          HostPath::meta,
+          HostPath::withMeta,
+          new KindCodec<>(
+              HostPathRecord.parser(),
+              HostPathCodec::encode,
+              HostPathCodec::decode,
+              new Field<>(
+                  KindCase.PUT_HOST_PATH, Change::getPutHostPath, Change.Builder::setPutHostPath),
+              new Field<>(
+                  KindCase.REMOVE_HOST_PATH,
+                  Change::getRemoveHostPath,
+                  Change.Builder::setRemoveHostPath),
+              ImageHeader::getHostPaths,
+              ImageHeader.Builder::setHostPaths));
 
   private StoredKinds() {}
 

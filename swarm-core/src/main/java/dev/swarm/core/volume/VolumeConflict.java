@@ -33,6 +33,10 @@ public record VolumeConflict(NodeVolume first, NodeVolume found) {
                     copies.stream()
                         .filter(one -> one.state() == State.FOUND && isSame(snapshot, one, found))
                         .filter(one -> one.id().compareTo(found.id()) < 0)
+                        .filter(
+                            one ->
+                                copies.stream()
+                                    .noneMatch(copy -> Volumes.isDeclared(snapshot, copy)))
                         .findFirst())
             .filter(
                 first ->

@@ -8,6 +8,8 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.spec.HostPathMount;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
@@ -27,6 +29,7 @@ public final class VolumeEvents {
 
   /** Reports the slots whose tasks may now have to leave their node. */
   public static void forEachSlot(Snapshot now, Delta delta, BiConsumer<ServiceId, Slot> wake) {
+    hostPathUsers(now, delta).forEach(id -> wakeSlots(now, id, wake));
     if (now.table(StoredKinds.VOLUMES).isEmpty()) {
       return;
     }
@@ -54,18 +57,42 @@ public final class VolumeEvents {
                         VolumeUsers.of(now.services()).sharingWith(service.template())))
             .map(Service::id)
             .distinct()
-            .forEach(
-                id ->
-                    now.tasksOf(id).runnable().keys().stream()
-                        .sorted()
-                        .forEach(slot -> wake.accept(id, slot)));
+            .forEach(id -> wakeSlots(now, id, wake));
       }
     }
+  }
+
+  private static void wakeSlots(Snapshot now, ServiceId service, BiConsumer<ServiceId, Slot> wake) {
+    now.tasksOf(service).runnable().keys().stream()
+        .sorted()
+        .forEach(slot -> wake.accept(service, slot));
+  }
+
+  /** Returns the services with host paths, if the change may have given a path another node. */
+  private static Stream<ServiceId> hostPathUsers(Snapshot now, Delta delta) {
+    boolean changed =
+        !now.table(StoredKinds.HOST_PATHS).isEmpty()
+            && (changesHostPaths(delta) || delta.nodes().stream().anyMatch(Delta::concernsTasks));
+    return changed
+        ? now.services().stream().filter(VolumeEvents::hasHostPaths).map(Service::id).sorted()
+        : Stream.empty();
+  }
+
+  private static boolean changesHostPaths(Delta delta) {
+    return !delta.of(StoredKinds.HOST_PATHS).isEmpty()
+        || delta.services().stream()
+            .flatMap(changed -> Stream.concat(changed.before().stream(), changed.after().stream()))
+            .anyMatch(VolumeEvents::hasHostPaths);
+  }
+
+  private static boolean hasHostPaths(Service service) {
+    return !HostPathMount.of(service.spec()).isEmpty();
   }
 
   /** Whether a task that waits for a volume, or for another user of it, may now be placed. */
   public static boolean mayPlace(Snapshot now, Delta delta) {
     return VolumeRule.changesDefaultDelay(delta)
+        || changesHostPaths(delta)
         || !VolumeRule.changedHolds(delta).isEmpty()
         || delta.of(StoredKinds.VOLUME_WRITERS).stream()
             .anyMatch(writer -> writer.before().isPresent())
@@ -90,6 +117,10 @@ public final class VolumeEvents {
 
   private static boolean leadsOthers(Snapshot now, Changed<Task> changed) {
     TaskTemplate template = changed.latest().template();
+    if (ProjectLabels.isProject(template.service())
+        && Storage.writtenHostPath(template.spec()).isPresent()) {
+      return true;
+    }
     return !VolumeNames.written(template).isEmpty()
         && VolumeUsers.of(now.services()).sharingWith(template).findAny().isPresent();
   }

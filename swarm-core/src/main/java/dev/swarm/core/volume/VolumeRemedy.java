@@ -1,5 +1,6 @@
 package dev.swarm.core.volume;
 
+import dev.swarm.core.spec.ProjectLabels;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -11,6 +12,21 @@ public enum VolumeRemedy {
   BRING_TOGETHER("bring them together with 'swarm volume move NAME NODE'"),
   ACTIVATE_NODE("run 'swarm node update --availability active %s'"),
   RECOVER_NODE("make the node available"),
+  RECOVER_PATH_NODE(
+      "let that node run the task, or copy the path to another node and give its services the"
+          + " constraint node.hostname==NODE"),
+  RESTORE_PATH(
+      "restore the path on one node and run 'swarm compose up', or choose a node with the"
+          + " constraint node.hostname==NODE"),
+  CHOOSE_PATH_NODE(
+      "choose a node with the constraint node.hostname==NODE or, if all nodes have the same"
+          + " files, set the label "
+          + ProjectLabels.SHARED_PATHS
+          + "=%s"),
+  REACH_PATH_NODE("make it reachable, or choose a node with the constraint node.hostname==NODE"),
+  UNITE_PATHS("copy them to one node, and choose it with the constraint node.hostname==NODE"),
+  CREATE_PATH("create the path on a node that can run the task"),
+  MOVE_TO_PATH("move the volume with 'swarm volume move %s %s'"),
   MOVE("run 'swarm volume move %s NODE'"),
   CHOOSE_COPY("run 'swarm volume resolve --keep NODE %s'"),
   FINISH_COPY("finish its move or import, or run 'swarm volume rm %s --node %s'"),

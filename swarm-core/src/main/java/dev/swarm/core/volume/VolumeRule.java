@@ -67,7 +67,13 @@ public final class VolumeRule {
     boolean released = !task.attempt().hasRun() && !task.attempt().volumeLeftOn().isNone();
     return hold(snapshot, task, node).isPresent()
         || (!released && isRedirected(snapshot, task, node.id()))
-        || new VolumeRule(snapshot).missedByReader(task).anyMatch(NodeVolume::gathers);
+        || new VolumeRule(snapshot).missedByReader(task).anyMatch(NodeVolume::gathers)
+        || snapshot
+            .services()
+            .find(task.serviceId())
+            .filter(
+                service -> new HostPathRule(snapshot, service.at(task.slot())).missesWriter(task))
+            .isPresent();
   }
 
   /** Whether data that the task writes has been moved or restored to another node. */
@@ -300,7 +306,24 @@ public final class VolumeRule {
                                   || copy(home).filter(NodeVolume::isLatest).isPresent()))
           .ifPresent(homes::add);
     }
-    return homes;
+    return homes.isEmpty() && service != null ? declared(service, task) : homes;
+  }
+
+  /** The node that a project was adopted on may have volumes that it has not reported yet. */
+  private List<Home> declared(Service service, Task task) {
+    Node node = HostPathRule.declaredNode(snapshot, service).orElse(null);
+    if (node == null
+        || node.isDrained()
+        || !VolumeUsers.admits(service, node)
+        || !new HostPathRule(snapshot, service).limits().allows(node.id())) {
+      return List.of();
+    }
+    return VolumeNames.local(task.template()).stream()
+        .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), null))
+        .filter(name -> Volumes.named(snapshot, name).stream().noneMatch(NodeVolume::isLatest))
+        .filter(name -> writingTasks(name).noneMatch(Task::occupiesNode))
+        .map(name -> new Home(name, node.id(), true))
+        .toList();
   }
 
   /**

@@ -55,18 +55,27 @@ public final class Volumes {
 
   /**
    * Returns the copies that new tasks may join: the written ones, else the imported, else the
-   * found.
+   * found. Among found copies, the one on the node that a project was adopted on comes first.
    */
   public static List<NodeVolume> withData(Snapshot snapshot, String name) {
     List<NodeVolume> copies = named(snapshot, name);
     return Stream.<Predicate<NodeVolume>>of(
             copy -> copy.isLatest() && !copy.services().isEmpty(),
             NodeVolume::isLatest,
+            copy -> isDeclared(snapshot, copy),
             copy -> copy.state() == NodeVolume.State.FOUND)
         .map(rank -> copies.stream().filter(rank).toList())
         .filter(best -> !best.isEmpty())
         .findFirst()
         .orElse(List.of());
+  }
+
+  /** Whether this is a found copy on the node that one of its services names in its label. */
+  static boolean isDeclared(Snapshot snapshot, NodeVolume copy) {
+    return copy.state() == NodeVolume.State.FOUND
+        && users(snapshot, copy.name()).stream()
+            .flatMap(user -> HostPathRule.declaredNode(snapshot, user.service()).stream())
+            .anyMatch(node -> node.id().equals(copy.node()));
   }
 
   public static List<VolumeUsers.User> users(Snapshot snapshot, String name) {

@@ -2,6 +2,8 @@ package dev.swarm.core.wire;
 
 import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupJobStatus;
+import dev.swarm.v1.HostPathsRequest;
+import dev.swarm.v1.HostPathsResponse;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeAnswer;
@@ -16,6 +18,12 @@ public final class VolumeProtocol {
   /** The agent reports each copy's name, driver, use and size, and whether it is shared. */
   public static final AgentMethod<ListVolumesRequest, ListVolumesResponse> LIST =
       new AgentMethod<>("volume-list", ListVolumesRequest.parser(), ListVolumesResponse.parser());
+
+  public static final AgentMethod<HostPathsRequest, HostPathsResponse> HOST_PATHS =
+      new AgentMethod<>("host-paths", HostPathsRequest.parser(), HostPathsResponse.parser());
+
+  /** The most paths in one {@link #HOST_PATHS} request. */
+  public static final int HOST_PATHS_MAX = 128;
 
   public static final AgentMethod<VolumeReference, VolumeAnswer> REMOVE =
       new AgentMethod<>("volume-remove", VolumeReference.parser(), VolumeAnswer.parser());

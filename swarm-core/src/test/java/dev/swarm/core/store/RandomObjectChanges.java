@@ -6,6 +6,7 @@ import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
+import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
@@ -30,6 +31,8 @@ import dev.swarm.v1.Declaration;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.DomainRecord;
+import dev.swarm.v1.HostPathContent;
+import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
 import dev.swarm.v1.ProxyData;
@@ -177,6 +180,17 @@ final class RandomObjectChanges {
                             .setDomain(DomainRecord.newBuilder().setName(id))
                             .build()))
                 : new Change.Remove(StoredKinds.PROXY, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.HOST_PATHS,
+                    new HostPath(
+                        Meta.NONE,
+                        HostPathState.newBuilder()
+                            .setStack(id)
+                            .setPath("/srv")
+                            .putContents(id, HostPathContent.PATH_DATA)
+                            .build()))
+                : new Change.Remove(StoredKinds.HOST_PATHS, HostPath.idOf(id, "/srv")),
             new Change.SetDataVersion(
                 dice.nextBoolean() ? DataKind.DATA_KIND_SECRET : DataKind.DATA_KIND_CONFIG,
                 id,

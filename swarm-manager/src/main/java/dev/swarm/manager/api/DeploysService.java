@@ -2,9 +2,13 @@ package dev.swarm.manager.api;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.RetriedRequest;
+import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.deploy.DeployCancellation;
 import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.deploy.DeployRequests;
+import dev.swarm.core.deploy.HostPathPreparation;
+import dev.swarm.core.deploy.HostPathPreparation.Findings;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -22,12 +26,14 @@ import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.DeploysGrpc;
 import dev.swarm.v1.GetDeployRequest;
+import dev.swarm.v1.HostPathsResponse;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.StackPlan;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -45,14 +51,40 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
     CompletionStage<StackPlan> addTo(StackPlan plan, Snapshot snapshot, DeployRequest request);
   }
 
+  /** Asks nodes what they have at a project's host paths. */
+  public interface PathInspection {
+    CompletionStage<Map<NodeId, HostPathsResponse>> ask(HostPathSurvey survey);
+  }
+
   private final Requests requests;
   private final LinearizableReader reader;
   private final WhatIfService whatIf;
   private final ImageCheck images;
   private final ImageInspection inspection;
+  private final PathInspection paths;
   private final Clock clock;
   private final IdSource ids;
   private final Executor executor;
+
+  /** Creates a service that does not ask nodes about host paths. */
+  public DeploysService(
+      Requests requests,
+      WhatIfService whatIf,
+      ImageCheck images,
+      ImageInspection inspection,
+      Clock clock,
+      IdSource ids,
+      Executor executor) {
+    this(
+        requests,
+        whatIf,
+        images,
+        inspection,
+        survey -> CompletableFuture.completedStage(Map.of()),
+        clock,
+        ids,
+        executor);
+  }
 
   /**
    * Creates the service.
@@ -64,6 +96,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
       WhatIfService whatIf,
       ImageCheck images,
       ImageInspection inspection,
+      PathInspection paths,
       Clock clock,
       IdSource ids,
       Executor executor) {
@@ -72,6 +105,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
     this.whatIf = whatIf;
     this.images = images;
     this.inspection = inspection;
+    this.paths = paths;
     this.clock = clock;
     this.ids = ids;
     this.executor = executor;
@@ -92,13 +126,14 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
 
   private CompletionStage<DeployResponse> deploy(
       DeployRequest request, Permissions caller, RetriedRequest retried) {
-    return upload(request, caller)
+    return findPaths(request, caller)
+        .thenCompose(findings -> upload(request, caller, findings).thenApply(unused -> findings))
         .thenCompose(
-            unused ->
+            findings ->
                 requests.submit(
                     retried.whileExists(
                         state -> state.table(StoredKinds.DEPLOYS).contains(request.getStack()),
-                        DeployControl.start(request, caller))))
+                        findings.before(DeployControl.start(request, caller)))))
         .thenComposeAsync(
             started ->
                 images
@@ -109,13 +144,32 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
             executor);
   }
 
-  private CompletionStage<Boolean> upload(DeployRequest request, Permissions caller) {
+  private CompletionStage<Findings> findPaths(DeployRequest request, Permissions caller) {
+    CompletionStage<Findings> none = CompletableFuture.completedStage(Findings.NONE);
+    if (!HostPathPreparation.concerns(request)) {
+      return none;
+    }
+    return reader
+        .read(snapshot -> HostPathPreparation.of(snapshot, request, now(snapshot), caller))
+        .thenCompose(
+            valid ->
+                valid
+                    .map(
+                        deploy ->
+                            paths.ask(deploy.survey()).thenApplyAsync(deploy::findings, executor))
+                    .orElse(none));
+  }
+
+  private CompletionStage<Boolean> upload(
+      DeployRequest request, Permissions caller, Findings findings) {
     CompletionStage<Boolean> nothing = CompletableFuture.completedStage(true);
     if (!DeployControl.isLarge(request)) {
       return nothing;
     }
     return reader
-        .read(snapshot -> DeployControl.uploads(snapshot, request, now(snapshot), caller))
+        .read(
+            snapshot ->
+                DeployControl.uploads(findings.applyTo(snapshot), request, now(snapshot), caller))
         .thenCompose(
             uploads ->
                 uploads.stream()
@@ -129,20 +183,25 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
     return new Receiver<>(
         observer,
         request ->
-            whatIf
-                .simulate(
-                    (snapshot, timedOut) -> {
-                      DeployControl.Preview preview =
-                          DeployControl.preview(snapshot, request, now(snapshot), caller);
-                      CompletionStage<List<String>> outdated =
-                          images.warnings(snapshot, preview.run().keptServices());
-                      StackPlan plan = WhatIf.deploy(snapshot, preview, now(snapshot), timedOut);
-                      return outdated.thenCombine(
-                          inspection.addTo(plan, snapshot, request),
-                          (warnings, inspected) ->
-                              inspected.toBuilder().addAllWarnings(warnings).build());
-                    })
-                .thenCompose(plan -> plan));
+            findPaths(request, caller).thenCompose(findings -> plan(request, caller, findings)));
+  }
+
+  private CompletionStage<StackPlan> plan(
+      DeployRequest request, Permissions caller, Findings findings) {
+    return whatIf
+        .simulate(
+            (stored, timedOut) -> {
+              Snapshot snapshot = findings.applyTo(stored);
+              DeployControl.Preview preview =
+                  DeployControl.preview(snapshot, request, now(snapshot), caller);
+              CompletionStage<List<String>> outdated =
+                  images.warnings(snapshot, preview.run().keptServices());
+              StackPlan plan = WhatIf.deploy(snapshot, preview, now(snapshot), timedOut);
+              return outdated.thenCombine(
+                  inspection.addTo(plan, snapshot, request),
+                  (warnings, inspected) -> inspected.toBuilder().addAllWarnings(warnings).build());
+            })
+        .thenCompose(plan -> plan);
   }
 
   @Override

@@ -38,6 +38,11 @@ public interface VolumeStore {
 
   List<Use> uses();
 
+  /** Whether the source of a bind mount is the same file for the engine and for this process. */
+  default boolean sharesHostPaths() {
+    return false;
+  }
+
   /** Returns the containers of a Docker Compose project, including stopped ones. */
   default List<ComposeContainer> composeContainers(String project) {
     return List.of();

@@ -10,6 +10,8 @@ import dev.swarm.core.wire.AgentMethod;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.host.VolumeStream;
+import dev.swarm.v1.ListVolumesRequest;
+import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeAnswer;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeInventory;
@@ -75,8 +77,12 @@ public final class VolumeHandler {
                             () ->
                                 new EngineException("the node has no Docker Engine to run restic"))
                         .ask(job)));
-    requests.register(VolumeProtocol.LIST, request -> async(() -> volumes().list(request)));
+    requests.register(VolumeProtocol.LIST, request -> async(() -> list(request)));
     requests.register(VolumeProtocol.REMOVE, volume -> async(() -> remove(volume.getName())));
+    requests.register(
+        VolumeProtocol.HOST_PATHS,
+        new HostPathInspector(() -> store.filter(VolumeStore::sharesHostPaths).isPresent(), threads)
+            ::inspect);
     requests.registerWithLink(VolumeProtocol.INVITE, this::accept);
   }
 
@@ -126,6 +132,13 @@ public final class VolumeHandler {
   public void close() {
     backups.ifPresent(BackupJobs::close);
     calls.forEach(call -> call.closed("the node's daemon is stopping"));
+  }
+
+  private ListVolumesResponse list(ListVolumesRequest request) throws IOException {
+    if (!request.getComposeProject().isEmpty()) {
+      scan(); // no event reports the volumes that a running project has filled
+    }
+    return volumes().list(request);
   }
 
   private NodeVolumes volumes() {

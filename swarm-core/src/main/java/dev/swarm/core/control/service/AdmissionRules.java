@@ -31,6 +31,7 @@ final class AdmissionRules {
           change -> ScheduleValidator.supported(change.oldId(), change.spec(), change.state()),
           change -> SchedulingLabelValidator.check(change.spec(), change.state()),
           DomainAdmission::check,
+          HostPathAdmission::check,
           VolumeAdmission::check);
 
   private AdmissionRules() {}

@@ -6,6 +6,8 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.JobStatus;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -100,6 +102,35 @@ public final class SpecChange {
   /** Replaces the spec that later rules see, and that is stored. */
   void amend(ServiceSpec amended) {
     spec = amended;
+  }
+
+  /** Keeps the stored service's constraints, because the restored ones would leave this data. */
+  void keepConstraints(String data) {
+    Service stored = old.orElseThrow();
+    ServiceSpec.Builder kept = spec.toBuilder();
+    kept.getTaskBuilder()
+        .getPlacementBuilder()
+        .clearConstraints()
+        .addAllConstraints(stored.spec().getTask().getPlacement().getConstraintsList());
+    amend(kept.build());
+    warn(
+        "service %s keeps its current constraints, because the earlier ones exclude the node that now has %s"
+            .formatted(stored.name(), data));
+  }
+
+  /** Returns a service with the proposed spec, for a rule to try. */
+  Service trialService() {
+    Endpoint ports = Endpoint.newBuilder().addAllPorts(spec.getEndpoint().getPortsList()).build();
+    Service made =
+        Service.create(
+            old.map(Service::id).orElse(new ServiceId("new")), spec, ports, state.index() + 1);
+    return made.mode().isJob() ? made.withJob(JobStatus.getDefaultInstance()) : made;
+  }
+
+  Snapshot stateWith(Service service) {
+    return state
+        .apply(state.index() + 1, state.at(), List.of(new Change.PutService(service)))
+        .snapshot();
   }
 
   /** Returns the rollback target that an {@link Origin#ADOPTION} brings from Docker's managers. */

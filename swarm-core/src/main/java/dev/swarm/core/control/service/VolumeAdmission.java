@@ -7,7 +7,6 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.Departure;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.plan.Rejection;
@@ -24,10 +23,7 @@ import dev.swarm.core.store.VolumeUsers.User;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.VolumeRule.Home;
 import dev.swarm.core.volume.Volumes;
-import docker.swarmkit.v1.Endpoint;
-import docker.swarmkit.v1.JobStatus;
 import docker.swarmkit.v1.Mount;
-import docker.swarmkit.v1.ServiceSpec;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,20 +55,8 @@ final class VolumeAdmission {
 
   private VolumeAdmission(SpecChange change) {
     this.change = change;
-    Snapshot state = change.state();
-    Endpoint ports =
-        Endpoint.newBuilder().addAllPorts(change.spec().getEndpoint().getPortsList()).build();
-    Service made =
-        Service.create(
-            change.old().map(Service::id).orElse(new ServiceId("new")),
-            change.spec(),
-            ports,
-            state.index() + 1);
-    service = made.mode().isJob() ? made.withJob(JobStatus.getDefaultInstance()) : made;
-    trial =
-        state
-            .apply(state.index() + 1, state.at(), List.of(new Change.PutService(service)))
-            .snapshot();
+    service = change.trialService();
+    trial = change.stateWith(service);
     homes.addAll(new VolumeRule(trial).homes(service));
   }
 
@@ -141,15 +125,7 @@ final class VolumeAdmission {
     if (old == null || kept.isEmpty()) {
       return false;
     }
-    ServiceSpec.Builder spec = change.spec().toBuilder();
-    spec.getTaskBuilder()
-        .getPlacementBuilder()
-        .clearConstraints()
-        .addAllConstraints(old.spec().getTask().getPlacement().getConstraintsList());
-    change.amend(spec.build());
-    change.warn(
-        "service %s keeps its current constraints, because the earlier ones exclude the node that now has volume %s"
-            .formatted(service.name(), kept.get().volume()));
+    change.keepConstraints("volume " + kept.get().volume());
     return true;
   }
 

@@ -14,6 +14,7 @@ import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
+import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.wire.ToWire;
 import java.time.Duration;
@@ -98,7 +99,9 @@ public final class TaskViews {
     }
     String waiting = TaskPhrase.AWAITS_NODE.text(node.name());
     Instant until = VolumeRule.delay(snapshot, service, task).endsAt(node.status().since());
-    if (service.mode().isGlobal() || !until.isAfter(snapshot.at())) {
+    if (service.mode().isGlobal()
+        || !until.isAfter(snapshot.at())
+        || new HostPathRule(snapshot, service).limits().home().isPresent()) {
       return Optional.of(waiting);
     }
     return Optional.of(

@@ -8,10 +8,12 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.VolumeRule;
@@ -45,7 +47,8 @@ public final class DataGate {
   private final VolumeRule is;
   private final Set<Loss> losses = new LinkedHashSet<>();
 
-  private record Loss(String volume, boolean unmounted, String text) {}
+  /** The loss of a volume or a host path. */
+  record Loss(String volume, boolean unmounted, String text) {}
 
   private DataGate(Snapshot before, Snapshot after, Instant now) {
     this.now = now;
@@ -59,7 +62,10 @@ public final class DataGate {
   public static List<String> warnings(
       Snapshot before, List<Change> changes, Service service, Instant now) {
     if (Stream.concat(before.services().find(service.id()).stream(), Stream.of(service))
-        .noneMatch(one -> Storage.mountsLocal(one.spec().getTask()))) {
+        .noneMatch(
+            one ->
+                Storage.mountsLocal(one.spec().getTask())
+                    || !HostPathMount.of(one.spec()).isEmpty())) {
       return List.of();
     }
     DataGate gate = new DataGate(before, after(before, changes), now);
@@ -70,7 +76,7 @@ public final class DataGate {
   /** Returns the warnings about the changes that update, drain or remove one node. */
   public static List<String> warnings(
       Snapshot before, List<Change> changes, Node node, Instant now) {
-    if (!Volumes.hasData(before, node.id())) {
+    if (!Volumes.hasData(before, node.id()) && before.table(StoredKinds.HOST_PATHS).isEmpty()) {
       return List.of();
     }
     DataGate gate = new DataGate(before, after(before, changes), now);
@@ -132,6 +138,9 @@ public final class DataGate {
   private void compare(Node node) {
     after.services().stream().sorted(Comparator.comparing(Service::name)).forEach(this::compare);
     boolean removed = !after.nodes().contains(node.id());
+    if (removed) {
+      losses.addAll(new HostPathLosses(before, after).ofRemoved(node));
+    }
     // The records go with the node, so no later deploy could warn about this data.
     for (NodeVolume copy : Volumes.on(before, node.id())) {
       if (removed && copy.isLatest() && !copy.services().isEmpty()) {
@@ -169,6 +178,7 @@ public final class DataGate {
   }
 
   private void compare(Service service) {
+    losses.addAll(new HostPathLosses(before, after).of(service));
     Service old = before.services().get(service.id());
     List<Home> had = old == null ? List.of() : homes(was, old);
     List<Home> has = homes(is, service);

@@ -69,6 +69,13 @@ record DockerVolumeStore(
   }
 
   @Override
+  public boolean sharesHostPaths() {
+    // A socket can also lead out of a container, or into a virtual machine.
+    Path root = Path.of(api.settings().info().path("DockerRootDir").asText());
+    return "unix".equals(api.address().getScheme()) && root.isAbsolute() && Files.isDirectory(root);
+  }
+
+  @Override
   public List<Use> uses() {
     List<Use> uses = new ArrayList<>();
     for (JsonNode container : api.get("/containers/json")) {

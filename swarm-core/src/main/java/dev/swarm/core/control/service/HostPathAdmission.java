@@ -1,0 +1,80 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.volume.HostPathLosses;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.HostPathMount;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.store.HostPaths;
+import dev.swarm.core.volume.HostPathRule;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.Optional;
+
+/** Checks a project's labels about host paths, and keeps a rollback from leaving a path. */
+final class HostPathAdmission {
+  private HostPathAdmission() {}
+
+  static Optional<Rejection> check(SpecChange change) {
+    if (!ProjectLabels.isProject(change.spec().getAnnotations())) {
+      return Checks.OK;
+    }
+    if (!HostPathMount.of(change.spec()).isEmpty()) {
+      Service service = change.trialService();
+      if (change.origin().restores() && change.old().isPresent()) {
+        keepConstraints(change, service);
+      }
+      warnOfDelay(change, service);
+    }
+    return checkLabels(change);
+  }
+
+  private static void keepConstraints(SpecChange change, Service service) {
+    if (!HostPaths.constraints(change.old().orElseThrow().spec())
+        .equals(HostPaths.constraints(service.spec()))) {
+      new HostPathLosses(change.state(), change.stateWith(service))
+          .firstLeft(service)
+          .ifPresent(path -> change.keepConstraints("host path " + path));
+    }
+  }
+
+  private static void warnOfDelay(SpecChange change, Service service) {
+    if (change.origin() == SpecChange.Origin.REQUEST
+        && RescheduleDelay.configured(change.spec().getAnnotations())
+            .flatMap(RescheduleDelay::limit)
+            .isPresent()) {
+      new HostPathRule(change.state(), service)
+          .mounts().stream()
+              .filter(HostPathMount::writes)
+              .findFirst()
+              .ifPresent(
+                  mount ->
+                      change.warn(
+                          "service %1$s waits for the node with host path %2$s despite --reschedule-after. If all nodes have the same files, set the label %3$s=%2$s."
+                              .formatted(
+                                  service.name(), mount.path(), ProjectLabels.SHARED_PATHS)));
+    }
+  }
+
+  private static Optional<Rejection> checkLabels(SpecChange change) {
+    ServiceSpec old = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
+    if (change.state().featureLevel() < FeatureLevel.PROJECT_STATE
+        && change.spec().getAnnotations().containsLabels(ProjectLabels.NODE)
+        && !old.getAnnotations().containsLabels(ProjectLabels.NODE)) {
+      return Optional.of(
+          Refuse.precondition(
+              "keeping a project's directories on their node needs feature level %d, but the swarm is at level %d: upgrade all managers"
+                  .formatted(FeatureLevel.PROJECT_STATE, change.state().featureLevel())));
+    }
+    return Checks.refuseIf(
+        HostPathMount.sharedPaths(change.spec()).stream()
+            .anyMatch(
+                path -> !path.startsWith("/") && !HostPathMount.sharedPaths(old).contains(path)),
+        "the label "
+            + ProjectLabels.SHARED_PATHS
+            + " must list absolute host paths, separated by commas");
+  }
+}
