@@ -312,6 +312,7 @@ final class ConvergenceChecker {
     return !pending.isUnusable(node)
         && !pending.waitsFor(Reason.RIVAL_COPIES, node)
         && !waitsForHostPath(now, service, task, node)
+        && !pending.needsPathElsewhere(node)
         && pending
             .holders()
             .filter(holder -> !holder.id().equals(node.id()))

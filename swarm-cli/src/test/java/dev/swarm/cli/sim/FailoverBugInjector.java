@@ -64,7 +64,10 @@ final class FailoverBugInjector {
             .isPresent();
   }
 
-  /** Sends a task with a volume, and without networks, to another node that can take it. */
+  /**
+   * Sends a task with a volume or a host path, and without networks, to another node that can take
+   * it.
+   */
   static Plan avoidingVolumes(Snapshot snapshot, Plan sound) {
     return reassigning(
         snapshot,
@@ -139,7 +142,13 @@ final class FailoverBugInjector {
                         ? snapshot
                             .tasks()
                             .find(assign.id())
-                            .filter(task -> Mounts.Kind.of(task.template().spec()).isLocal())
+                            .filter(
+                                task ->
+                                    Mounts.Kind.of(task.template().spec()).isLocal()
+                                        || SimHostPaths.written(
+                                                task.template().service(), task.template().spec())
+                                            .findAny()
+                                            .isPresent())
                             .<Command>map(
                                 task -> new Command.Make(change.apply(task, assign), cause))
                             .orElse(command)

@@ -39,6 +39,7 @@ enum Feature {
   PUSHED_IMAGES,
   BACKUPS,
   PROXY,
+  HOST_PATHS,
 
   // The cluster.
   OLD_LEVEL,
@@ -108,7 +109,10 @@ enum Feature {
     if (SimRandom.of(seed + 3).split().percent(10)) {
       enabled.add(PROXY);
     }
-    for (Feature feature : EnumSet.complementOf(EnumSet.of(ALERTS, BACKUPS, PROXY))) {
+    if (SimRandom.of(seed + 5).split().percent(20)) {
+      enabled.add(HOST_PATHS);
+    }
+    for (Feature feature : EnumSet.complementOf(EnumSet.of(ALERTS, BACKUPS, PROXY, HOST_PATHS))) {
       int percent =
           switch (feature) {
             case OLD_LEVEL, DRILL, CLIENTS -> 12;

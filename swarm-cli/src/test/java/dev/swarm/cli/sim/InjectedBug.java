@@ -68,6 +68,8 @@ enum InjectedBug {
   NO_VOLUME_AFFINITY(VolumeAffinityInvariant.LEFT_VOLUME),
   /** A volume's location is forgotten when its service is removed. */
   VOLUME_FORGOTTEN(VolumeAffinityInvariant.LEFT_VOLUME),
+  /** The scheduler ignores which node has a project's host path. */
+  NO_HOST_PATH_AFFINITY(HostPathInvariant.LEFT_PATH),
   /** A move does not send what was written during its copy. */
   NO_LAST_PASS(VolumeAffinityInvariant.LOST_WRITE),
   /** A task that leaves its volume behind does not say so. */
@@ -171,7 +173,7 @@ enum InjectedBug {
           changed(sound, FailoverBugInjector.shuttingDown(FailoverBugInjector::isLastOfMass));
       case NO_FAILOVER ->
           changed(sound, (_, key, plan) -> key instanceof RescheduleKey ? Plan.NOTHING : plan);
-      case NO_VOLUME_AFFINITY ->
+      case NO_VOLUME_AFFINITY, NO_HOST_PATH_AFFINITY ->
           changed(sound, (now, _, plan) -> FailoverBugInjector.avoidingVolumes(now, plan));
       case VOLUME_FORGOTTEN ->
           changed(sound, (now, _, plan) -> FailoverBugInjector.forgettingVolumes(now, plan));

@@ -35,6 +35,7 @@ final class InvariantChecker {
   private final TaskLifecycleInvariant lifecycles;
   private final ContainerOverlapInvariant overlaps;
   private final VolumeAffinityInvariant volumes;
+  private final HostPathInvariant hostPaths;
   private final ScheduleInvariant schedules;
   private final Map<Integer, Snapshot> checkpoints = new HashMap<>();
   private final ClusterSnapshotDiffer differ = new ClusterSnapshotDiffer();
@@ -54,6 +55,7 @@ final class InvariantChecker {
     lifecycles = new TaskLifecycleInvariant(simulation);
     overlaps = new ContainerOverlapInvariant(simulation);
     volumes = new VolumeAffinityInvariant(simulation);
+    hostPaths = new HostPathInvariant(simulation);
     schedules = new ScheduleInvariant(simulation, first);
     invariants =
         new ArrayList<>(
@@ -69,6 +71,7 @@ final class InvariantChecker {
                 new DrainInvariant(simulation),
                 new RescheduleInvariant(simulation),
                 volumes,
+                hostPaths,
                 new CanaryInvariant(simulation),
                 new DeployInvariant(simulation),
                 new PushedImageInvariant(simulation),
@@ -79,12 +82,17 @@ final class InvariantChecker {
   InvariantChecker restartedFrom(Snapshot state) {
     InvariantChecker next = new InvariantChecker(simulation, state, history);
     next.overlaps.continueAfter(overlaps);
+    next.hostPaths.continueAfter(hostPaths);
     next.lifecycles.continueAfter(lifecycles);
     return next;
   }
 
   TaskLifecycleInvariant lifecycles() {
     return lifecycles;
+  }
+
+  HostPathInvariant hostPaths() {
+    return hostPaths;
   }
 
   ScheduleInvariant schedules() {

@@ -4,6 +4,7 @@ import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.store.Snapshot;
@@ -27,6 +28,7 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
     MOVE_UNFINISHED("is incomplete"),
     RESTORE_UNFINISHED("is unfinished"),
     HOST_PATH("which has host path"),
+    RIVAL_PATHS("which each have data in host path"),
     PREVIOUS_TASK("previous task"),
     VOLUME("which has volume");
 
@@ -40,6 +42,7 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
   /** Returns a reason in the task's status that the machines contradict. */
   Optional<Reason> falseReason() {
     return Stream.of(Reason.values())
+        .filter(reason -> reason != Reason.HOST_PATH || !waitsForRemovedPath())
         .filter(reason -> states(reason) && namedNodes().noneMatch(node -> isTrue(reason, node)))
         .findFirst();
   }
@@ -57,6 +60,33 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
         .sorted(Comparator.comparingInt(node -> task.status().err().indexOf(node.name())))
         .limit(several ? Long.MAX_VALUE : 1)
         .filter(node -> isTrue(Reason.VOLUME, node) || isUnusable(node));
+  }
+
+  /** Whether a project's host path rightly keeps the task off the node. */
+  boolean needsPathElsewhere(Node node) {
+    return waitsForRemovedPath()
+        || namedNodes()
+            .anyMatch(
+                holder ->
+                    waitsFor(Reason.RIVAL_PATHS, holder)
+                        || (states(Reason.HOST_PATH)
+                            && !holder.equals(node)
+                            && mayHaveProjectPath(holder.id())))
+        || (task.status().err().contains("which has not reported")
+            && namedNodes().anyMatch(Node::isDown));
+  }
+
+  private boolean waitsForRemovedPath() {
+    return task.status().err().contains("but was removed")
+        && simulation
+            .invariants()
+            .hostPaths()
+            .assignedNodes(task)
+            .anyMatch(node -> !now.nodes().contains(node));
+  }
+
+  private boolean mayHaveProjectPath(NodeId node) {
+    return simulation.invariants().hostPaths().assignedNodes(task).anyMatch(node::equals);
   }
 
   boolean isUnusable(Node node) {
@@ -102,7 +132,10 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
               && (wasRewound()
                   || events("swarm volume restore")
                       .anyMatch(one -> one.result() != Operation.Result.SUCCEEDED));
-      case HOST_PATH -> simulation.history().hasRun(task.serviceId().value(), node.name());
+      case HOST_PATH ->
+          simulation.history().hasRun(task.serviceId().value(), node.name())
+              || mayHaveProjectPath(node.id());
+      case RIVAL_PATHS -> namedNodes().filter(one -> mayHaveProjectPath(one.id())).count() > 1;
       case PREVIOUS_TASK ->
           engine(node).stream()
               .flatMap(engine -> engine.running().stream())

@@ -85,6 +85,7 @@ final class SimApi {
                 whatIf,
                 (_, _) -> CompletableFuture.completedStage(List.of()),
                 (plan, _, _) -> CompletableFuture.completedStage(plan),
+                new SimHostPaths(simulation).agents()::ask,
                 clock,
                 simulation.ids(),
                 direct),

@@ -17,6 +17,7 @@ import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.members.RoleKeeper;
 import dev.swarm.manager.proxy.ProxyRunner;
+import dev.swarm.manager.volume.HostPathProbe;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.Peer;
 import docker.swarmkit.v1.WeightedPeer;
@@ -247,6 +248,7 @@ final class SimManager {
       SimBackupHost backupHost = new SimBackupHost(simulation, control, simulation.repository());
       BackupRunner backups = new BackupRunner(backupHost.requests(), backupHost, port, clock);
       control.listen(backups);
+      control.listen(new HostPathProbe(control, new SimHostPaths(simulation).agents(), port));
       SimProxyHost proxy = new SimProxyHost(port, clock);
       control.listen(new ProxyRunner(control, proxy, port, clock));
       api = new SimApi(simulation, this, log, backups, proxy, clock);

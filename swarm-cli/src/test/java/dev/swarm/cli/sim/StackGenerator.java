@@ -95,8 +95,14 @@ final class StackGenerator {
             "--compose-file=db.yml"
                 + choose.maybe(Feature.SCHEDULES, 70, "--compose-file=backup.yml"))
         + choose.maybe(Feature.VOLUMES, 35, "--compose-file=assets.yml")
+        + choose.maybe(Feature.HOST_PATHS, 90, "--compose-file=paths.yml")
         + choose.maybe(Feature.SECRETS, 50, "--compose-file=site.yml")
         + choose.maybe(Feature.JOBS, 60, "--compose-file=migrate.yml");
+  }
+
+  private String pathNode() {
+    return choose.maybe(
+        30, "PATH_NODE=" + choose.of("node.hostname==" + choose.host(), "node.labels.zone!=b"));
   }
 
   private String variables() {
@@ -114,6 +120,7 @@ final class StackGenerator {
         + choose.maybe(Feature.VOLUMES, 25, "DB_TAG=" + tag)
         + choose.maybe(Feature.VOLUMES, 25, "DB_CONDITION=service_started")
         + choose.maybe(Feature.PLACEMENT, 20, "DB_NODE===" + choose.host())
+        + (choose.has(Feature.HOST_PATHS) ? pathNode() : "")
         + choose.maybe(Feature.SECRETS, 25, "PASSWORD=2")
         + choose.maybe(
             Feature.NETWORKS,

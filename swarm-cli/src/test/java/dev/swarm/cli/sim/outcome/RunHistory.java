@@ -162,6 +162,10 @@ public final class RunHistory {
         .anyMatch(one -> one.task().getServiceId().equals(serviceId) && one.host().equals(host));
   }
 
+  public Stream<docker.swarmkit.v1.Task> startedTasks() {
+    return containers().map(Container::task);
+  }
+
   public Stream<Container.Write> writes() {
     return writes.stream();
   }
