@@ -91,17 +91,7 @@ class ArchitectureTest {
                   "control",
                   "docker",
                   "model",
-                  "permission",
-                  "plan",
-                  "port",
-                  "progress",
-                  "rollout",
-                  "schedule",
-                  "spec",
-                  "store",
-                  "text",
-                  "update",
-                  "user",
+                  "permission", "placement", "plan", "port", "progress", "rollout", "schedule", "spec", "store", "text", "update", "user", "volume",
                   "wire")),
           Map.entry("model", Set.of("access", "constraint", "spec")),
           Map.entry("port", Set.of()),
@@ -117,7 +107,7 @@ class ArchitectureTest {
           Map.entry("wire", Set.of("model", "net", "spec")),
           Map.entry("codec", Set.of("model", "spec", "store", "wire")),
           Map.entry("allocator", Set.of("model", "net", "plan", "port", "spec", "store")),
-          Map.entry("placement", Set.of("allocator", "constraint", "model", "spec", "store")),
+          Map.entry("placement", Set.of("allocator", "constraint", "model", "spec", "store", "volume")),
           Map.entry(
               "scheduler",
               Set.of(
@@ -528,7 +518,7 @@ class ArchitectureTest {
   void onlyTheAdmissionStepGivesAServiceASpec() {
     noClasses()
         .that()
-        .haveNameNotMatching(".*[.](Service|ServiceAdmission|VolumeAdmission|CanarySplit)")
+        .haveNameNotMatching(".*[.](Service|ServiceAdmission|SpecChange|CanarySplit)")
         // These decode a stored service, or describe one to a client that has no store.
         .and()
         .haveNameNotMatching(".*[.](FromWire|RemoteStackCluster|RemoteStackPreview)")

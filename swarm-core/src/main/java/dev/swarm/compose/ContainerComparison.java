@@ -1,5 +1,7 @@
 package dev.swarm.compose;
 
+import dev.swarm.core.spec.HostPathMount;
+import java.nio.file.Files;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.image.ImageVolumeQuery;
 import dev.swarm.core.spec.ProjectLabels;
@@ -132,7 +134,7 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
                             mount ->
                                 ProjectLabels.isAnonymous(mount)
                                     ? withAnonymous
-                                    : hasData(mount, plan)))
+                                    : hasData(serviceOf(container), mount, plan)))
             .collect(
                 Collectors.groupingBy(
                     container -> stack.scope(container.service()), Collectors.counting()));
@@ -151,9 +153,9 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
         });
   }
 
-  private boolean hasData(Mount mount, StackPlan plan) {
+  private static boolean hasData(ServiceSpec service, Mount mount, StackPlan plan) {
     return mount.getType() == Mount.Type.BIND
-        ? deploy.origin().project().inPlace().orElseThrow().isSourceOf(mount)
+        ? HostPathMount.of(service).stream().anyMatch(path -> path.writes() && (Files.isDirectory(Path.of(path.path())) || Files.isRegularFile(Path.of(path.path()))))
         : plan.getVolumesList().stream()
             .anyMatch(
                 volume ->

@@ -1,5 +1,6 @@
 package dev.swarm.compose;
 
+import dev.swarm.core.spec.HostPathMount;
 import com.google.protobuf.Int64Value;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
@@ -229,7 +230,7 @@ final class ProjectTranslator {
     }
     boolean waits =
         Storage.mountsLocal(service.getTask())
-            || Storage.writtenHostPath(service.getTask()).isPresent();
+            || HostPathMount.of(service.build()).stream().anyMatch(HostPathMount::writes);
     Annotations.Builder annotations = service.getAnnotationsBuilder();
     if (waits && !isGlobal(service.build()) && !annotations.containsLabels(RescheduleDelay.LABEL)) {
       annotations.putLabels(RescheduleDelay.LABEL, "never");

@@ -68,7 +68,7 @@ record RequestRules(Scope scope) {
       case CancelDeployRequest it -> scope.requireStack(it.getStack());
       case StopTimeout it -> service(it.getServiceId());
       // An admin's next deploy would mount the directory.
-      case UpdateProjectRequest it when it.hasDirectory() ->
+      case UpdateProjectRequest it when it.hasDirectory() || it.getForgetPaths() ->
           throw scope.denial("change a project's directory on a node");
       case UpdateProjectRequest it -> scope.requireStack(it.getStack());
       case RunJobRequest it -> service(it.getServiceId());

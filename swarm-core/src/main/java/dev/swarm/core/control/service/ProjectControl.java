@@ -1,5 +1,7 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.store.HostPaths;
+import dev.swarm.core.model.HostPath;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
@@ -113,9 +115,16 @@ public final class ProjectControl {
       } else if (request.hasDirectory()) {
         next.clearDirectory();
       }
-      return Verdict.accept(
-          store(draft, next), after -> UpdateProjectResponse.getDefaultInstance());
+      List<Change> changes = new ArrayList<>(store(draft, next));
+      if (request.getForgetPaths()) {
+        paths(draft, request.getStack()).all().forEach(path -> changes.add(new Change.Remove(StoredKinds.HOST_PATHS, HostPath.idOf(path.getStack(), path.getPath()))));
+      }
+      return Verdict.accept(changes, after -> UpdateProjectResponse.getDefaultInstance());
     };
+  }
+
+  public static HostPaths paths(Snapshot snapshot, String stack) {
+    return new HostPaths(snapshot.table(StoredKinds.HOST_PATHS), stack);
   }
 
   private static boolean setsDirectory(UpdateProjectRequest request) {
@@ -140,6 +149,9 @@ public final class ProjectControl {
             .anyMatch(tag -> ImageReference.flaw(tag).isPresent())) {
       return Optional.of(
           Refuse.invalid("a pull must name at most %d valid images".formatted(IMAGES_MAX)));
+    }
+    if (request.getForgetPaths() && paths(snapshot, request.getStack()).services(snapshot.services()).findAny().isPresent()) {
+      return Optional.of(Refuse.precondition("cannot forget the paths of project %s: it has services; remove them first".formatted(request.getStack())));
     }
     if (!setsDirectory(request)) {
       return Optional.empty();

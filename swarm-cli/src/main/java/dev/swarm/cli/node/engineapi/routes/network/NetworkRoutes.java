@@ -1,5 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes.network;
 
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.core.spec.ProjectLabels;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -320,14 +322,21 @@ public final class NetworkRoutes {
     }
   }
 
-  /** Fails with 409 if the container engine has a local network with one of these names. */
-  public void requireNoLocal(List<NetworkSpec> specs) {
-    Set<String> names =
-        specs.stream()
+  /**
+   * Fails with 409 if the container engine has a local network with the name of one of the stack's.
+   * A project replaces its networks of Docker Compose, which stay until its adoption has succeeded.
+   */
+  public void requireNoLocal(DeployRequest request) {
+    Set<String> names = request.getSpec().getNetworksList().stream()
             .map(spec -> spec.getAnnotations().getName())
             .collect(Collectors.toCollection(TreeSet::new));
     if (!names.isEmpty() && engine.isPresent()) {
       all().forEach(network -> names.remove(network.getSpec().getAnnotations().getName()));
+      if (!names.isEmpty() && request.getSpec().getServicesList().stream().anyMatch(service -> ProjectLabels.isProject(service.getSpec().getAnnotations()))) {
+        engineNetworks(engine.get(), "/networks", /* optional= */ true).valueStream()
+            .filter(local -> local.at("/Labels/com.docker.compose.project").asText().equals(request.getStack()))
+            .forEach(local -> names.remove(local.path("Name").asText()));
+      }
       names.forEach(name -> requireUnused(name, true));
     }
   }
