@@ -124,6 +124,10 @@ final class LocalBinds {
     }
   }
 
+  Path projectDirectory() {
+    return loader.folder();
+  }
+
   /** Whether the source is a single file with a volume. */
   boolean isFile(Path source) {
     return files.contains(source);

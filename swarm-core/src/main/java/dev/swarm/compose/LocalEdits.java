@@ -1,191 +1,181 @@
 package dev.swarm.compose;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static dev.swarm.compose.LocalFiles.ABSENT;
+import static dev.swarm.compose.LocalFiles.differs;
 
-import com.google.protobuf.ByteString;
-import dev.swarm.core.Sha256;
-import dev.swarm.host.tar.Entry;
-import dev.swarm.host.tar.LocalTree;
 import dev.swarm.v1.FileChange;
 import dev.swarm.v1.FileState;
-import dev.swarm.v1.FileState.Kind;
 import dev.swarm.v1.SentFiles;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.DigestInputStream;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Compares a bind mount's source with the record of what was last sent from it. */
-final class LocalEdits implements LocalTree.Visitor {
-  /** With more files, the record would exceed the size of a request. */
-  static final int FILES_MAX = 100_000;
-
-  private static final FileState ABSENT = FileState.getDefaultInstance();
-
-  private final List<Path> others;
-  private final Map<String, FileState> sent = new HashMap<>();
-  private final SortedMap<String, FileState> local = new TreeMap<>(Entry::compare);
-  private final Map<String, Path> files = new HashMap<>();
-  private final List<String> unreadable = new ArrayList<>();
-  private final List<String> unvisited = new ArrayList<>();
-  private Optional<IOException> firstFailure = Optional.empty();
-  private long bytes;
-  private int count;
+/** Decides which differences between a bind mount's source and its volume a deploy sends. */
+final class LocalEdits {
+  private final LocalFiles local;
+  private final VolumeFiles volume;
+  private final List<String> send;
+  private final List<String> skip;
+  private final FileOwnership ownership;
+  private final Set<String> held;
+  private final List<String> sentDirectories;
+  private final Set<String> changed = new LinkedHashSet<>();
 
   /**
-   * Reads a source.
+   * Plans the changes.
    *
-   * @param name its path in the volume
-   * @param others the paths in it that have volumes of their own
+   * @param send the paths whose local version replaces any other
+   * @param skip the paths whose edits are recorded, but not sent
    */
-  LocalEdits(Path source, String name, List<Path> others, SentFiles record) throws IOException {
-    this.others = others;
-    record
-        .getFilesList()
-        .forEach(each -> sent.put(each.getPath().toString(ISO_8859_1), each.getState()));
-    others.forEach(other -> unvisited.add(LocalTree.bytes(source.relativize(other))));
-    LocalTree.walk(source, name, this);
-    unvisited.addAll(unreadable);
-    sent.forEach(
-        (path, state) -> {
-          if (isIn(path, unvisited)) {
-            local.put(path, state);
-          }
-        });
-  }
-
-  @Override
-  public boolean visit(Path file, Entry entry, long stamp) throws IOException {
-    if (others.contains(file) || entry.path().isEmpty() || entry.kind() == Entry.Kind.FIFO) {
-      return entry.path().isEmpty();
+  LocalEdits(LocalFiles local, VolumeFiles volume, List<String> send, List<String> skip) {
+    this.local = local;
+    this.volume = volume;
+    this.send = send;
+    this.skip = skip;
+    ownership = new FileOwnership(local, volume);
+    held =
+        ownership.heldBack(
+            volume.paths().stream().filter(path -> isEdit(path) && !isForced(path)).toList());
+    for (String path : volume.paths()) {
+      if (isForced(path)
+          ? isDifferent(path) || !volume.isSurveyed()
+          : isEdit(path) && !held.contains(path) && !VolumePaths.isIn(path, skip)) {
+        changed.add(path);
+      }
     }
-    bytes += entry.size();
-    if (++count > FILES_MAX) {
-      return true;
-    }
-    FileState.Builder state =
-        FileState.newBuilder().setMode(entry.mode()).setUid(entry.uid()).setGid(entry.gid());
-    if (entry.kind() == Entry.Kind.FILE) {
-      FileState old = sent.getOrDefault(entry.path(), ABSENT);
-      boolean same =
-          old.getKind() == Kind.FILE && old.getStamp() == stamp && old.getSize() == entry.size();
-      state.setKind(Kind.FILE).setSize(entry.size()).setStamp(stamp);
-      state.setContent(same ? old.getContent() : digest(file));
-      files.put(entry.path(), file);
-    } else {
-      state.setKind(entry.kind() == Entry.Kind.SYMLINK ? Kind.SYMLINK : Kind.DIRECTORY);
-      state.setContent(ByteString.copyFrom(entry.target(), ISO_8859_1));
-    }
-    local.put(entry.path(), state.build());
-    return true;
+    Set<String> affected = VolumePaths.parents(changed);
+    sentDirectories =
+        send.stream().filter(path -> affected.contains(path) && !skip.contains(path)).toList();
   }
 
-  @Override
-  public void failed(String path, IOException failure) {
-    unreadable.add(path);
-    firstFailure = firstFailure.or(() -> Optional.of(failure));
+  private boolean isDifferent(String path) {
+    return differs(volume.state(path), local.state(path));
   }
 
-  private static ByteString digest(Path file) throws IOException {
-    try (DigestInputStream in = new DigestInputStream(Files.newInputStream(file), Sha256.start())) {
-      in.transferTo(OutputStream.nullOutputStream());
-      return ByteString.copyFrom(in.getMessageDigest().digest());
-    }
+  private boolean isEdit(String path) {
+    return isDifferent(path) && differs(volume.sent(path).getState(), local.state(path));
   }
 
-  /** Whether a path is one of the others, or below one. The empty path is the whole volume. */
-  static boolean isIn(String path, List<String> parents) {
-    return parents.stream()
-        .anyMatch(parent -> parent.isEmpty() || (path + "/").startsWith(parent + "/"));
-  }
-
-  /** Returns why a file counts as unchanged although it could not be read. */
-  Optional<IOException> firstFailure() {
-    return firstFailure;
-  }
-
-  /** Whether not even the source itself can be read. */
-  boolean isUnreadable() {
-    return unreadable.contains("");
-  }
-
-  boolean isEmpty() {
-    return count == 0 && unreadable.isEmpty();
-  }
-
-  boolean isTooLarge() {
-    return count > FILES_MAX;
-  }
-
-  long bytes() {
-    return bytes;
+  private boolean isMissing(String path) {
+    return local.state(path).equals(ABSENT);
   }
 
   /**
-   * Returns the changes in the order in which a node can make them.
-   *
-   * @param forced the paths that are sent even if unchanged, and replace the tasks' writes
+   * The option with the longer path applies. A directory's {@code --send} deletes no task's write.
    */
-  List<FileChange> changes(List<String> forced) {
-    Stream<String> removed =
-        sent.keySet().stream()
-            .filter(path -> !local.containsKey(path))
-            .sorted(local.comparator().reversed());
-    return Stream.concat(removed, local.keySet().stream())
-        .filter(path -> !isIn(path, unvisited))
+  private boolean isForced(String path) {
+    int sent = VolumePaths.longestMatch(path, send);
+    int skipped = VolumePaths.longestMatch(path, skip);
+    return isMissing(path)
+        ? send.contains(path) || (sent > skipped && !volume.isWritten(path))
+        : sent >= 0 && sent >= skipped;
+  }
+
+  /** Returns the changes in the order in which a node can make them. */
+  List<FileChange> changes() {
+    return Stream.concat(deleted().reversed().stream(), written().stream())
         .map(
             path ->
                 FileChange.newBuilder()
-                    .setPath(ByteString.copyFrom(path, ISO_8859_1))
-                    .setBefore(sent.getOrDefault(path, ABSENT))
-                    .setAfter(local.getOrDefault(path, ABSENT))
-                    .setOverwrite(isIn(path, forced))
+                    .setPath(VolumePaths.encode(path))
+                    .setBefore(volume.sent(path).getState())
+                    .setAfter(local.state(path))
+                    .setOverwrite(isForced(path))
                     .build())
-        .filter(change -> change.getOverwrite() || differs(change.getBefore(), change.getAfter()))
         .toList();
   }
 
-  /** Other parts of a mode differ between checkouts. */
-  private static boolean differs(FileState before, FileState after) {
-    return before.getKind() != after.getKind()
-        || !before.getContent().equals(after.getContent())
-        || (after.getKind() == Kind.FILE && ((before.getMode() ^ after.getMode()) & 0100) != 0);
+  List<String> written() {
+    return changed.stream().filter(path -> !isMissing(path)).toList();
   }
 
-  /** Returns the record of the files as they are now. */
-  SentFiles record(String origin) {
-    SentFiles.Builder record = SentFiles.newBuilder().setOrigin(origin);
-    local.forEach(
-        (path, state) ->
-            record
-                .addFilesBuilder()
-                .setPath(ByteString.copyFrom(path, ISO_8859_1))
-                .setState(state));
-    return record.build();
+  List<String> deleted() {
+    return changed.stream().filter(this::isMissing).toList();
   }
 
-  /** Writes the new content of each changed file. The node verifies it. */
-  void writeContent(List<FileChange> changes, OutputStream out) throws IOException {
-    for (FileChange change : changes) {
-      if (change.getAfter().getKind() == Kind.FILE) {
-        Path file = Objects.requireNonNull(files.get(change.getPath().toString(ISO_8859_1)));
-        try (InputStream in = Files.newInputStream(file)) {
-          for (long left = change.getAfter().getSize(); left > 0; left -= 1 << 16) {
-            out.write(in.readNBytes((int) Math.min(left, 1 << 16)));
-          }
-        }
+  /** Returns the tasks' writes that {@code --send} of a directory overwrites. */
+  List<String> overwritten() {
+    return written().stream()
+        .filter(path -> isForced(path) && volume.isWritten(path) && !send.contains(path))
+        .toList();
+  }
+
+  Set<String> heldBack() {
+    return held;
+  }
+
+  /** Returns the other paths that still differ after the changes. */
+  List<String> differences() {
+    return volume.differences().stream()
+        .filter(path -> !held.contains(path) && (!changed.contains(path) || keepsContent(path)))
+        .toList();
+  }
+
+  /** A change of the mode alone leaves what a task wrote. */
+  private boolean keepsContent(String path) {
+    FileState after = local.state(path);
+    return !isForced(path)
+        && after.getContent().equals(volume.sent(path).getState().getContent())
+        && !after.getContent().equals(volume.state(path).getContent());
+  }
+
+  /** Returns the directories that {@code --send} changes, unless the user accepts a merge. */
+  List<String> sentDirectories() {
+    return sentDirectories;
+  }
+
+  /** Whether a path is in one of those directories, and is not skipped. */
+  boolean mustSend(String path) {
+    return VolumePaths.longestMatch(path, sentDirectories) > VolumePaths.longestMatch(path, skip);
+  }
+
+  /** Returns the tasks' files that would remain among the files of those directories. */
+  List<String> mixed() {
+    return Stream.concat(
+            volume.others().stream(),
+            volume.paths().stream()
+                .filter(path -> isMissing(path) && volume.isWritten(path) && !isForced(path)))
+        .filter(this::mustSend)
+        .toList();
+  }
+
+  /** Returns the record's files before the changes. */
+  Collection<SentFiles.File> before() {
+    return new TreeMap<>(volume.sent()).values();
+  }
+
+  /** Returns the record's entries for the changes. */
+  List<SentFiles.File> pending() {
+    return changed.stream().map(this::entry).toList();
+  }
+
+  /** Returns the record's files after the changes. */
+  Collection<SentFiles.File> after() {
+    Map<String, SentFiles.File> files = new TreeMap<>(volume.sent());
+    for (String path : volume.paths()) {
+      boolean gone = isMissing(path) && !isDifferent(path);
+      if (gone || isForced(path) || (!held.contains(path) && ownership.mayChange(path))) {
+        files.put(path, entry(path));
       }
     }
+    files.values().removeIf(file -> file.getState().equals(ABSENT));
+    return files.values();
+  }
+
+  private SentFiles.File entry(String path) {
+    SentFiles.File old = volume.sent(path);
+    SentFiles.File.Builder entry = local.entry(path).toBuilder();
+    // Only the first copy of a file has the local modification time.
+    entry
+        .getStateBuilder()
+        .setModified(differs(old.getState(), entry.getState()) ? 0 : old.getState().getModified());
+    if (entry.getGit() == SentFiles.GitStatus.UNKNOWN) {
+      entry.setGit(old.getGit());
+    }
+    return entry.build();
   }
 }

@@ -44,6 +44,7 @@ public final class ProjectDeploy {
   private final AnonymousVolumes anonymous;
   private final ProjectVolumes volumes;
   private final Set<String> recreated = new HashSet<>();
+  private final FileRestarts restarts = new FileRestarts();
   private ProjectTranslator translator;
 
   /** The stack without its anonymous volumes, which depend on the plan. */
@@ -100,12 +101,8 @@ public final class ProjectDeploy {
                 .filter(copy -> copy.getName().equals(volume))
                 .anyMatch(copy -> receivesFiles(copy.getNodeName())));
     volumes.created().forEach(this::requireNode);
-    // A program reads a single file when it starts, as it does a config.
-    volumes.edited().stream()
-        .filter(volume -> translator.binds().local().isFile(volume.source()))
-        .forEach(
-            volume ->
-                users(volume).forEach(user -> recreated.add(user.getAnnotations().getName())));
+    restarts.plan(volumes.existing(), this::users, deployed);
+    recreated.addAll(restarts.services());
     replan(ImageInspection.PRESENT_IMAGES);
   }
 
@@ -115,7 +112,10 @@ public final class ProjectDeploy {
   }
 
   public StackPlan plan() {
-    return plan;
+    // The managers do not know the local edits.
+    return volumes.existing().stream().anyMatch(SourceVolume::isChanged)
+        ? plan.toBuilder().setChanged(true).build()
+        : plan;
   }
 
   /** Describes what becomes of each mount. */
@@ -156,6 +156,14 @@ public final class ProjectDeploy {
         .toList();
   }
 
+  /** Returns the warnings about the volumes that a failed {@link #prepare} may have changed. */
+  public List<String> warningsAfterFailure() {
+    return volumes.existing().stream()
+        .filter(SourceVolume::hasBegun)
+        .flatMap(volume -> volume.warnings().stream())
+        .toList();
+  }
+
   /** Returns a line for each service that says what changes. */
   public List<String> changes() {
     return plan.getServicesList().stream()
@@ -165,10 +173,9 @@ public final class ProjectDeploy {
                     + ": "
                     + ServiceChanges.describe(
                         service,
-                        volumes.edited().stream()
+                        volumes.existing().stream()
                             .filter(volume -> mounts(service.getAfter(), volume))
-                            .mapToLong(SourceVolume::changedFiles)
-                            .sum()))
+                            .toList()))
         .toList();
   }
 
@@ -233,6 +240,7 @@ public final class ProjectDeploy {
 
   private void adapt(ServiceSpec.Builder service) {
     String name = service.getAnnotations().getName();
+    service.getAnnotationsBuilder().putAllLabels(restarts.labels(name));
     ServiceSpec old = deployed.get(name);
     if (old == null) {
       return;
@@ -302,6 +310,7 @@ public final class ProjectDeploy {
   /** Builds and pushes the images, sends the files, and returns the request to deploy. */
   public DeployRequest prepare() throws IOException {
     volumes.created().forEach(volumes::requireUnused);
+    volumes.requireReplaceable();
     Map<String, String> built = translator.build(cluster, nodes, deployed.values());
     built.keySet().retainAll(project.selection().all());
     base = built.isEmpty() ? base : withImages(base, push(built));

@@ -10,13 +10,20 @@ import java.util.List;
  * @param renew whether the services get new anonymous volumes
  * @param send the local paths whose version replaces the volume's
  * @param skip the local paths whose edits are not sent
+ * @param replace the sources that replace all data of their volumes
  */
-public record ProjectOptions(boolean recreate, boolean renew, List<Path> send, List<Path> skip) {
+public record ProjectOptions(
+    boolean recreate, boolean renew, List<Path> send, List<Path> skip, List<Path> replace) {
   public static final ProjectOptions DEFAULTS =
       new ProjectOptions(false, false, List.of(), List.of());
 
   public ProjectOptions {
     send = send.stream().map(path -> path.toAbsolutePath().normalize()).toList();
     skip = skip.stream().map(path -> path.toAbsolutePath().normalize()).toList();
+    replace = replace.stream().map(path -> path.toAbsolutePath().normalize()).toList();
+  }
+
+  public ProjectOptions(boolean recreate, boolean renew, List<Path> send, List<Path> skip) {
+    this(recreate, renew, send, skip, List.of());
   }
 }

@@ -3,6 +3,7 @@ package dev.swarm.compose;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.text.Printable;
+import dev.swarm.core.wire.ReplacedVolume;
 import dev.swarm.v1.ComposeContainer;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackSpec;
@@ -67,6 +68,13 @@ final class ProjectVolumes {
                 .formatted(local.shown(path)));
       }
     }
+    for (Path path : options.replace()) {
+      if (!local.volumes().containsKey(path) || !mounted.contains(local.volumeName(path))) {
+        throw new ComposeError(
+            "cannot replace %s: it is not the source of a writable bind mount that is copied to a volume"
+                .formatted(local.shown(path)));
+      }
+    }
     for (Path source : local.volumes().keySet()) {
       if (!mounted.contains(local.volumeName(source))) {
         continue;
@@ -76,11 +84,35 @@ final class ProjectVolumes {
         checkNested(volume, options);
         volume.planCreation();
         created.add(volume);
+      } else if (options.replace().contains(source)) {
+        volume.planReplacement(nextReplacement(volume));
+        existing.add(volume);
       } else {
         volume.planEdits(receivesEdits.test(volume.name()));
         existing.add(volume);
       }
       notes.add(note(volume));
+    }
+  }
+
+  private int nextReplacement(SourceVolume volume) {
+    int number = 1;
+    while (!nodesWith(ReplacedVolume.name(volume.name(), number)).isEmpty()) {
+      number++;
+    }
+    return number;
+  }
+
+  /** Checks that no program uses either side of any replacement, before the first one is made. */
+  void requireReplaceable() {
+    for (SourceVolume volume : existing.stream().filter(SourceVolume::isReplaced).toList()) {
+      if (listing.getCopiesList().stream()
+          .anyMatch(copy -> copy.getName().equals(volume.name()) && copy.getInUse())) {
+        throw volume.error(
+            "cannot replace volume %s while a task uses it; run 'swarm compose stop' first"
+                .formatted(volume.name()));
+      }
+      requireUnused(volume);
     }
   }
 
@@ -123,10 +155,6 @@ final class ProjectVolumes {
   /** Returns the other sources, of which each has local edits or not. */
   List<SourceVolume> existing() {
     return existing;
-  }
-
-  List<SourceVolume> edited() {
-    return existing.stream().filter(volume -> volume.changedFiles() > 0).toList();
   }
 
   private List<String> nodesWith(String volume) {

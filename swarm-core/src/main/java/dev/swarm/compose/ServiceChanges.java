@@ -9,6 +9,7 @@ import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.StackPlan;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -33,8 +34,8 @@ final class ServiceChanges {
 
   private ServiceChanges() {}
 
-  /** {@code files} is the number of edited files that its volumes get. */
-  static String describe(StackPlan.Service service, long files) {
+  /** {@code volumes} are the existing volumes of its writable bind mounts. */
+  static String describe(StackPlan.Service service, List<SourceVolume> volumes) {
     if (!service.hasBefore() || !service.hasAfter()) {
       return service.hasAfter() ? "created" : "removed";
     }
@@ -43,19 +44,32 @@ final class ServiceChanges {
       compare(
           withoutImageLabel(service.getBefore()), withoutImageLabel(service.getAfter()), changes);
     }
-    if (files > 0) {
-      boolean restarts = !service.getBefore().getTask().equals(service.getAfter().getTask());
-      changes.add(
-          files
-              + (files == 1 ? " file sent" : " files sent")
-              + (restarts ? "" : ", not restarted"));
+    count(volumes.stream().mapToInt(SourceVolume::sentFiles).sum(), "sent", changes);
+    count(volumes.stream().mapToInt(SourceVolume::deletedFiles).sum(), "deleted", changes);
+    volumes.stream()
+        .filter(SourceVolume::isReplaced)
+        .forEach(volume -> changes.add(volume.shown() + " replaced"));
+    if (volumes.stream().anyMatch(SourceVolume::isChanged)
+        && service.getBefore().getTask().equals(service.getAfter().getTask())) {
+      changes.add("not restarted");
     }
     if (!changes.isEmpty()) {
       return "updated (" + String.join(", ", changes) + ")";
     }
-    return service.getAfter().hasReplicatedJob() && Schedule.runsOnChange(service.getAfter())
-        ? "runs again"
-        : "unchanged";
+    if (service.getAfter().hasReplicatedJob() && Schedule.runsOnChange(service.getAfter())) {
+      return "runs again";
+    }
+    List<String> different =
+        volumes.stream().filter(SourceVolume::differs).map(SourceVolume::shown).toList();
+    return different.isEmpty()
+        ? "unchanged"
+        : "not updated (keeps its own version of " + String.join(", ", different) + ")";
+  }
+
+  private static void count(int files, String verb, Set<String> changes) {
+    if (files > 0) {
+      changes.add(files + (files == 1 ? " file " : " files ") + verb);
+    }
   }
 
   private static ServiceSpec withoutImageLabel(ServiceSpec spec) {
@@ -66,6 +80,9 @@ final class ServiceChanges {
         .removeLabels(ProjectLabels.STOPPED)
         .removeLabels(ProjectLabels.RECREATED)
         .removeLabels(ProjectLabels.PULLED);
+    spec.getAnnotations().getLabelsMap().keySet().stream()
+        .filter(label -> label.startsWith(FileRestarts.LABEL_PREFIX))
+        .forEach(result.getAnnotationsBuilder()::removeLabels);
     return result.build();
   }
 

@@ -1,52 +1,50 @@
 package dev.swarm.compose;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import com.google.protobuf.ByteString;
 import dev.swarm.core.port.Reason;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.wire.ReplacedVolume;
 import dev.swarm.host.tar.LocalTree;
 import dev.swarm.host.tar.PipedContent;
-import dev.swarm.host.tar.TarEncoder;
 import dev.swarm.v1.FileChange;
-import dev.swarm.v1.FileState;
+import dev.swarm.v1.FileSurvey;
 import dev.swarm.v1.FileSync;
 import dev.swarm.v1.FileSyncResult;
 import dev.swarm.v1.SentFiles;
-import dev.swarm.v1.SyncVolumeRequest;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.OptionalInt;
 
 /**
  * Keeps the volume of one writable bind mount up to date with the mount's source on the client.
  * Local edits reach the tasks, and the tasks' writes are never overwritten.
  */
 final class SourceVolume {
-  private static final int NAMED_CONFLICTS_MAX = 5;
-
   private final Path source;
   private final LocalBinds local;
-  private final ProjectCluster cluster;
+  private final VolumeSync volume;
+  private final SourceMessages messages;
   private final List<String> send;
   private final List<String> skip;
   private final List<String> warnings = new ArrayList<>();
-  private List<FileChange> changes = List.of();
-  private Optional<LocalEdits> edits = Optional.empty();
+  private Optional<SentFiles> stored = Optional.empty();
   private Optional<SentFiles> record = Optional.empty();
+  private Optional<LocalEdits> edits = Optional.empty();
+  private PipedContent.Writer content = out -> {};
+  private OptionalInt replacement = OptionalInt.empty();
+  private boolean differs;
+  private boolean begun;
   private String note = "";
 
   SourceVolume(Path source, LocalBinds local, ProjectOptions options, ProjectCluster cluster) {
     this.source = source;
     this.local = local;
-    this.cluster = cluster;
+    volume = new VolumeSync(cluster, name());
+    messages = new SourceMessages(shown(), name(), local.isFile(source));
     send = own(options.send());
     skip = own(options.skip());
   }
@@ -54,8 +52,21 @@ final class SourceVolume {
   private List<String> own(List<Path> paths) {
     return paths.stream()
         .filter(path -> local.volumeOf(path).equals(Optional.of(source)))
-        .map(path -> LocalTree.bytes(source.relativize(path)))
+        .map(
+            path ->
+                local.isFile(source) && path.equals(source)
+                    ? whole()
+                    : LocalTree.bytes(source.relativize(path)))
         .toList();
+  }
+
+  /** Returns the path of the whole source in the volume. */
+  private String whole() {
+    return local.isFile(source) ? LocalBinds.FILE_IN_VOLUME : "";
+  }
+
+  String shown() {
+    return local.shown(source);
   }
 
   Path source() {
@@ -75,69 +86,117 @@ final class SourceVolume {
     return warnings;
   }
 
-  /** Returns how many files a deploy changes in the existing volume. */
-  long changedFiles() {
-    return changes.stream()
-        .filter(change -> !isDirectory(change.getBefore()) || !isDirectory(change.getAfter()))
-        .count();
+  /** Returns how many files a deploy writes to the existing volume. */
+  int sentFiles() {
+    return VolumePaths.leaves(edits.map(LocalEdits::written).orElse(List.of())).size();
   }
 
-  private static boolean isDirectory(FileState state) {
-    return state.getKind() == FileState.Kind.DIRECTORY;
+  int deletedFiles() {
+    return VolumePaths.leaves(edits.map(LocalEdits::deleted).orElse(List.of())).size();
   }
 
-  private LocalEdits read(SentFiles last) throws IOException {
-    return new LocalEdits(source, pathInVolume(), local.volumesBelow(source), last);
+  boolean isReplaced() {
+    return replacement.isPresent();
   }
 
-  private String pathInVolume() {
-    return local.isFile(source) ? LocalBinds.FILE_IN_VOLUME : "";
+  /** Whether a deploy changes the existing volume's files. */
+  boolean isChanged() {
+    return isReplaced() || edits.isPresent();
+  }
+
+  /** Whether {@link #sendEdits} has begun to change files. */
+  boolean hasBegun() {
+    return begun;
+  }
+
+  /** Whether the volume may still differ from the source after a deploy. */
+  boolean differs() {
+    return differs;
+  }
+
+  /**
+   * A program reads a single file when it starts, as it does a config. It may also have open the
+   * files that it wrote, and would continue to write to their old versions.
+   */
+  boolean needsRestart() {
+    return isReplaced()
+        || edits
+            .filter(planned -> local.isFile(source) || !planned.overwritten().isEmpty())
+            .isPresent();
+  }
+
+  /** Counts the changes that needed a restart, including this deploy's. Empty if unknown. */
+  Optional<Long> revision() {
+    return stored.map(last -> last.getRevision() + (needsRestart() ? 1 : 0));
+  }
+
+  /** A record without files marks a volume that holds only data. */
+  private SentFiles recordOf(Collection<SentFiles.File> files) {
+    return SentFiles.newBuilder()
+        .setOrigin("a checkout on " + Checkout.hostName())
+        .setRevision(revision().orElse(0L))
+        .addAllFiles(files)
+        .build();
   }
 
   /** Reads the files for a volume that does not exist yet. */
   void planCreation() throws IOException {
-    record = Optional.of(data());
-    note = "new and empty; it holds data, so local files are never sent";
-    if (Files.notExists(source)) {
-      return;
-    }
-    LocalEdits found = read(SentFiles.getDefaultInstance());
+    LocalFiles found = planCopy();
+    note =
+        found.isEmpty()
+            ? "new and empty; it holds data, so local files are never sent"
+            : "new; filled with the local files (%d KiB)"
+                .formatted(Math.ceilDiv(found.bytes(), 1024));
+  }
+
+  private LocalFiles planCopy() throws IOException {
+    LocalFiles found = LocalFiles.read(local, source, SentFiles.getDefaultInstance());
     if (found.firstFailure().isPresent()) {
       throw error(LocalCommands.unreadable(found.firstFailure().get()));
     }
     if (found.isTooLarge()) {
-      warnings.add(tooLarge());
-    } else {
-      record = Optional.of(found.record(hostName()));
+      warnings.add(messages.tooLarge());
     }
-    if (!found.isEmpty()) {
-      note =
-          "new; filled with the local files (%d KiB)".formatted(Math.ceilDiv(found.bytes(), 1024));
-    }
-  }
-
-  private static SentFiles data() {
-    return SentFiles.newBuilder().setOrigin(hostName()).build();
-  }
-
-  private String tooLarge() {
-    return "%s: local edits are not sent, because it has over %d files"
-        .formatted(local.shown(source), LocalEdits.FILES_MAX);
+    record =
+        Optional.of(
+            recordOf(
+                found.isTooLarge()
+                    ? List.of()
+                    : found.paths().stream().map(found::entry).toList()));
+    content = out -> LocalFiles.archive(local, source, out);
+    return found;
   }
 
   void create(String node) throws IOException {
-    FileSync header = FileSync.newBuilder().setRecord(record.orElseThrow().toByteString()).build();
-    var unused =
-        exchange(
-            node,
-            header,
-            out -> {
-              TarEncoder tar = new TarEncoder(out, false);
-              if (Files.exists(source)) {
-                LocalTree.archive(source, pathInVolume(), local.volumesBelow(source), tar);
-              }
-              tar.finish();
-            });
+    volume.create(node, record.orElseThrow(), content);
+  }
+
+  /**
+   * Reads the files that replace the volume's. {@code number} names the volume for the old data.
+   */
+  void planReplacement(int number) throws IOException {
+    if (!send.isEmpty() || !skip.isEmpty()) {
+      throw error(
+          "cannot replace %s, and also send or skip its files; choose one".formatted(shown()));
+    }
+    if (Files.notExists(source)) {
+      throw error("cannot replace volume %s: %s does not exist".formatted(name(), shown()));
+    }
+    stored = Optional.of(volume.readRecord());
+    if (!volume
+        .send(FileSync.newBuilder().setSurvey(FileSurvey.getDefaultInstance()))
+        .getSurveyed()) {
+      throw cannotReplace();
+    }
+    replacement = OptionalInt.of(number);
+    note =
+        "replaced with the local files (%d KiB)".formatted(Math.ceilDiv(planCopy().bytes(), 1024));
+    warnings.add(messages.replaced(ReplacedVolume.name(name(), number)));
+  }
+
+  private ComposeError cannotReplace() {
+    return error(
+        "cannot replace volume %s: its node runs an older version; upgrade it".formatted(name()));
   }
 
   /**
@@ -149,38 +208,41 @@ final class SourceVolume {
   void planEdits(boolean supported) throws IOException {
     // A checkout without the ignored files must not empty the volume.
     if (Files.notExists(source) || isEmptyDirectory()) {
+      if (supported) {
+        compareOnly();
+      }
       return;
     }
-    String shown = local.shown(source);
-    ByteString stored;
+    SentFiles last;
     try {
-      stored = exchange("", FileSync.getDefaultInstance(), out -> {}).getRecord();
+      last = volume.readRecord();
     } catch (IOException e) {
       if (!send.isEmpty()) {
-        throw error("cannot send %s: %s".formatted(shown, Reason.of(e)));
+        throw error("cannot send %s: %s".formatted(shown(), Reason.of(e)));
       }
-      if (supported && !skip.contains("")) {
+      if (supported && !skip.contains(whole())) {
         throw error(
             "cannot compare %1$s with its volume: %2$s; try again, or pass --skip %1$s to deploy without its edits"
-                .formatted(shown, Reason.of(e)));
+                .formatted(shown(), Reason.of(e)));
       }
-      warnings.add("%s: local edits are not sent: %s".formatted(shown, Reason.of(e)));
+      warnOfDifference("%s: local edits are not sent: %s".formatted(shown(), Reason.of(e)));
       return;
     }
-    SentFiles last = SentFiles.parseFrom(stored);
-    if (last.getFilesCount() > 0 || send.contains("")) {
-      compare(last);
+    stored = Optional.of(last);
+    if (last.getFilesCount() > 0 || send.contains(whole())) {
+      planChanges(last);
     } else if (!send.isEmpty()) {
       throw error(
-          "its volume has no record of sent files; pass --send " + shown + " to send them all");
-    } else if (!stored.isEmpty()) {
-      note = "it holds data, so local files are not sent";
-    } else if (skip.contains("")) {
-      record = Optional.of(data());
+          "its volume has no record of sent files; pass --send " + shown() + " to send them all");
+    } else if (last.getOrigin().isEmpty() && !skip.contains(whole())) {
+      warnOfDifference(messages.noRecord());
     } else {
-      warnings.add(
-          "%1$s: local edits are not sent, because volume %2$s has no record of what was sent. If the local files are current, pass --send %1$s once, which overwrites the volume's. If the volume holds data, pass --skip %1$s once."
-              .formatted(shown, name()));
+      note = "it holds data, so local files are not sent";
+      if (last.getOrigin().isEmpty()) {
+        record = Optional.of(recordOf(List.of()));
+      }
+      compare(last)
+          .ifPresent(difference -> warnOfDifference(difference + messages.notSent(shown())));
     }
   }
 
@@ -189,138 +251,177 @@ final class SourceVolume {
     return names != null && names.length == 0;
   }
 
-  private void compare(SentFiles last) throws IOException {
-    String shown = local.shown(source);
-    LocalEdits found = read(last);
+  private void warnOfDifference(String warning) {
+    differs = true;
+    warnings.add(warning);
+  }
+
+  /** Warns if the source differs from the volume, and plans no change. */
+  void compareOnly() {
+    try {
+      stored = Optional.of(volume.readRecord());
+      compare(stored.get()).ifPresent(this::warnOfDifference);
+    } catch (IOException e) {
+      warnOfDifference(messages.notCompared(Reason.of(e)));
+    }
+  }
+
+  /** Describes the difference. Reads the files only if all names and sizes are equal. */
+  private Optional<String> compare(SentFiles last) throws IOException {
+    LocalFiles found = LocalFiles.list(local, source);
     if (found.isTooLarge()) {
-      warnings.add(tooLarge());
+      return Optional.of(
+          messages.notCompared("it has over %d files".formatted(LocalFiles.FILES_MAX)));
+    }
+    VolumeFiles files = new VolumeFiles(volume, found, SentFiles.getDefaultInstance(), List.of());
+    if (!files.isSurveyed() && !found.isEmpty()) {
+      return Optional.of(messages.oldNode());
+    }
+    if (files.differences().isEmpty() && !found.isEmpty()) {
+      found = LocalFiles.read(local, source, last);
+      files = new VolumeFiles(volume, found, last, List.of());
+    }
+    return files.differences().isEmpty()
+        ? found.firstFailure().map(LocalCommands::unreadable).map(messages::notCompared)
+        : Optional.of(messages.difference(files.differences()));
+  }
+
+  private void planChanges(SentFiles last) throws IOException {
+    LocalFiles found = LocalFiles.read(local, source, last);
+    if (found.isTooLarge()) {
+      warnOfDifference(messages.tooLarge());
       return;
     }
-    if (found.isUnreadable() && skip.contains("")) {
-      record = Optional.of(data());
+    if (found.isEmpty()) {
+      compareOnly();
+      return;
+    }
+    if (found.isUnreadable() && skip.contains(whole())) {
+      record = Optional.of(recordOf(List.of()));
+      compareOnly();
       return;
     }
     found
         .firstFailure()
-        .ifPresent(
-            failure ->
-                warnings.add(
-                    "%s: some local edits may not be sent: %s%s"
-                        .formatted(
-                            shown,
-                            LocalCommands.unreadable(failure),
-                            found.isUnreadable()
-                                ? ". If the volume holds data, pass --skip " + shown + " once."
-                                : "")));
-    List<FileChange> all = found.isEmpty() ? List.of() : found.changes(send);
-    List<FileChange> wanted =
-        all.stream()
-            .filter(change -> !LocalEdits.isIn(path(change), skip) || change.getOverwrite())
-            .toList();
-    // Another machine may have sent uploads, for example, that this one never had.
-    changes =
-        wanted.stream()
-            .filter(
-                change ->
-                    change.getAfter().getKind() != FileState.Kind.ABSENT
-                        || change.getOverwrite()
-                        || last.getOrigin().equals(hostName()))
-            .toList();
-    if (changes.size() < wanted.size()) {
-      warnings.add(
-          "%s: the volume keeps %d files that %s sent and this machine lacks, such as %s; remove them in a task if they are obsolete"
-              .formatted(
-                  shown,
-                  wanted.size() - changes.size(),
-                  last.getOrigin(),
-                  shown(wanted.getFirst().getPath())));
-    }
-    if (!all.isEmpty()) {
-      edits = Optional.of(found);
-      record = Optional.of(found.record(hostName()));
-    }
+        .ifPresent(failure -> warnOfDifference(messages.unreadable(failure, found.isUnreadable())));
+    VolumeFiles files = new VolumeFiles(volume, found, last, send);
+    LocalEdits planned = new LocalEdits(found, files, send, skip);
+    requireOneState(planned, found, files);
+    List<FileChange> changes = planned.changes();
     if (!changes.isEmpty()) {
-      note = "gets %d changed %s".formatted(changes.size(), changes.size() == 1 ? "file" : "files");
-      requireNoConflict(
-          exchange("", FileSync.newBuilder().addAllChanges(changes).build(), out -> {}));
+      requireNoConflict(volume.send(FileSync.newBuilder().addAllChanges(changes)));
+      edits = Optional.of(planned);
+      content = out -> found.writeContent(changes, out);
+      note = messages.plan(sentFiles(), planned.deleted());
+    }
+    record = Optional.of(recordOf(planned.after()));
+    if (!files.isSurveyed()) {
+      warnOfDifference(messages.oldNode());
+    }
+    warnAbout(planned, found);
+  }
+
+  private void requireOneState(LocalEdits planned, LocalFiles found, VolumeFiles files) {
+    if (!planned.mixed().isEmpty()) {
+      throw error(messages.mixture(planned.mixed()));
+    }
+    if (!files.isSurveyed() && !planned.sentDirectories().isEmpty()) {
+      throw error(
+          "cannot send a directory to volume %s: its node runs an older version, which cannot list the tasks' files. Upgrade the node; or, unless the directory holds a database, add --skip for it to merge the two versions"
+              .formatted(name()));
+    }
+    for (String path : found.unreadable()) {
+      if (planned.mustSend(path)) {
+        throw error(
+            "cannot send only part of a directory: "
+                + LocalCommands.unreadable(found.firstFailure().orElseThrow()));
+      }
     }
   }
 
-  private static String path(FileChange change) {
-    return change.getPath().toString(ISO_8859_1);
-  }
-
-  private String shown(ByteString path) {
-    String whole = local.shown(source);
-    return local.isFile(source) ? whole : whole.replaceFirst("/$", "") + "/" + path.toStringUtf8();
+  private void warnAbout(LocalEdits planned, LocalFiles found) {
+    if (!planned.deleted().isEmpty()) {
+      warnings.add(messages.deletion(planned.deleted()));
+    }
+    if (!planned.overwritten().isEmpty()) {
+      warnings.add(messages.overwrite(planned.overwritten()));
+    }
+    if (!planned.heldBack().isEmpty()) {
+      warnOfDifference(messages.heldBack(planned.heldBack()));
+    }
+    List<String> rest = planned.differences();
+    if (!rest.isEmpty()) {
+      boolean hasLocalVersion = rest.stream().anyMatch(found.paths()::contains);
+      warnOfDifference(
+          messages.difference(rest) + (hasLocalVersion ? messages.notSent("PATH") : ""));
+    }
   }
 
   private void requireNoConflict(FileSyncResult result) {
-    int count = result.getConflictsCount();
-    if (count > 0) {
+    if (result.getConflictsCount() > 0) {
       throw error(
-          Printable.of(
-              "%s%s changed both here and in volume %s. To overwrite the volume's version, pass --send PATH; to keep it, pass --skip PATH; to see it, run 'swarm compose cp'"
-                  .formatted(
-                      result.getConflictsList().stream()
-                          .limit(NAMED_CONFLICTS_MAX)
-                          .map(this::shown)
-                          .collect(Collectors.joining(", ")),
-                      count > NAMED_CONFLICTS_MAX
-                          ? " and %d more".formatted(count - NAMED_CONFLICTS_MAX)
-                          : "",
-                      name())));
+          messages.conflict(result.getConflictsList().stream().map(VolumePaths::decode).toList()));
     }
   }
 
-  /** Sends what {@link #planEdits} found. */
+  /** Sends what {@link #planEdits} or {@link #planReplacement} found. */
   void sendEdits() throws IOException {
-    if (record.isPresent()) {
-      FileSync header =
-          FileSync.newBuilder()
-              .addAllChanges(changes)
-              .setRecord(record.get().toByteString())
-              .setInPlace(local.isFile(source))
-              .build();
+    if (record.isEmpty()) {
+      return;
+    }
+    SentFiles next = record.get();
+    // A build may have taken minutes since the plan.
+    SentFiles current = volume.readRecord();
+    if (!current.equals(stored.orElseThrow()) && !current.equals(next)) {
+      throw error(
+          "cannot send %s: another deploy changed volume %s meanwhile; deploy again"
+              .formatted(shown(), name()));
+    }
+    begun = isChanged();
+    if (replacement.isPresent()) {
+      FileSync.Builder header = FileSync.newBuilder();
+      header
+          .getReplacementBuilder()
+          .setRecord(next.toByteString())
+          .setNumber(replacement.getAsInt());
+      if (!volume.send(header, content).getReplaced()) {
+        throw cannotReplace();
+      }
+    } else if (edits.isPresent()) {
+      // After an interruption, the next deploy must not take the delivered files for tasks' writes.
+      volume.writeRecord(
+          next.toBuilder()
+              .setOrigin(current.getOrigin())
+              .clearFiles()
+              .addAllFiles(edits.get().before())
+              .addAllPending(edits.get().pending())
+              .build());
       requireNoConflict(
-          exchange(
-              "",
-              header,
-              out -> {
-                if (edits.isPresent()) {
-                  edits.get().writeContent(changes, out);
-                }
-              }));
+          volume.send(
+              FileSync.newBuilder()
+                  .addAllChanges(edits.get().changes())
+                  .setRecord(next.toByteString())
+                  .setInPlace(local.isFile(source)),
+              content));
+    } else if (!current.equals(next)) {
+      updateRecord(next);
     }
   }
 
-  /** With a node, creates the volume there. */
-  private FileSyncResult exchange(String node, FileSync header, PipedContent.Writer rest)
-      throws IOException {
-    SyncVolumeRequest.Builder request = SyncVolumeRequest.newBuilder().setCreate(!node.isEmpty());
-    request.getVolumeBuilder().setName(name()).setNode(node);
-    try (InputStream data =
-        PipedContent.of(
-            out -> {
-              header.writeDelimitedTo(out);
-              rest.write(out);
-            })) {
-      return FileSyncResult.parseFrom(cluster.sync(request.build(), data));
+  /** Unless the record stores a choice of the user, the next deploy can derive it again. */
+  private void updateRecord(SentFiles next) throws IOException {
+    try {
+      volume.writeRecord(next);
+    } catch (IOException e) {
+      if (!send.isEmpty() || !skip.isEmpty()) {
+        throw e;
+      }
+      warnings.add(
+          "%s: cannot update the record of sent files: %s".formatted(shown(), Reason.of(e)));
     }
   }
 
   ComposeError error(String message) {
     return Objects.requireNonNull(local.volumes().get(source)).error(message);
-  }
-
-  private static String hostName() {
-    try {
-      Path linux = Path.of("/proc/sys/kernel/hostname"); // InetAddress would wait for DNS
-      return Files.exists(linux)
-          ? Files.readString(linux).strip()
-          : InetAddress.getLocalHost().getHostName();
-    } catch (IOException e) {
-      return "an unnamed machine";
-    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.node;
 
+import static dev.swarm.node.DirectoryProjectCluster.content;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,18 +13,15 @@ import dev.swarm.host.tar.LocalTree;
 import dev.swarm.host.tar.PipedContent;
 import dev.swarm.host.tar.TarEncoder;
 import dev.swarm.testing.ComposeFixture;
-import dev.swarm.testing.FakeProjectCluster;
 import dev.swarm.v1.FileState;
+import dev.swarm.v1.FileSurvey;
 import dev.swarm.v1.FileSync;
-import dev.swarm.v1.FileSyncResult;
 import dev.swarm.v1.SentFiles;
-import dev.swarm.v1.SyncVolumeRequest;
-import dev.swarm.worker.volume.files.TarArchive;
 import dev.swarm.worker.volume.files.TreePatcher;
+import dev.swarm.worker.volume.files.TreeSurvey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -44,54 +42,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Sends a project's local edits to a real directory, which stands for the volume. */
 @EnabledForJreRange(min = JRE.JAVA_25)
 class ProjectEditsTest {
+  private static final List<String> DIFFERENT =
+      List.of("web: not updated (keeps its own version of ./code)");
+
   @TempDir Path folder;
   private Path local;
   private Path volume;
-  private ByteString record = ByteString.EMPTY;
-
-  private final FakeProjectCluster cluster =
-      new FakeProjectCluster() {
-        @Override
-        public ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException {
-          FileSync header = FileSync.parseDelimitedFrom(data);
-          FileSyncResult.Builder result = FileSyncResult.newBuilder().setRecord(record);
-          if (request.getCreate()) {
-            TarArchive.extract(data, Files.createDirectory(volume), false);
-            record = header.getRecord();
-            return super.sync(request, data);
-          }
-          try (TreePatcher patcher = new TreePatcher(volume, header)) {
-            if (result.addAllConflicts(patcher.conflicts()).getConflictsCount() == 0
-                && !header.getRecord().isEmpty()) {
-              patcher.apply(data);
-              record = header.getRecord();
-            }
-          }
-          return result.build().toByteString();
-        }
-      };
+  private DirectoryProjectCluster cluster;
 
   @BeforeEach
   void writeProject() throws IOException {
     local = Files.createDirectory(folder.resolve("code"));
     volume = folder.resolve("volume");
+    cluster = new DirectoryProjectCluster(volume);
     ComposeFixture.write(
         folder, "== compose.yaml\nservices: {web: {image: web, volumes: ['./code:/code']}}");
-  }
-
-  private static Map<String, String> content(Path root) throws IOException {
-    Map<String, String> files = new TreeMap<>();
-    try (Stream<Path> all = Files.walk(root)) {
-      for (Path file :
-          all.filter(each -> !Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS)).toList()) {
-        files.put(
-            root.relativize(file).toString(),
-            Files.isSymbolicLink(file)
-                ? "-> " + Files.readSymbolicLink(file)
-                : Files.readString(file).strip());
-      }
-    }
-    return files;
   }
 
   private String refusal() {
@@ -128,7 +93,7 @@ class ProjectEditsTest {
             .up(folder)
             .changes()
             .getFirst()
-            .matches("web: updated \\(\\d+ files sent, not restarted\\)"));
+            .matches("web: updated \\(\\d+ files sent, 2 files deleted, not restarted\\)"));
     assertEquals(
         "{edited=2, link=-> edited, old/upload=task, theirs=task, was-dir=2, was-file/deep/b=2}",
         content(volume).toString());
@@ -136,7 +101,7 @@ class ProjectEditsTest {
         "rw-rw----",
         PosixFilePermissions.toString(Files.getPosixFilePermissions(volume.resolve("edited"))));
     assertTrue(Files.isExecutable(volume.resolve("theirs")));
-    assertEquals(List.of("web: unchanged"), cluster.up(folder).changes());
+    assertEquals(DIFFERENT, cluster.up(folder).changes());
   }
 
   @Test
@@ -150,14 +115,16 @@ class ProjectEditsTest {
     assertEquals("{a=task, b=task, c=1}", content(volume).toString());
     up(List.of("a"), List.of("b"));
     assertEquals("{a=2, b=task, c=2}", content(volume).toString());
-    assertEquals(List.of("web: unchanged"), cluster.up(folder).changes());
+    assertEquals(DIFFERENT, cluster.up(folder).changes());
+    assertEquals("{a=2, b=task, c=2}", content(volume).toString());
   }
 
   @Test
   void directoryThatWasEmptyIsDataUntilTheUserSendsIt() throws IOException {
     var unused = cluster.up(folder);
     ComposeFixture.write(local, "== rows\nlocal");
-    assertEquals(List.of(), cluster.up(folder).warnings());
+    assertLinesMatch(
+        List.of("./code differs .* ./code/rows.* not sent.*"), cluster.up(folder).warnings());
     assertEquals(Map.of(), content(volume));
     up(List.of(""), List.of());
     assertEquals(content(local), content(volume));
@@ -168,10 +135,10 @@ class ProjectEditsTest {
     ComposeFixture.write(local, "== main\n1\n== upload\n1");
     var unused = cluster.up(folder);
     Files.delete(local.resolve("upload"));
-    record = SentFiles.parseFrom(record).toBuilder().setOrigin("the server").build().toByteString();
-    assertLinesMatch(
-        List.of(".* keeps 1 files that the server sent .*./code/upload.*"),
-        cluster.up(folder).warnings());
+    SentFiles.Builder foreign = SentFiles.parseFrom(cluster.record).toBuilder();
+    foreign.getFilesBuilderList().forEach(file -> file.setCheckout(1));
+    cluster.record = foreign.build().toByteString();
+    assertLinesMatch(List.of(".* held back .*./code/upload.*"), cluster.up(folder).warnings());
     Files.delete(local.resolve("main"));
     unused = cluster.up(folder);
     assertEquals("{main=1, upload=1}", content(volume).toString());
@@ -198,6 +165,12 @@ class ProjectEditsTest {
         assertThrows(IOException.class, () -> patcher.apply(InputStream.nullInputStream()));
       }
     }
+    FileSurvey.Builder survey = FileSurvey.newBuilder();
+    survey.addQueriesBuilder().setPath(ByteString.copyFromUtf8("dir/a"));
+    assertEquals(
+        FileState.Kind.ABSENT, TreeSurvey.of(volume, survey.build()).getStates(0).getKind());
+    survey.addQueriesBuilder().setPath(ByteString.copyFromUtf8("../outside/a"));
+    assertThrows(IOException.class, () -> TreeSurvey.of(volume, survey.build()));
     assertEquals("{a=1}", content(outside).toString());
   }
 

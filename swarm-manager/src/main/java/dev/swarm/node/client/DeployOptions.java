@@ -127,7 +127,8 @@ public final class DeployOptions {
 
   /**
    * Overwrites a path of a project's writable bind mount with the local one, like {@code up
-   * --send}.
+   * --send}. The deploy is rejected if only the volume has some of a directory's files, unless you
+   * {@link #skip} those.
    */
   public DeployOptions send(Path path) {
     Arguments.notNull("path", path);
@@ -140,6 +141,26 @@ public final class DeployOptions {
     return with(project.recreate(), project.renew(), List.of(), List.of(path));
   }
 
+  /**
+   * Replaces all data in the volume of a writable bind mount with the local {@code source}, like
+   * {@code up --replace}. The old data moves to the volume {@code NAME-replaced-N}. The deploy is
+   * rejected while a task uses the volume, so first scale its services to zero.
+   */
+  public DeployOptions replace(Path source) {
+    Arguments.notNull("source", source);
+    return new DeployOptions(
+        request,
+        ordered,
+        resolveImage,
+        credentials,
+        new ProjectOptions(
+            project.recreate(),
+            project.renew(),
+            project.send(),
+            project.skip(),
+            Stream.concat(project.replace().stream(), Stream.of(source)).toList()));
+  }
+
   private DeployOptions with(boolean recreate, boolean renew, List<Path> send, List<Path> skip) {
     return new DeployOptions(
         request,
@@ -150,7 +171,8 @@ public final class DeployOptions {
             recreate,
             renew,
             Stream.concat(project.send().stream(), send.stream()).toList(),
-            Stream.concat(project.skip().stream(), skip.stream()).toList()));
+            Stream.concat(project.skip().stream(), skip.stream()).toList(),
+            project.replace()));
   }
 
   private static String registryOf(String image) {

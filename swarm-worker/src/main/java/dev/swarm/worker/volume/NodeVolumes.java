@@ -2,6 +2,7 @@ package dev.swarm.worker.volume;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.v1.ListVolumesRequest;
@@ -274,6 +275,36 @@ final class NodeVolumes {
         existing.get().delete();
       }
       DurableFiles.force(parent(to));
+    }
+
+    /**
+     * Moves the volume's files to a new volume, and installs the data, which must be on disk. The
+     * volume keeps its mark, so it stays the current copy.
+     */
+    void replace(String keptName, ByteString record) throws IOException {
+      if (store.find(keptName).isPresent()) {
+        throw new IOException("volume %s already exists; try again".formatted(keptName));
+      }
+      MarkFile copy = new MarkFile(get(target));
+      Path directory = directory(copy.volume());
+      requireUnused(target, unused -> true);
+      Path kept =
+          directory(store.create(keptName, Map.of(VolumeBackupLabel.KEY, VolumeBackupLabel.OFF)));
+      SentRecord sent = new SentRecord(directory);
+      synchronized (marks) {
+        Optional<VolumeMark> mark = copy.mark().filter(found -> found.getDataId() != 0);
+        // After a crash between the moves, no task may start on the empty volume.
+        sent.write(ByteString.EMPTY);
+        copy.delete();
+        Files.move(directory, kept, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(data(), directory, StandardCopyOption.ATOMIC_MOVE);
+        if (mark.isPresent()) {
+          copy.store(mark.get());
+        }
+      }
+      DurableFiles.force(parent(kept));
+      DurableFiles.force(parent(parent(kept)));
+      sent.write(record);
     }
 
     /** Gives the data, which must be on disk, the volume's name. */

@@ -3,8 +3,10 @@ package dev.swarm.worker.volume;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import dev.swarm.core.volume.VolumeMarks;
+import dev.swarm.core.wire.ReplacedVolume;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.host.VolumeStream;
+import dev.swarm.v1.FileReplacement;
 import dev.swarm.v1.FileSync;
 import dev.swarm.v1.FileSyncResult;
 import dev.swarm.v1.VolumeFrame;
@@ -19,6 +21,7 @@ import dev.swarm.worker.volume.files.TreePatcher;
 import dev.swarm.worker.volume.files.TreeReceiver;
 import dev.swarm.worker.volume.files.TreeSender;
 import dev.swarm.worker.volume.files.TreeSize;
+import dev.swarm.worker.volume.files.TreeSurvey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -84,6 +87,33 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
     started(VolumeTransferStarted.newBuilder());
     InputStream in = leader.input();
     FileSync request = header(in);
+    FileSyncResult result;
+    if (request.hasSurvey()) {
+      result = TreeSurvey.of(directory, request.getSurvey());
+    } else if (request.hasReplacement()) {
+      result = replace(name, request.getReplacement(), in);
+    } else {
+      result = patch(name, directory, request, in);
+    }
+    in.transferTo(OutputStream.nullOutputStream());
+    sendData(result.toByteString());
+  }
+
+  private FileSyncResult replace(String name, FileReplacement request, InputStream archive)
+      throws IOException {
+    volumes.requireUnused(name, unused -> true);
+    Runnable release = volumes.lock(name);
+    try (NodeVolumes.Staging staging = volumes.reserve(name, 0)) {
+      TarArchive.extract(archive, staging.data(), false);
+      staging.replace(ReplacedVolume.name(name, request.getNumber()), request.getRecord());
+    } finally {
+      release.run();
+    }
+    return FileSyncResult.newBuilder().setReplaced(true).build();
+  }
+
+  private FileSyncResult patch(String name, Path directory, FileSync request, InputStream in)
+      throws IOException {
     SentRecord record = new SentRecord(directory);
     boolean applies = !request.getRecord().isEmpty();
     FileSyncResult.Builder result = FileSyncResult.newBuilder();
@@ -99,8 +129,7 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
     } finally {
       release.run();
     }
-    in.transferTo(OutputStream.nullOutputStream());
-    sendData(result.build().toByteString());
+    return result.build();
   }
 
   private void sendData(ByteString data) throws IOException {

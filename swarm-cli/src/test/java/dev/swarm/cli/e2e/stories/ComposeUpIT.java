@@ -182,7 +182,7 @@ final class ComposeUpIT {
     expect(1, "./data/runs changed both here and in volume", up("deployer"));
     expect(0, "web: updated (", up("deployer", "--skip=data/runs"));
     assertEquals("two run run run new", inWeb("cat /www/sub/page /data/runs /data/new"));
-    assertEquals("web: unchanged\n", up("deployer").ok());
+    assertEquals("web: not updated (keeps its own version of ./data)\n", up("deployer").ok());
 
     lab.journal().step("Docker Compose's other commands");
     CommandResult job =
@@ -269,6 +269,62 @@ final class ComposeUpIT {
             credential("deployer").toString(),
             dump);
     assertTrue(sums.err().contains(sums.line()), sums::toString);
+  }
+
+  @Test
+  @FullSuiteOnly
+  void copiedDatabaseSurvivesANewCloneAndIsReplacedAndRecoveredWhole() throws IOException {
+    start(List.of());
+    RealImages.postgres("postgres:15", List.of(manager));
+    ComposeFixture.write(
+        project,
+        """
+        == compose.yaml
+        services:
+          db:
+            image: postgres:15
+            restart: always
+            environment: {POSTGRES_PASSWORD: secret}
+            volumes: ["./data:/var/lib/postgresql/data"]
+            healthcheck: {test: pg_isready -h 127.0.0.1, interval: 1s, retries: 60}
+        == .gitignore
+        data/*
+        """);
+    shell("git init -q; install -d -o999 -m700 data");
+    dockerCompose(manager, "up", "--wait");
+    dockerCompose(manager, "exec", "-T", "db", "psql", "-Upostgres", "-c", "select 1 into orders");
+    dockerCompose(manager, "down");
+    up("deployer", "--wait").ok();
+    sql("insert into orders select generate_series(2, 50000)");
+
+    lab.journal().step("a new clone deletes nothing");
+    shell(
+        "mv data stale; rm -rf .git; git init -q; mkdir data; touch data/.gitkeep; git add -f data");
+    expect(2, "gets 1 changed file", up("deployer", "--dry-run"));
+    expect(0, "held back the changes to ./data/PG_VERSION", up("deployer", "--wait"));
+
+    lab.journal().step("the stale directory replaces only a stopped database");
+    shell("rm -r data; mv stale data");
+    expect(1, "would mix two states", up("deployer", "--send=data"));
+    expect(1, "run 'swarm compose stop' first", up("deployer", "--replace=data"));
+    assertEquals("50000", sql("select count(*) from orders"));
+    compose("deployer", "stop").ok();
+    expect(0, "shop_dir-data-replaced-1", up("deployer", "--wait", "--replace=data"));
+    assertEquals("1", sql("select count(*) from orders"));
+
+    lab.journal().step("recover the old data");
+    shell(
+        "rm -r data; mkdir data; %s --credential=%s volume export shop_dir-data-replaced-1 | tar -xC data"
+            .formatted(DaemonProcess.program(), credential("deployer")));
+    compose("deployer", "down").ok();
+    up("deployer", "--wait", "--replace=data").ok();
+    assertEquals("50000", sql("select count(*) from orders"));
+    expect(0, "./data differs from the tasks' copy", up("deployer", "--wait"));
+    manager.swarm("volume", "rm", "shop_dir-data-replaced-1").ok();
+  }
+
+  private void shell(String script) {
+    inProject(laptop, List.of("sh", "-ec", script)).ok();
   }
 
   private SwarmDriver start(List<Host> workers) {

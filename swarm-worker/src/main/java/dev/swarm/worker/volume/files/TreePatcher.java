@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * writes. Neither the paths nor the volume's files are trusted.
  */
 public final class TreePatcher implements AutoCloseable {
-  private static final String TEMPORARY = ".swarm-incoming";
+  static final String TEMPORARY = ".swarm-incoming";
 
   /** The state of a device or socket, or of a path below something that is no directory. */
   private static final FileState OTHER = FileState.newBuilder().setKindValue(-1).build();
@@ -58,9 +60,7 @@ public final class TreePatcher implements AutoCloseable {
   public List<ByteString> conflicts() throws IOException {
     List<ByteString> conflicts = new ArrayList<>();
     for (FileChange change : request.getChangesList()) {
-      if (path(change).split("/", -1).length > Entry.DEPTH_MAX) {
-        throw new IOException(Entry.quote(path(change)) + " is nested too deeply");
-      }
+      checkDepth(path(change));
       FileState now = state(path(change));
       boolean replacesDirectory =
           now.getKind() == Kind.DIRECTORY
@@ -71,6 +71,12 @@ public final class TreePatcher implements AutoCloseable {
       }
     }
     return conflicts;
+  }
+
+  static void checkDepth(String path) throws IOException {
+    if (path.split("/", -1).length > Entry.DEPTH_MAX) {
+      throw new IOException(Entry.quote(path) + " is nested too deeply");
+    }
   }
 
   private static boolean allows(FileChange change, FileState now) {
@@ -117,6 +123,13 @@ public final class TreePatcher implements AutoCloseable {
   }
 
   private FileState state(Descriptor parent, String name) throws IOException {
+    return state(parent, name, status -> Optional.empty());
+  }
+
+  /** Reads a regular file only if {@code assumedDigest} has no digest for it. */
+  FileState state(
+      Descriptor parent, String name, Function<Status, Optional<ByteString>> assumedDigest)
+      throws IOException {
     if (TreeWriter.statusOf(parent, name) == null) {
       return FileState.getDefaultInstance();
     }
@@ -129,7 +142,9 @@ public final class TreePatcher implements AutoCloseable {
               .setGid(status.gid())
               .setStamp(status.changeNanos());
       if (status.kind() == Entry.Kind.FILE) {
-        state.setKind(Kind.FILE).setContent(digest(pinned));
+        Optional<ByteString> assumed = assumedDigest.apply(status);
+        state.setKind(Kind.FILE).setSize(status.size());
+        state.setContent(assumed.isPresent() ? assumed.get() : digest(pinned));
       } else if (status.kind() == Entry.Kind.SYMLINK) {
         state.setKind(Kind.SYMLINK).setContent(ByteString.copyFrom(pinned.readLink(), ISO_8859_1));
       } else if (status.kind() == Entry.Kind.DIRECTORY) {
@@ -159,7 +174,7 @@ public final class TreePatcher implements AutoCloseable {
    *
    * @param owner if set, missing directories are created for its user
    */
-  private @Nullable Descriptor open(String path, @Nullable FileState owner) throws IOException {
+  @Nullable Descriptor open(String path, @Nullable FileState owner) throws IOException {
     if (path.isEmpty()) {
       return root.reopen(descriptors, false);
     }

@@ -76,6 +76,10 @@ public final class ComposeUpCommand {
 
   static List<Flag> fileFlags() {
     return List.of(
+        Flag.list(
+            "replace",
+            "path",
+            "Replace the stopped services' copy of this bind source, and keep the old data"),
         Flag.list("send", "path", "Overwrite the volume's version of this file or directory"),
         Flag.list("skip", "path", "Keep the volume's version of this file or directory"));
   }
@@ -85,7 +89,8 @@ public final class ComposeUpCommand {
         recreate,
         renew,
         compose.flags().values("send", compose.directory()::resolve),
-        compose.flags().values("skip", compose.directory()::resolve));
+        compose.flags().values("skip", compose.directory()::resolve),
+        compose.flags().values("replace", compose.directory()::resolve));
   }
 
   private static void select(ProjectReader reader, ParsedFlags flags, List<String> services) {
@@ -187,8 +192,9 @@ public final class ComposeUpCommand {
     }
     try {
       return deploy.prepare();
-    } catch (ComposeError e) {
+    } catch (ComposeError | IOException e) {
       cluster.printWithheld();
+      deploy.warningsAfterFailure().forEach(warning -> context.warn(Printable.lines(warning)));
       throw e;
     }
   }

@@ -1,0 +1,49 @@
+package dev.swarm.compose;
+
+import dev.swarm.host.tar.PipedContent;
+import dev.swarm.v1.FileSync;
+import dev.swarm.v1.FileSyncResult;
+import dev.swarm.v1.SentFiles;
+import dev.swarm.v1.SyncVolumeRequest;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** Sends the requests of {@code file_sync.proto} for one volume. */
+record VolumeSync(ProjectCluster cluster, String name) {
+  /** Returns a record without an origin if the volume has none. */
+  SentFiles readRecord() throws IOException {
+    return SentFiles.parseFrom(send(FileSync.newBuilder()).getRecord());
+  }
+
+  void writeRecord(SentFiles record) throws IOException {
+    var unused = send(FileSync.newBuilder().setRecord(record.toByteString()));
+  }
+
+  void create(String node, SentFiles record, PipedContent.Writer archive) throws IOException {
+    var unused =
+        exchange(node, FileSync.newBuilder().setRecord(record.toByteString()).build(), archive);
+  }
+
+  FileSyncResult send(FileSync.Builder header) throws IOException {
+    return send(header, out -> {});
+  }
+
+  FileSyncResult send(FileSync.Builder header, PipedContent.Writer content) throws IOException {
+    return exchange("", header.build(), content);
+  }
+
+  /** With a node, creates the volume there. */
+  private FileSyncResult exchange(String node, FileSync header, PipedContent.Writer rest)
+      throws IOException {
+    SyncVolumeRequest.Builder request = SyncVolumeRequest.newBuilder().setCreate(!node.isEmpty());
+    request.getVolumeBuilder().setName(name).setNode(node);
+    try (InputStream data =
+        PipedContent.of(
+            out -> {
+              header.writeDelimitedTo(out);
+              rest.write(out);
+            })) {
+      return FileSyncResult.parseFrom(cluster.sync(request.build(), data));
+    }
+  }
+}
