@@ -284,7 +284,7 @@ final class ComposeUpIT {
           db:
             image: postgres:15
             restart: always
-            environment: {POSTGRES_PASSWORD: secret}
+            environment: {POSTGRES_PASSWORD_FILE: /etc/group}
             volumes: ["./data:/var/lib/postgresql/data"]
             healthcheck: {test: pg_isready -h 127.0.0.1, interval: 1s, retries: 60}
         == .gitignore
