@@ -46,6 +46,7 @@ public final class ProjectDeploy {
   private final AnonymousVolumes anonymous;
   private final ProjectVolumes volumes;
   private final Set<String> recreated = new HashSet<>();
+  private final FileRestarts restarts = new FileRestarts();
   private ProjectTranslator translator;
 
   /** The stack without its anonymous volumes, which depend on the plan. */
@@ -128,12 +129,8 @@ public final class ProjectDeploy {
                 .filter(copy -> copy.getName().equals(volume))
                 .anyMatch(copy -> receivesFiles(copy.getNodeName())));
     volumes.created().forEach(this::requireNode);
-    // A program reads a single file when it starts, as it does a config.
-    volumes.edited().stream()
-        .filter(volume -> translator.binds().local().isFile(volume.source()))
-        .forEach(
-            volume ->
-                users(volume).forEach(user -> recreated.add(user.getAnnotations().getName())));
+    restarts.plan(volumes.existing(), this::users, deployed);
+    recreated.addAll(restarts.services());
     replan(ImageInspection.PRESENT_IMAGES);
   }
 
@@ -143,7 +140,10 @@ public final class ProjectDeploy {
   }
 
   public StackPlan plan() {
-    return plan;
+    // The managers do not know the local edits.
+    return volumes.existing().stream().anyMatch(SourceVolume::isChanged)
+        ? plan.toBuilder().setChanged(true).build()
+        : plan;
   }
 
   /** Whether the deploy replaces containers of Docker Compose. */
@@ -213,6 +213,14 @@ public final class ProjectDeploy {
         .toList();
   }
 
+  /** Returns the warnings about the volumes that a failed {@link #prepare} may have changed. */
+  public List<String> warningsAfterFailure() {
+    return volumes.existing().stream()
+        .filter(SourceVolume::hasBegun)
+        .flatMap(volume -> volume.warnings().stream())
+        .toList();
+  }
+
   /** Returns a line for each service that says what changes. */
   public List<String> changes() {
     return plan.getServicesList().stream()
@@ -222,10 +230,9 @@ public final class ProjectDeploy {
                     + ": "
                     + ServiceChanges.describe(
                         service,
-                        volumes.edited().stream()
+                        volumes.existing().stream()
                             .filter(volume -> mounts(service.getAfter(), volume))
-                            .mapToLong(SourceVolume::changedFiles)
-                            .sum()))
+                            .toList()))
         .toList();
   }
 
@@ -280,6 +287,7 @@ public final class ProjectDeploy {
 
   private void adapt(ServiceSpec.Builder service) {
     String name = service.getAnnotations().getName();
+    service.getAnnotationsBuilder().putAllLabels(restarts.labels(name));
     ServiceSpec old = deployed.get(name);
     origin
         .nodeOf(service.build())
@@ -357,6 +365,7 @@ public final class ProjectDeploy {
   /** Builds and pushes the images, sends the files, and returns the request to deploy. */
   public DeployRequest prepare() throws IOException {
     volumes.created().forEach(volumes::requireUnused);
+    volumes.requireReplaceable();
     prepareImages();
     storeDirectory();
     for (SourceVolume volume : volumes.created()) {
