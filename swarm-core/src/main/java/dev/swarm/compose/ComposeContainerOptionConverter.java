@@ -11,7 +11,6 @@ import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.compose.YamlValue.Sequence;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.text.NumberParser;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -41,27 +40,29 @@ final class ComposeContainerOptionConverter {
   private static final Set<String> GPU_CAPABILITIES =
       Set.of("gpu", "nvidia", "compute", "compat32", "graphics", "utility", "video", "display");
 
-  private final Path folder;
+  private final ComposeLoader loader;
   private final ComposeWarnings warnings;
   private final Map<ContainerOption, Set<String>> found = new EnumMap<>(ContainerOption.class);
 
-  private ComposeContainerOptionConverter(Path folder, ComposeWarnings warnings) {
-    this.folder = folder;
-    this.warnings = warnings;
+  private ComposeContainerOptionConverter(ComposeLoader loader) {
+    this.loader = loader;
+    warnings = loader.shared().warnings;
   }
 
   /**
    * Returns the labels for a service's keys.
    *
-   * @param folder the base directory of seccomp profiles
+   * @param loader finds and reads seccomp profiles
    */
-  static Map<String, String> labels(Mapping service, Path folder, ComposeWarnings warnings) {
+  static Map<String, String> labels(Mapping service, ComposeLoader loader) {
     Mapping reservations = service.child("deploy").child("resources").child("reservations");
     if (ComposeProcessSpecConverter.isProcess(service)) {
-      reservations.get("devices").ifPresent(value -> warnings.unsupported("devices"));
+      reservations
+          .get("devices")
+          .ifPresent(value -> loader.shared().warnings.unsupported("devices"));
       return Map.of();
     }
-    return new ComposeContainerOptionConverter(folder, warnings).convert(service, reservations);
+    return new ComposeContainerOptionConverter(loader).convert(service, reservations);
   }
 
   private Map<String, String> convert(Mapping service, Mapping reservations) {
@@ -112,7 +113,8 @@ final class ComposeContainerOptionConverter {
   }
 
   private String securityOption(YamlValue value) {
-    return SeccompProfileReader.securityOption(text(TEXT, value), folder);
+    return SeccompProfileReader.securityOption(
+        text(TEXT, value), loader.folder(), loader.shared().inputs);
   }
 
   private String device(YamlValue value) {

@@ -26,9 +26,11 @@ final class ComposeEnvFileResolver {
 
   private final Path folder;
   private final Map<String, String> variables;
+  private final ComposeLoader.Shared shared;
 
   /** Creates a resolver that looks for relative {@code env_file} paths in {@code folder}. */
-  ComposeEnvFileResolver(Path folder, Map<String, String> variables) {
+  ComposeEnvFileResolver(Path folder, Map<String, String> variables, ComposeLoader.Shared shared) {
+    this.shared = shared;
     this.folder = folder;
     this.variables = variables;
   }
@@ -70,7 +72,7 @@ final class ComposeEnvFileResolver {
   /**
    * Reads a project's {@code env_file} or {@code label_file} into the mapping at {@code target}.
    */
-  Mapping resolveInProject(Mapping service, String key, String target, ComposeWarnings warnings) {
+  Mapping resolveInProject(Mapping service, String key, String target) {
     if (!service.has(key)) {
       return service;
     }
@@ -87,14 +89,14 @@ final class ComposeEnvFileResolver {
           continue;
         }
         if (file.get("format")
-            .map(format -> ComposeValueSchemas.oneOf("raw").read(format, warnings))
+            .map(format -> ComposeValueSchemas.oneOf("raw").read(format, shared.warnings))
             .isPresent()) {
-          new EnvVariableReader(variables)
+          new EnvVariableReader(variables, shared.inputs)
               .read(path).stream()
                   .map(TextSplitter::pair)
                   .forEach(pair -> read.put(pair.key(), pair.value()));
         } else {
-          DotEnvReader.read(path, outer, read, warnings);
+          DotEnvReader.read(path, outer, read, shared);
         }
       } catch (IOException e) {
         throw file.position().error(Reason.of(e));
@@ -116,7 +118,7 @@ final class ComposeEnvFileResolver {
       return;
     }
     try {
-      for (String line : new EnvVariableReader(variables).read(path)) {
+      for (String line : new EnvVariableReader(variables, shared.inputs).read(path)) {
         TextSplitter.Pair pair = TextSplitter.pair(line);
         Scalar value = Scalar.text(name.position(), pair.value());
         all.put(pair.key(), own(pair.key(), value));

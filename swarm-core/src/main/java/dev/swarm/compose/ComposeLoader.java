@@ -5,7 +5,6 @@ import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.compose.YamlValue.Sequence;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.TextDecoder;
-import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
   static final List<String> SECTIONS =
       List.of("services", "networks", "volumes", "secrets", "configs");
 
-  private static final int FILE_BYTES_MAX = 4 << 20;
+  private static final int FILE_BYTES_MAX = InputFiles.BYTES_MAX;
   private static final int LOADED_BYTES_MAX = 2 * FILE_BYTES_MAX;
   private static final int DEPTH_MAX = 32;
   private static final int READS_MAX = 2_000;
@@ -34,10 +33,14 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
   /** The state that the loaders of included and extended files share. */
   static final class Shared {
     final ComposeDialect dialect;
+    final InputFiles inputs;
     final ComposeWarnings warnings = new ComposeWarnings();
 
     /** The relative bind sources as they were written, by their absolute paths. */
     final Map<String, String> relativeBinds = new HashMap<>();
+
+    /** The flags of {@link ProjectReader#rebuild}, if it was called. */
+    Optional<List<String>> rebuild = Optional.empty();
 
     private final InputStream in;
     private final boolean interpolate;
@@ -48,7 +51,8 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     private long bytesLoaded;
     private int reads;
 
-    Shared(ComposeDialect dialect, InputStream in, boolean interpolate) {
+    Shared(ComposeDialect dialect, InputFiles inputs, InputStream in, boolean interpolate) {
+      this.inputs = inputs;
       this.dialect = dialect;
       this.in = in;
       this.interpolate = interpolate;
@@ -111,12 +115,12 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
   private Mapping parse(String file, Set<String> replaced) throws IOException {
     boolean stdin = file.equals(ComposeProject.STDIN);
     String name = stdin ? "stdin" : file;
-    String text = shared.texts.get(file); // a pipe can be read only once
+    String text = shared.texts.get(file);
     if (text == null) {
       text =
           stdin
-              ? TextDecoder.read(shared.in, name, FILE_BYTES_MAX)
-              : TextFileReader.read(Path.of(file), FILE_BYTES_MAX);
+              ? TextDecoder.read(shared.inputs.open(shared.in), name, FILE_BYTES_MAX)
+              : shared.inputs.text(Path.of(file), FILE_BYTES_MAX);
       shared.texts.put(file, text);
     }
     return YamlReader.read(
@@ -164,7 +168,7 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     return ComposePathResolver.each(
         tree.with("services", tree.child("services")),
         "services",
-        new ComposeEnvFileResolver(folder, variables)::resolve);
+        new ComposeEnvFileResolver(folder, variables, shared)::resolve);
   }
 
   private Mapping readProject(Mapping raw, ComposePathResolver paths) {
@@ -245,7 +249,7 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     try {
       List<Path> envFiles = entry.items("env_file").stream().map(this::path).toList();
       return new ComposeLoader(
-              shared, base, DotEnvReader.environment(envFiles, base, variables, shared.warnings))
+              shared, base, DotEnvReader.environment(envFiles, base, variables, shared))
           .load(files, depth + 1);
     } catch (IOException e) {
       throw entry.position().error(Reason.of(e));

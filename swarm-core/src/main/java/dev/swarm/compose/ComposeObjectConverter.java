@@ -14,7 +14,6 @@ import docker.swarmkit.v1.SecretSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -145,8 +144,8 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
     return value;
   }
 
-  private static ByteString file(Scalar name, int bytesMax) {
-    try (InputStream in = Files.newInputStream(Path.of(name.text()))) {
+  private ByteString file(Scalar name, int bytesMax) {
+    try (InputStream in = project.loader().shared().inputs.open(Path.of(name.text()))) {
       return ByteString.copyFrom(in.readNBytes(bytesMax));
     } catch (NoSuchFileException e) {
       throw name.position().error("open " + e.getFile() + ": no such file or directory");

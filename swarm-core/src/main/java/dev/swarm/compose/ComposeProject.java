@@ -40,9 +40,7 @@ public final class ComposeProject {
     ComposeWarnings composeWarnings = loader.shared().warnings;
     for (String name : serviceNames()) {
       optionLabels.put(
-          name,
-          ComposeContainerOptionConverter.labels(
-              services().child(name), loader.folder(), composeWarnings));
+          name, ComposeContainerOptionConverter.labels(services().child(name), loader));
     }
     for (String name : ComposeObjectConverter.usedNetworks(services())) {
       Mapping keys = tree.child("networks").child(name);
@@ -86,7 +84,7 @@ public final class ComposeProject {
       boolean interpolate,
       List<String> profiles)
       throws IOException {
-    var shared = new ComposeLoader.Shared(ComposeDialect.STACK, in, interpolate);
+    var shared = new ComposeLoader.Shared(ComposeDialect.STACK, new InputFiles(), in, interpolate);
     ComposeLoader loader =
         new ComposeLoader(shared, folder(files.getFirst()), Map.copyOf(variables));
     Mapping whole = loader.load(files);

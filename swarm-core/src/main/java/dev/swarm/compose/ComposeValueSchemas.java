@@ -4,6 +4,7 @@ import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.compose.YamlValue.ScalarType;
 import dev.swarm.compose.YamlValue.Sequence;
+import dev.swarm.core.text.ComposeWords;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -40,7 +42,10 @@ final class ComposeValueSchemas {
   static final ComposeSchema TEXT_OR_TEXTS = oneOr(TEXTS);
 
   /** A list, or one string of shell words. */
-  static final ComposeSchema COMMAND = ComposeValueSchemas::command;
+  static final ComposeSchema COMMAND = command(ComposeValueSchemas::stackWords);
+
+  /** Like {@link #COMMAND}, with Docker Compose's rules for a string. */
+  static final ComposeSchema PROJECT_COMMAND = command(ComposeValueSchemas::projectWords);
 
   /** A mapping, or a list of {@code key=value}. A missing value becomes an empty string. */
   static final ComposeSchema LABELS = pairs(false);
@@ -189,19 +194,50 @@ final class ComposeValueSchemas {
     };
   }
 
-  private static YamlValue command(YamlValue yamlValue, ComposeWarnings composeWarnings) {
-    if (!(yamlValue instanceof Scalar)) {
-      return TEXTS.read(yamlValue, composeWarnings);
+  private static ComposeSchema command(BiFunction<Scalar, ComposeWarnings, List<String>> splitter) {
+    return (yamlValue, composeWarnings) -> {
+      if (!(yamlValue instanceof Scalar)) {
+        return TEXTS.read(yamlValue, composeWarnings);
+      }
+      Scalar line = text(yamlValue);
+      try {
+        List<YamlValue> words = new ArrayList<>();
+        splitter
+            .apply(line, composeWarnings)
+            .forEach(word -> words.add(Scalar.text(line.position(), word)));
+        return new Sequence(line.position(), words);
+      } catch (IllegalArgumentException e) {
+        throw line.position().error(String.valueOf(e.getMessage()));
+      }
+    };
+  }
+
+  /** Drops comments, as {@code docker stack deploy} does. */
+  private static List<String> stackWords(Scalar line, ComposeWarnings warnings) {
+    List<String> words = TextSplitter.shell(line.text());
+    if (countHashes(String.join("", words)) < countHashes(line.text())) {
+      warnings.differs(
+          line.position().toString(),
+          line.position()
+              .describe(
+                  "a stack ignores a word that begins with # and the rest of its line; quote the word, or use 'swarm compose up'"));
     }
-    Scalar line = text(yamlValue);
-    try {
-      List<YamlValue> words = new ArrayList<>();
-      TextSplitter.shell(line.text())
-          .forEach(word -> words.add(Scalar.text(line.position(), word)));
-      return new Sequence(line.position(), words);
-    } catch (IllegalArgumentException e) {
-      throw line.position().error(String.valueOf(e.getMessage()));
+    return words;
+  }
+
+  private static long countHashes(String text) {
+    return text.chars().filter(c -> c == '#').count();
+  }
+
+  private static List<String> projectWords(Scalar line, ComposeWarnings warnings) {
+    ComposeWords command = new ComposeWords(line.text());
+    if (command.isTruncated()) {
+      warnings.warn(
+          line.position()
+              .describe(
+                  "the command ends at its first unquoted ; & | < or >, as in Docker Compose; quote the character, or use sh -c"));
     }
+    return command.words();
   }
 
   private static ComposeSchema pairs(boolean allowNone) {

@@ -1,7 +1,6 @@
 package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Scalar;
-import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,17 +37,17 @@ final class DotEnvReader {
    * @param outer the variables that a substitution prefers to those in {@code into}
    */
   static void read(
-      Path file, Map<String, String> outer, Map<String, String> into, ComposeWarnings warnings)
+      Path file, Map<String, String> outer, Map<String, String> into, ComposeLoader.Shared shared)
       throws IOException {
-    new DotEnvReader(file.toString(), TextFileReader.read(file, BYTES_MAX))
-        .parse(outer, into, warnings);
+    new DotEnvReader(file.toString(), shared.inputs.text(file, BYTES_MAX))
+        .parse(outer, into, shared.warnings);
   }
 
   /**
    * Returns {@code outer} over the variables of the files, or else of the folder's {@code .env}.
    */
   static Map<String, String> environment(
-      List<Path> files, Path folder, Map<String, String> outer, ComposeWarnings warnings)
+      List<Path> files, Path folder, Map<String, String> outer, ComposeLoader.Shared shared)
       throws IOException {
     Path standard = folder.resolve(".env");
     Map<String, String> all = new HashMap<>();
@@ -56,7 +55,7 @@ final class DotEnvReader {
         files.isEmpty() && Files.exists(standard) && !Files.isDirectory(standard)
             ? List.of(standard)
             : files) {
-      read(file, outer, all, warnings);
+      read(file, outer, all, shared);
     }
     all.putAll(outer);
     return all;

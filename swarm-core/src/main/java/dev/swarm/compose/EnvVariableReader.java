@@ -1,7 +1,6 @@
 package dev.swarm.compose;
 
 import dev.swarm.core.text.TextSplitter;
-import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,8 +16,14 @@ public final class EnvVariableReader {
   private static final int FILE_BYTES_MAX = 1024 * 1024;
 
   private final Map<String, String> clientEnvironment;
+  private final InputFiles inputs;
 
   public EnvVariableReader(Map<String, String> clientEnvironment) {
+    this(clientEnvironment, new InputFiles());
+  }
+
+  EnvVariableReader(Map<String, String> clientEnvironment, InputFiles inputs) {
+    this.inputs = inputs;
     this.clientEnvironment = clientEnvironment;
   }
 
@@ -55,7 +60,7 @@ public final class EnvVariableReader {
    */
   public List<String> read(Path file) throws IOException {
     List<String> variables = new ArrayList<>();
-    for (String line : TextFileReader.read(file, FILE_BYTES_MAX).lines().toList()) {
+    for (String line : inputs.text(file, FILE_BYTES_MAX).lines().toList()) {
       // Files that were concatenated have a byte order mark at the start of each part.
       String text = line.replaceFirst("^\uFEFF", "").stripLeading();
       if (text.isEmpty() || text.startsWith("#")) {

@@ -13,16 +13,14 @@ final class ProjectNormalizer {
 
   static Mapping normalize(Mapping whole, ComposeProfiles profiles, ComposeLoader loader) {
     Mapping active = profiles.select(whole.child("services"));
-    var files = new ComposeEnvFileResolver(loader.folder(), loader.variables());
-    ComposeWarnings warnings = loader.shared().warnings;
+    var files = new ComposeEnvFileResolver(loader.folder(), loader.variables(), loader.shared());
     Mapping tree =
         ComposePathResolver.each(
             whole.with("services", active),
             "services",
             given -> {
-              Mapping service = files.resolveInProject(given, "env_file", "environment", warnings);
-              service =
-                  withDefaults(files.resolveInProject(service, "label_file", "labels", warnings));
+              Mapping service = files.resolveInProject(given, "env_file", "environment");
+              service = withDefaults(files.resolveInProject(service, "label_file", "labels"));
               checkDependencies(service.child("depends_on"), active, whole.child("services"));
               return service;
             });

@@ -35,6 +35,7 @@ public final class ProjectReader {
   private static final String NAME_VARIABLE = "COMPOSE_PROJECT_NAME";
 
   private final Path start;
+  private final InputFiles inputs;
   private final List<String> files = new ArrayList<>();
   private final List<Path> envFiles = new ArrayList<>();
   private final List<String> profiles = new ArrayList<>();
@@ -42,12 +43,18 @@ public final class ProjectReader {
   private final List<String> services = new ArrayList<>();
   private final Map<String, Integer> scales = new HashMap<>();
   private boolean withDependencies = true;
+  private Optional<List<String>> rebuild = Optional.empty();
   private String name = "";
   private Map<String, String> variables = System.getenv();
   private InputStream in = InputStream.nullInputStream();
 
   ProjectReader(Path start) {
+    this(start, new InputFiles());
+  }
+
+  ProjectReader(Path start, InputFiles inputs) {
     this.start = start;
+    this.inputs = inputs;
   }
 
   /** Adds a file, which overrides the earlier ones. No default file is then read. */
@@ -105,6 +112,17 @@ public final class ProjectReader {
     return this;
   }
 
+  /**
+   * Builds the images with additional flags of {@code docker build}, such as {@code
+   * --build-arg=A=1}. Later deploys from this machine use an image that was built with flags as it
+   * is, until the next rebuild. Without flags, corresponds to {@code up --build}.
+   */
+  public ProjectReader rebuild(List<String> flags) {
+    Arguments.notNull("flags", flags);
+    rebuild = Optional.of(List.copyOf(flags));
+    return this;
+  }
+
   /** Sets the project's name. */
   public ProjectReader name(String name) {
     Arguments.notNull("name", name);
@@ -133,15 +151,15 @@ public final class ProjectReader {
    * @throws ComposeError if a file is invalid
    */
   public ComposeFile read() throws IOException {
-    var shared = new ComposeLoader.Shared(ComposeDialect.PROJECT, in, true);
+    var shared = new ComposeLoader.Shared(ComposeDialect.PROJECT, inputs, in, true);
+    shared.rebuild = rebuild;
     List<Path> sources =
         envFiles.isEmpty() ? paths(variables.getOrDefault("COMPOSE_ENV_FILES", ""), ",") : envFiles;
-    Map<String, String> all =
-        DotEnvReader.environment(sources, folder(files), variables, shared.warnings);
+    Map<String, String> all = DotEnvReader.environment(sources, folder(files), variables, shared);
     List<String> found = files.isEmpty() ? find(all).stream().map(Path::toString).toList() : files;
     Path folder = folder(found);
     if (sources.isEmpty() && !folder.equals(folder(files))) {
-      all = DotEnvReader.environment(sources, folder, all, shared.warnings);
+      all = DotEnvReader.environment(sources, folder, all, shared);
     }
     String project = projectName(new ComposeLoader(shared, folder, all), found);
     all.put(NAME_VARIABLE, project);

@@ -53,6 +53,8 @@ final class ProjectSchema {
                   "service", new YamlMappingSchema().field("service", TEXT).field("file", TEXT)))
           .field("depends_on", ProjectSchema::dependencies)
           .field("label_file", ComposeEnvFileResolver.SCHEMA)
+          .field("command", ComposeValueSchemas.PROJECT_COMMAND)
+          .field("entrypoint", ComposeValueSchemas.PROJECT_COMMAND)
           .field("container_name", TEXT)
           .field("links", TEXTS)
           .field("expose", TEXTS)

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.SecurityOption;
-import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -29,15 +28,19 @@ public final class SeccompProfileReader {
    * @throws IllegalArgumentException if the option is invalid or its file cannot be read
    */
   public static String securityOption(String text, Path folder) {
+    return securityOption(text, folder, new InputFiles());
+  }
+
+  static String securityOption(String text, Path folder, InputFiles inputs) {
     Matcher file = FILE.matcher(text);
     return SecurityOption.parse(
-            file.matches() ? "seccomp=" + read(folder.resolve(file.group(1))) : text)
+            file.matches() ? "seccomp=" + read(folder.resolve(file.group(1)), inputs) : text)
         .text();
   }
 
-  private static String read(Path file) {
+  private static String read(Path file, InputFiles inputs) {
     try {
-      JsonNode profile = JSON.readTree(TextFileReader.read(file, PROFILE_BYTES_MAX));
+      JsonNode profile = JSON.readTree(inputs.text(file, PROFILE_BYTES_MAX));
       if (!profile.isObject()) {
         throw new IllegalArgumentException("the seccomp profile " + file + " is not a JSON object");
       }

@@ -83,6 +83,11 @@ public final class TextSplitter {
     return new ShellWords(text).split();
   }
 
+  /** Splits a command as Docker Compose does. A word may begin with {@code #}. */
+  public static List<String> words(String text) {
+    return new ComposeWords(text).words();
+  }
+
   private static final class ShellWords {
     private final String text;
     private final List<String> words = new ArrayList<>();
