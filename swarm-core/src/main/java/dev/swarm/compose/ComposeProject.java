@@ -160,6 +160,16 @@ public final class ComposeProject {
     return parent == null ? here : parent;
   }
 
+  /** Returns a project for a build, which must not replace the layers of deployed mounts. */
+  public static ComposeFile withoutMounts(ComposeFile file) {
+    ComposeProject project = file.contents();
+    return project
+        .withTree(
+            ComposePathResolver.each(
+                project.tree, "services", service -> service.without("volumes")))
+        .file();
+  }
+
   ComposeProject withTree(Mapping translated) {
     return new ComposeProject(this, translated);
   }

@@ -18,8 +18,9 @@ final class DotEnvReader {
 
   private static final Pattern SKIPPED = Pattern.compile("(?:[\\s\\h\\uFEFF]++|#[^\\n]*+)*+");
   private static final Pattern KEY =
-      Pattern.compile("(?:export\\h+)?([\\p{L}\\p{N}_.\\[\\]-]++)\\h*+(?:([=:])\\h*|(?=\\n))");
-  private static final Pattern ESCAPE = Pattern.compile("\\\\([abfnrtv$\\\\]|0[0-3][0-7]{2})");
+      Pattern.compile(
+          "(?:export\\h+)?([\\p{L}\\p{N}_.\\[\\]-]++)\\h*+(?:([=:])[ \\t\\u00A0]*|(?=\\n))");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\([abfnrtv$\\\\]|0\\d{0,3})");
 
   private final String file;
   private final String text;
@@ -135,7 +136,11 @@ final class DotEnvReader {
       case "$" -> code;
       case "a" -> "\007";
       case "v" -> "\013";
-      default -> ("\\" + code.replaceFirst("^0", "")).translateEscapes();
+      default -> {
+        // Docker Compose also drops the zero of an invalid octal escape.
+        String escape = "\\" + code.replaceFirst("^0", "");
+        yield code.matches("\\D|0[0-3][0-7]{2}") ? escape.translateEscapes() : escape;
+      }
     };
   }
 }

@@ -40,6 +40,11 @@ public interface ProjectCluster {
   /** Shows a line of progress. */
   void report(String line);
 
+  /** Shows a warning. Called concurrently. */
+  default void warn(String line) {
+    reportBuild(line);
+  }
+
   /** Shows a line of a build's output. Called concurrently. */
   default void reportBuild(String line) {
     report(line);

@@ -1,15 +1,17 @@
 package dev.swarm.compose;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.Node;
-import dev.swarm.host.tar.Entry;
-import dev.swarm.host.tar.LocalTree;
-import dev.swarm.host.tar.TarEncoder;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.TextSplitter;
+import dev.swarm.host.image.InspectedImage;
 import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -45,6 +47,11 @@ final class ProjectImages {
 
   /** Cleared for a build that needs a local image, which only the engine's own builder sees. */
   private static final String BUILDER = "BUILDX_BUILDER";
+
+  // The suffixes of a service's other tags in the client's engine.
+  private static final String KEPT = "-kept";
+  private static final String WITH_FILES = "-files";
+  private static final String WITHOUT_FILES = "-base";
 
   private final ComposeProject project;
   private final StackNamespace stack;
@@ -163,6 +170,7 @@ final class ProjectImages {
                 name,
                 Objects.requireNonNull(platforms.get(name)),
                 binds,
+                cluster,
                 line -> cluster.reportBuild(several ? name + " | " + line : line)));
   }
 
@@ -231,46 +239,140 @@ final class ProjectImages {
   }
 
   private static String dockerfile(Mapping build) throws IOException {
-    return build.has("dockerfile_inline") || !build.has("context")
-        ? build.text("dockerfile_inline").orElse("")
-        : Files.readString(
-            Path.of(build.text("context").orElseThrow())
-                .resolve(build.text("dockerfile").orElse("Dockerfile")));
+    if (build.has("dockerfile_inline") || !build.has("context")) {
+      return build.text("dockerfile_inline").orElse("");
+    }
+    Path file =
+        Path.of(build.text("context").orElseThrow())
+            .resolve(build.text("dockerfile").orElse("Dockerfile"));
+    if (InputFiles.isPipe(file)) {
+      throw new IOException("only the build may read the pipe " + file);
+    }
+    return Files.readString(file);
   }
 
   /** Builds a service's image, and returns its name in the client's engine. */
   private String build(
-      String name, String nodePlatform, LocalBinds binds, Consumer<String> output) {
+      String name,
+      String nodePlatform,
+      LocalBinds binds,
+      ProjectCluster cluster,
+      Consumer<String> output) {
     Mapping service = service(name);
     String platform = "--platform=" + nodePlatform;
     try {
-      if (service.has("build")) {
-        Map<String, String> variables = new HashMap<>();
-        byte[] inline =
-            service
-                .child("build")
-                .text("dockerfile_inline")
-                .orElse("")
-                .getBytes(StandardCharsets.UTF_8);
-        // A docker from a snap cannot read this process's temporary files.
-        LocalCommands.docker(
-            loading(arguments(name, platform, variables)),
-            variables,
-            in -> in.write(inline),
-            output);
+      if (service.has("build") && isKept(name)) {
+        cluster.warn(
+            name
+                + ": using the image that 'swarm compose build' built with flags; to build the current code without those flags, pass --build");
+      } else if (service.has("build")) {
+        buildCode(name, platform, output);
       }
       if (embeddedIn(name).isEmpty()) {
         return localName(name);
       }
-      String image = pushedName(name) + "-files";
-      LocalCommands.docker(
-          loading(List.of("build", platform, "--tag=" + image, "-")),
-          Map.of(BUILDER, ""),
-          in -> writeContext(name, binds, in),
-          output);
-      return image;
+      // BuildKit does not store a base image that it pulls.
+      if (!succeeds("tag", localName(name), pushedName(name) + WITHOUT_FILES)) {
+        untag(pushedName(name) + WITHOUT_FILES);
+      }
+      return addFiles(name, localName(name), platform, binds, output);
     } catch (IOException e) {
       throw service.at("build").error("cannot build the image: " + e.getMessage());
+    }
+  }
+
+  private List<String> buildFlags() {
+    return project.loader().shared().rebuild.orElse(List.of());
+  }
+
+  /** Whether the local image was built with flags that this build lacks. */
+  private boolean isKept(String name) {
+    if (project.loader().shared().rebuild.isPresent()) {
+      return false;
+    }
+    List<String> tags = new ArrayList<>();
+    try {
+      LocalCommands.docker(
+          List.of(
+              "image",
+              "inspect",
+              "--format={{range .RepoTags}}{{println .}}{{end}}",
+              localName(name)),
+          tags::add);
+    } catch (IOException missing) {
+      return false;
+    }
+    return tags.stream().anyMatch(tag -> ("/" + tag).endsWith("/" + pushedName(name) + KEPT));
+  }
+
+  private void buildCode(String name, String platform, Consumer<String> output) throws IOException {
+    Map<String, String> variables = new HashMap<>();
+    byte[] inline =
+        service(name)
+            .child("build")
+            .text("dockerfile_inline")
+            .orElse("")
+            .getBytes(StandardCharsets.UTF_8);
+    // A docker from a snap cannot read this process's temporary files.
+    LocalCommands.docker(
+        loading(arguments(name, platform, variables)), variables, in -> in.write(inline), output);
+    if (project.loader().shared().rebuild.isPresent() && buildFlags().isEmpty()) {
+      untag(pushedName(name) + KEPT);
+    }
+  }
+
+  private String addFiles(
+      String name, String base, String platform, LocalBinds binds, Consumer<String> output)
+      throws IOException {
+    String image = pushedName(name) + WITH_FILES;
+    LocalCommands.docker(
+        loading(List.of("build", platform, "--tag=" + image, "-")),
+        Map.of(BUILDER, ""),
+        new LayerContext(base, embeddedIn(name), binds)::write,
+        output);
+    return image;
+  }
+
+  /**
+   * Replaces the layers of mounted files in a deployed image, and returns the new image's
+   * reference. Returns none if this machine lacks the image's other layers, or the number of mounts
+   * differs.
+   */
+  Optional<String> replaceFiles(
+      String name, String deployed, LocalBinds binds, ProjectCluster cluster) throws IOException {
+    String tag = pushedName(name) + WITH_FILES;
+    if (!PushedReference.isPushed(deployed) || !succeeds("image", "inspect", tag)) {
+      return Optional.empty();
+    }
+    InspectedImage before = InspectedImage.all(List.of(tag), cluster.json()).getFirst();
+    // Only the managers can compute a reference. The push of a deployed image sends nothing.
+    if (!cluster.push(pushedName(name), before).equals(deployed)) {
+      return Optional.empty();
+    }
+    String base = pushedName(name) + WITHOUT_FILES;
+    String built =
+        addFiles(
+            name,
+            succeeds("image", "inspect", base) ? base : localName(name),
+            "--platform=" + before.platform(),
+            binds,
+            line -> {});
+    InspectedImage after = InspectedImage.all(List.of(built), cluster.json()).getFirst();
+    return after.differsOnlyInLastLayers(before, embeddedIn(name).size())
+        ? Optional.of(cluster.push(pushedName(name), after))
+        : Optional.empty();
+  }
+
+  private static void untag(String tag) {
+    var unused = succeeds("image", "rm", "--no-prune", tag);
+  }
+
+  private static boolean succeeds(String... arguments) {
+    try {
+      LocalCommands.docker(List.of(arguments), line -> {});
+      return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 
@@ -338,12 +440,24 @@ final class ProjectImages {
         default -> {}
       }
     }
+    buildFlags().forEach(flag -> words.add(withValue(flag)));
+    if (!buildFlags().isEmpty()) {
+      words.add("--tag=" + pushedName(name) + KEPT);
+    }
     if (build.map("additional_contexts").values().stream()
         .anyMatch(each -> each.startsWith(SERVICE_CONTEXT))) {
+      words.remove("--pull"); // no registry has the other service's image
       variables.put(BUILDER, "");
     }
     words.add(context);
     return words;
+  }
+
+  /** A build argument without a value takes it from the project's variables, including .env. */
+  private String withValue(String flag) {
+    TextSplitter.Pair pair = TextSplitter.pair(flag);
+    String value = project.variables().get(pair.value());
+    return pair.key().equals("--build-arg") && value != null ? flag + "=" + value : flag;
   }
 
   private static List<String> pairs(Mapping values) {
@@ -356,14 +470,32 @@ final class ProjectImages {
         : source;
   }
 
+  /** Several builds may need the secret, and docker does not inherit this process's descriptors. */
+  private String pipedSecret(Path file, SourcePosition position) {
+    try (InputStream in = project.loader().shared().inputs.open(file)) {
+      ByteString data = ByteString.readFrom(in);
+      if (!data.isValidUtf8() || data.toStringUtf8().indexOf(0) >= 0) {
+        throw position.error("a build secret from a pipe must be UTF-8 text; use a regular file");
+      }
+      return data.toStringUtf8();
+    } catch (IOException e) {
+      throw position.error(Reason.of(e));
+    }
+  }
+
   private String secret(Mapping reference, Map<String, String> variables) {
     String source = reference.text("source").orElseThrow();
     Mapping secret = project.whole().child("secrets").child(source);
     String id = "id=" + reference.text("target").orElse(source);
-    if (secret.has("file")) {
-      return id + ",src=" + secret.text("file").orElseThrow();
-    }
     String variable = "SWARM_BUILD_SECRET_" + variables.size();
+    if (secret.has("file")) {
+      Path file = Path.of(secret.text("file").orElseThrow());
+      if (!InputFiles.isPipe(file)) {
+        return id + ",src=" + file;
+      }
+      variables.put(variable, pipedSecret(file, secret.at("file")));
+      return id + ",env=" + variable;
+    }
     variables.put(
         variable,
         secret
@@ -377,48 +509,5 @@ final class ProjectImages {
                             "the build secret has no value; declare it under \"secrets:\" with a"
                                 + " file, or a variable that is set")));
     return id + ",env=" + variable;
-  }
-
-  private void writeContext(String name, LocalBinds binds, OutputStream out) throws IOException {
-    TarEncoder tar = new TarEncoder(out, false);
-    StringBuilder lines = new StringBuilder("FROM " + localName(name));
-    List<ProjectBinds.Embedded> parts = embeddedIn(name);
-    for (int i = 0; i < parts.size(); i++) {
-      Path source = parts.get(i).source();
-      // ADD extracts an archive, and keeps its owners and links.
-      lines.append(
-          (Files.isDirectory(source)
-                  ? "\nADD [\"part%d\", \"%s/\"]"
-                  : "\nCOPY [\"part%d\", \"%s\"]")
-              .formatted(i, parts.get(i).target().replaceAll("[\"\\\\]", "\\\\$0")));
-    }
-    byte[] dockerfile = lines.toString().getBytes(StandardCharsets.UTF_8);
-    // Docker recognizes an archive only if its first member has no pax header.
-    tar.add(Entry.of("Dockerfile", Entry.Kind.FILE, dockerfile.length), dockerfile);
-    for (int i = 0; i < parts.size(); i++) {
-      Path source = parts.get(i).source();
-      if (Files.isDirectory(source)) {
-        addArchive("part" + i, source, binds.volumesBelow(source), tar);
-      } else {
-        LocalTree.archive(source, "part" + i, List.of(), tar);
-      }
-    }
-    tar.finish();
-  }
-
-  /** An archive's size precedes it in the context, so it goes through a file. */
-  private static void addArchive(
-      String name, Path directory, List<Path> emptied, TarEncoder context) throws IOException {
-    Path file = Files.createTempFile("swarm-layer", ".tar");
-    try {
-      try (OutputStream out = Files.newOutputStream(file)) {
-        TarEncoder tar = new TarEncoder(out, false);
-        LocalTree.archive(directory, "", emptied, tar);
-        tar.finish();
-      }
-      LocalTree.archive(file, name, List.of(), context);
-    } finally {
-      Files.delete(file);
-    }
   }
 }

@@ -43,14 +43,20 @@ final class ProjectNormalizer {
             .flatMap(each -> each.text("source").stream());
   }
 
-  private static Mapping withDefaults(Mapping given) {
+  static Mapping withDefaults(Mapping given) {
     Mapping service = given;
     for (YamlValue link : given.items("links")) {
       String name = ((Scalar) link).text().split(":", 2)[0];
       service =
           service.edit(
               "depends_on",
-              all -> all.has(name) ? all : all.with(name, ProjectSchema.started(link.position())));
+              all ->
+                  all.has(name)
+                      ? all
+                      : all.with(
+                          name,
+                          ProjectSchema.started(link.position())
+                              .with("restart", Scalar.yes(link.position()))));
     }
     if (given.child("networks").names().isEmpty()
         && !given.has("network_mode")

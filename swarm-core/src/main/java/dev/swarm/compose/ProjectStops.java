@@ -1,8 +1,16 @@
 package dev.swarm.compose;
 
 import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.StackPlan;
+import dev.swarm.v1.StackService;
+import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.ServiceSpecOrBuilder;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -10,6 +18,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Stops and starts a project's service by editing its spec, which the next deploy undoes too. */
 public final class ProjectStops {
@@ -23,7 +33,21 @@ public final class ProjectStops {
     return service.getAnnotations().containsLabels(ProjectLabels.STOPPED)
         && (service.hasGlobal()
             ? service.getTask().getPlacement().getConstraintsList().contains(NO_NODE)
-            : service.getReplicated().getReplicas() == 0);
+            : replicas(service) == 0);
+  }
+
+  private static long replicas(ServiceSpecOrBuilder service) {
+    return service.hasReplicatedJob()
+        ? service.getReplicatedJob().getTotalCompletions()
+        : service.getReplicated().getReplicas();
+  }
+
+  private static void scale(ServiceSpec.Builder service, long replicas) {
+    if (service.hasReplicatedJob()) {
+      service.getReplicatedJobBuilder().setTotalCompletions(replicas);
+    } else {
+      service.getReplicatedBuilder().setReplicas(replicas);
+    }
   }
 
   /** Jobs end by themselves, and every update would run them again. */
@@ -37,12 +61,71 @@ public final class ProjectStops {
     }
     service
         .getAnnotationsBuilder()
-        .putLabels(ProjectLabels.STOPPED, Long.toString(service.getReplicated().getReplicas()));
+        .putLabels(ProjectLabels.STOPPED, Long.toString(replicas(service)));
     if (service.hasGlobal()) {
       service.getTaskBuilder().getPlacementBuilder().addConstraints(NO_NODE);
     } else {
-      service.getReplicatedBuilder().setReplicas(0);
+      scale(service, 0);
     }
+  }
+
+  /**
+   * Returns a deploy that starts no task. New and changed services are stopped, and the others stay
+   * as they are.
+   *
+   * @param recreate whether changed services are updated
+   */
+  public static DeployRequest withoutStart(
+      DeployRequest request, StackPlan plan, boolean recreate, Consumer<String> warnings) {
+    Set<String> kept =
+        plan.getServicesList().stream()
+            .filter(service -> service.hasBefore() && !(recreate && needsUpdate(service)))
+            .map(StackPlan.Service::getName)
+            .collect(Collectors.toSet());
+    DeployRequest.Builder result = request.toBuilder();
+    result.getSpecBuilder().clearServices();
+    for (StackService service : request.getSpec().getServicesList()) {
+      String name = service.getSpec().getAnnotations().getName();
+      if (kept.contains(name)) {
+        result.addKeep(name);
+      } else if (service.getSpec().hasGlobalJob()) {
+        result.addKeep(name);
+        warnings.accept(
+            name
+                + " is not created, because a global job would run immediately; run 'swarm compose up'");
+      } else {
+        StackService.Builder stopped = service.toBuilder().clearAfter().clearStartExited();
+        stop(stopped.getSpecBuilder());
+        result.getSpecBuilder().addServices(stopped);
+      }
+    }
+    return result.build();
+  }
+
+  /** Only a change that replaces its tasks is a reason to stop a running service. */
+  private static boolean needsUpdate(StackPlan.Service service) {
+    ServiceSpec before = service.getBefore();
+    ServiceSpec after = service.getAfter();
+    return isStopped(before)
+        || !before.getTask().equals(after.getTask())
+        || !before.getEndpoint().equals(after.getEndpoint());
+  }
+
+  /**
+   * Whether none of the service's tasks runs or will run. {@code tasks} may include other services'
+   * tasks.
+   */
+  public static boolean hasEnded(Service service, List<Task> tasks) {
+    List<Task> own =
+        tasks.stream().filter(task -> task.getServiceId().equals(service.getId())).toList();
+    ServiceSpec spec = service.getSpec();
+    boolean awaitsTasks =
+        !isStopped(spec)
+            && (Schedule.of(spec).isPresent()
+                || (own.isEmpty() && (spec.hasGlobal() || replicas(spec) > 0)));
+    return !awaitsTasks
+        && own.stream()
+            .allMatch(task -> task.getStatus().getState().getNumber() > TaskState.RUNNING_VALUE);
   }
 
   /** Undoes a stop, or else replaces the tasks. */
@@ -57,7 +140,7 @@ public final class ProjectStops {
       rest.remove(NO_NODE);
       service.getTaskBuilder().getPlacementBuilder().clearConstraints().addAllConstraints(rest);
     } else {
-      service.getReplicatedBuilder().setReplicas(Long.parseLong(replicas));
+      scale(service, Long.parseLong(replicas));
     }
   }
 
@@ -66,7 +149,10 @@ public final class ProjectStops {
    * dependencies. Omits the services that a cycle blocks.
    */
   public static Map<String, Integer> startOrder(ComposeFile file) {
-    YamlValue.Mapping services = file.contents().allServices();
+    YamlValue.Mapping services =
+        ComposePathResolver.named(
+            file.contents().allServices(),
+            (name, service) -> ProjectNormalizer.withDefaults(service));
     Set<String> left = new HashSet<>(services.names());
     Map<String, Integer> order = new HashMap<>();
     for (int position = 0; ; position++) {

@@ -154,7 +154,13 @@ final class VariableInterpolator {
 
   private int closing(String text, int from, SourcePosition sourcePosition) {
     int end = end(text, from);
-    if (end < 0) {
+    if (end < 0 && dialect == ComposeDialect.PROJECT) {
+      // A default such as a password may open a brace. Docker Compose then takes the line's last
+      // one.
+      int lineEnd = text.indexOf('\n', from);
+      end = text.lastIndexOf('}', lineEnd < 0 ? text.length() : lineEnd);
+    }
+    if (end < from) {
       throw invalid(text, sourcePosition);
     }
     return end;

@@ -34,7 +34,7 @@ final class YamlWriter {
     return new Dump(settings).dumpToString(plain(tree));
   }
 
-  private static @Nullable Object plain(YamlValue yamlValue) {
+  static @Nullable Object plain(YamlValue yamlValue) {
     return switch (yamlValue) {
       case Scalar scalar -> plain(scalar);
       case Sequence sequence -> {

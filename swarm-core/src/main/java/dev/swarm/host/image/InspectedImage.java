@@ -8,9 +8,11 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An image of the user's engine, as {@code docker image inspect} described it. */
@@ -52,6 +54,24 @@ public final class InspectedImage extends ImageSource {
 
   public boolean sharesLayerWith(InspectedImage other) {
     return !Collections.disjoint(layers(details), layers(other.details));
+  }
+
+  /** Whether both images have the same layers, apart from the last {@code count}. */
+  public boolean differsOnlyInLastLayers(InspectedImage other, int count) {
+    List<?> own = layers(details);
+    List<?> others = layers(other.details);
+    int common = own.size() - count;
+    return common >= 0
+        && own.size() == others.size()
+        && own.subList(0, common).equals(others.subList(0, common));
+  }
+
+  /** Returns a platform such as {@code linux/arm/v7}. */
+  public String platform() {
+    return Stream.of("Os", "Architecture", "Variant")
+        .map(key -> Objects.toString(details.get(key), ""))
+        .filter(part -> !part.isEmpty())
+        .collect(Collectors.joining("/"));
   }
 
   static List<?> layers(Map<?, ?> details) {

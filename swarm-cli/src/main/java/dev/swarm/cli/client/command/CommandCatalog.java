@@ -57,10 +57,16 @@ import dev.swarm.cli.client.command.service.ServiceScaleCommand;
 import dev.swarm.cli.client.command.service.ServiceUpdateActionCommands;
 import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
 import dev.swarm.cli.client.command.stack.ComposeCopyCommand;
+import dev.swarm.cli.client.command.stack.ComposeCreateCommand;
+import dev.swarm.cli.client.command.stack.ComposeDownCommand;
 import dev.swarm.cli.client.command.stack.ComposeProjectCommands;
+import dev.swarm.cli.client.command.stack.ComposeRmCommand;
 import dev.swarm.cli.client.command.stack.ComposeRunCommand;
 import dev.swarm.cli.client.command.stack.ComposeServiceCommands;
+import dev.swarm.cli.client.command.stack.ComposeStartCommands;
+import dev.swarm.cli.client.command.stack.ComposeStopCommands;
 import dev.swarm.cli.client.command.stack.ComposeUpCommand;
+import dev.swarm.cli.client.command.stack.ComposeVersionCommand;
 import dev.swarm.cli.client.command.stack.StackCancelCommand;
 import dev.swarm.cli.client.command.stack.StackConfigCommand;
 import dev.swarm.cli.client.command.stack.StackDeployCommand;
@@ -226,6 +232,10 @@ final class CommandCatalog {
           "compose pull",
           "compose ls",
           "compose cp",
+          "compose create",
+          "compose rm",
+          "compose kill",
+          "compose version",
           "proxy enable",
           "proxy ls",
           "proxy renew",
@@ -408,15 +418,19 @@ final class CommandCatalog {
           case "compose run" -> ComposeRunCommand.command();
           case "compose cp" -> ComposeCopyCommand.command();
           case "compose config" -> ComposeProjectCommands.config();
-          case "compose down" -> ComposeProjectCommands.down();
+          case "compose down" -> ComposeDownCommand.command();
+          case "compose create" -> ComposeCreateCommand.command();
+          case "compose rm" -> ComposeRmCommand.command();
+          case "compose kill" -> ComposeStopCommands.kill();
+          case "compose version" -> ComposeVersionCommand.command();
           case "compose build" -> ComposeProjectCommands.build();
           case "compose pull" -> ComposeProjectCommands.pull();
           case "compose ps" -> ComposeServiceCommands.ps();
           case "compose logs" -> ComposeServiceCommands.logs();
           case "compose exec" -> ComposeServiceCommands.exec();
-          case "compose restart" -> ComposeServiceCommands.restart();
-          case "compose stop" -> ComposeServiceCommands.stop();
-          case "compose start" -> ComposeServiceCommands.start();
+          case "compose restart" -> ComposeStartCommands.restart();
+          case "compose stop" -> ComposeStopCommands.stop();
+          case "compose start" -> ComposeStartCommands.start();
           case "compose ls" -> ComposeServiceCommands.ls();
           case "context create" -> ContextCommands.create();
           case "context import" -> ContextCommands.importCredential();

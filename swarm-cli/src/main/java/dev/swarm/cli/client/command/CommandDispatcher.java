@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.stack.ComposeCompatibility;
 import dev.swarm.cli.client.command.stack.ComposeInvocation;
 import dev.swarm.cli.config.Build;
 import dev.swarm.cli.context.EndpointSelector;
@@ -120,7 +121,9 @@ public final class CommandDispatcher {
     if (command.isEmpty()) {
       if (group) {
         return printUsageError(
-            "unknown command: swarm " + path + CommandSuggester.hint(path), "swarm " + first);
+            ComposeCompatibility.refusal(path)
+                .orElseGet(() -> "unknown command: swarm " + path + CommandSuggester.hint(path)),
+            "swarm " + first);
       }
       String hint =
           first.equals("swarm")
@@ -172,8 +175,13 @@ public final class CommandDispatcher {
 
   private int run(Command command, List<String> words) {
     try {
+      List<Flag> flags = flags(command);
+      List<String> own =
+          command.path().startsWith("compose ")
+              ? ComposeCompatibility.translate(command, flags, words)
+              : words;
       CommandLineParser.ParsedArguments parsedArguments =
-          CommandLineParser.parse(flags(command), command.flagsFirst(), words);
+          CommandLineParser.parse(flags, command.flagsFirst(), own);
       if (parsedArguments.help()) {
         clientEnvironment.out().print(help().command(command));
         return 0;

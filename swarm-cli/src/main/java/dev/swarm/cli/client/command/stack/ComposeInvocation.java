@@ -16,9 +16,15 @@ import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.InputFiles;
 import dev.swarm.compose.ProjectReader;
+import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
+import dev.swarm.core.text.Printable;
+import dev.swarm.core.text.TextSplitter;
 import dev.swarm.v1.DeployRequest;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
@@ -35,7 +41,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A run of a {@code swarm compose} command: its project, and that project's deployed services. */
-public record ComposeInvocation(CommandContext context, ParsedFlags flags) {
+public record ComposeInvocation(CommandContext context, ParsedFlags flags, InputFiles inputs) {
   private static final List<Flag> PROJECT_FLAGS =
       List.of(
           Flag.list("env-file", "file", "File of variables to use instead of .env"),
@@ -57,24 +63,37 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags) {
               .withLetter('p')
               .notEmpty());
 
+  ComposeInvocation(CommandContext context, ParsedFlags flags) {
+    this(context, flags, new InputFiles());
+  }
+
   /**
    * Moves the subcommand of {@code compose -f FILE logs -f} before the flags, and spells out the
-   * first {@code -f}.
+   * letters before it, which a subcommand may use for other flags.
    */
   public static List<String> subcommandFirst(List<String> words) {
     List<String> result = new ArrayList<>(words);
     int at = 1;
     while (at < words.size() && words.get(at).startsWith("-")) {
-      result.set(at, words.get(at).replaceFirst("^-f$", "--file").replaceFirst("^-f=?", "--file="));
-      at +=
-          words.get(at).matches("-[fp]|--(file|env-file|profile|project-directory|project-name)")
-              ? 2
-              : 1;
+      if (at == words.size() - 1 && words.get(at).matches("-v|--version")) {
+        return List.of("compose", "version");
+      }
+      result.set(at, spellOut(spellOut(words.get(at), "-f", "--file"), "-p", "--project-name"));
+      at += takesValue(result.get(at)) ? 2 : 1;
     }
     if (at < words.size()) {
       result.add(1, result.remove(at));
     }
     return result;
+  }
+
+  private static String spellOut(String word, String letter, String name) {
+    return word.equals(letter) ? name : word.replaceFirst("^" + letter + "=?", name + "=");
+  }
+
+  private static boolean takesValue(String word) {
+    return Stream.concat(PROJECT_FLAGS.stream(), ComposeCompatibility.globalFlags())
+        .anyMatch(flag -> flag.display().equals(word) && flag.kind() != Flag.Kind.SWITCH);
   }
 
   /** Returns the project's flags, then a command's own, whose letters take precedence. */
@@ -96,6 +115,32 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags) {
         .withLetter('t');
   }
 
+  /** Selects services, and applies {@code --scale} and {@code --no-deps}. */
+  void select(ProjectReader reader, List<String> services) {
+    services.forEach(reader::service);
+    if (flags.isDeclared("no-deps") && flags.on("no-deps")) {
+      reader.withoutDependencies();
+    }
+    var _ =
+        flags.values(
+            "scale",
+            text -> {
+              TextSplitter.Pair pair = TextSplitter.pair(text);
+              if (!pair.value().matches("\\d{1,9}")) {
+                throw new InvalidValueException("SERVICE=REPLICAS, as in web=3", text);
+              }
+              return reader.scale(pair.key(), Integer.parseInt(pair.value()));
+            });
+  }
+
+  ResolveImage pullPolicy() {
+    return switch (flags.text("pull")) {
+      case "always" -> ResolveImage.ALWAYS;
+      case "never" -> ResolveImage.NEVER;
+      default -> ResolveImage.CHANGED;
+    };
+  }
+
   /** Returns the working directory as the shell names it, which may be through a link. */
   Path directory() {
     Path here = Path.of("");
@@ -115,7 +160,7 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags) {
   /** Reads the project without asking the swarm. */
   ComposeFile readLocally(Path directory, Consumer<ProjectReader> options) throws IOException {
     ProjectReader reader =
-        ComposeFile.project(directory).variables(context.clientEnvironment().environment());
+        inputs.project(directory).variables(context.clientEnvironment().environment());
     for (String file : flags.all("file")) {
       var _ =
           file.equals("-")
@@ -125,6 +170,9 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags) {
     flags.values("env-file", Path::of).forEach(reader::envFile);
     flags.all("profile").forEach(reader::profile);
     flags.value("project-directory", Path::of).ifPresent(reader::directory);
+    if (flags.isDeclared("build") && flags.on("build")) {
+      reader.rebuild(List.of());
+    }
     options.accept(reader.name(flags.text("project-name")));
     return reader.read();
   }
@@ -132,7 +180,7 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags) {
   /** Earlier versions named a project after its link's target. Such a project keeps that name. */
   ComposeFile read(Consumer<ProjectReader> options) throws IOException {
     ComposeFile file = readLocally(directory(), options);
-    if (directory().equals(Path.of("")) || flags.all("file").contains("-")) {
+    if (directory().equals(Path.of(""))) {
       return file;
     }
     String former;
@@ -148,6 +196,21 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags) {
         "Using project %1$s, which an earlier version named after the link's target. To keep it when the link changes, add \"name: '%1$s'\" to the Compose file."
             .formatted(former));
     return readLocally(directory(), options.andThen(reader -> reader.name(former)));
+  }
+
+  /** Reads the project for a command that, with {@code -p}, also works without its files. */
+  Optional<ComposeFile> readIfPresent() throws IOException {
+    try {
+      return Optional.of(read(_ -> {}));
+    } catch (IOException | ComposeError e) {
+      if (!flags.has("project-name")) {
+        throw e;
+      }
+      if (e instanceof ComposeError || flags.hasAny("file", "env-file")) {
+        context.warn("Continuing without the project's files: " + Printable.of(Reason.of(e)));
+      }
+      return Optional.empty();
+    }
   }
 
   private boolean exists(String stack) throws IOException {
@@ -209,19 +272,26 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags) {
   /** Applies {@link #timeoutFlag} to the next stop of the services' tasks. */
   void setStopTimeout(List<Service> services) throws IOException {
     Optional<Long> seconds = flags.value("timeout", NumberParser::uint);
-    for (Service service : seconds.isPresent() ? services : List.<Service>of()) {
+    if (seconds.isPresent()) {
+      setStopTimeout(services, seconds.get());
+    }
+  }
+
+  void setStopTimeout(List<Service> services, long seconds) throws IOException {
+    for (Service service : services) {
       try {
         context.warn(
             context
                 .api()
                 .post(
                     RequestTarget.of("services", service.getId(), "stop-timeout")
-                        .with("t", seconds.get().toString()),
+                        .with("t", Long.toString(seconds)),
                     null));
       } catch (DaemonErrorException e) {
         throw e.isUnsupported()
             ? new IOException(
-                "cannot use --timeout: the managers run an older version; upgrade them", e)
+                "cannot override stop_grace_period: the managers run an older version; upgrade them",
+                e)
             : e;
       }
     }

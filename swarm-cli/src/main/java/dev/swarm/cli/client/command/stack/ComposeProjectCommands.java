@@ -3,78 +3,115 @@ package dev.swarm.cli.client.command.stack;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.service.ImageDigestResolver;
-import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.json.UserJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.ComposeProject;
 import dev.swarm.compose.ProjectDeploy;
+import dev.swarm.compose.ProjectOutline;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.ImageLookup;
-import dev.swarm.v1.ListVolumesResponse;
-import dev.swarm.v1.UserRole;
-import dev.swarm.v1.UserSpec;
-import dev.swarm.v1.VolumeCopy;
 import docker.swarmkit.v1.Service;
-import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Implements the {@code swarm compose} commands that read the project's files but deploy nothing.
  */
 public final class ComposeProjectCommands {
+  private static final List<String> LISTS =
+      List.of("services", "volumes", "networks", "profiles", "images");
+
+  /** The flags that {@code docker build} gets as they are. */
+  private static final List<Flag> BUILD_FLAGS =
+      List.of(
+          Flag.list("build-arg", "NAME=VALUE", "Set a build argument").notEmpty(),
+          Flag.toggle("no-cache", "Do not use the build cache"),
+          Flag.toggle("pull", "Pull newer versions of the base images"),
+          Flag.list("ssh", "string", "SSH agent socket or keys for the build, such as \"default\"")
+              .notEmpty());
+
   private ComposeProjectCommands() {}
 
   public static Command config() {
+    List<Flag> flags = new ArrayList<>();
+    flags.add(
+        Flag.value("format", "string", "\"yaml\" or \"json\" (default \"yaml\")")
+            .withChoices("yaml", "json"));
+    flags.add(Flag.toggle("quiet", "Only validate").withLetter('q'));
+    LISTS.forEach(kind -> flags.add(Flag.toggle(kind, "Only print the names of the " + kind)));
     return Command.of(
         "compose config",
-        "",
+        "[SERVICE...]",
         0,
-        0,
+        Command.ANY,
         "Validate a Compose project, and print its merged files",
-        ComposeInvocation.flags(
-            List.of(
-                Flag.toggle("quiet", "Only validate").withLetter('q'),
-                Flag.toggle("services", "Only print the names of the active services"))),
-        (context, flags, _) -> {
-          ComposeInvocation compose = new ComposeInvocation(context, flags);
-          ComposeFile file = compose.readLocally(compose.directory(), _ -> {});
-          file.warnings().forEach(context::warn);
-          var _ = file.toSpec(ComposeInvocation.nameOf(file), true);
-          if (flags.on("services")) {
-            file.serviceNames().forEach(context::line);
-          } else if (!flags.on("quiet")) {
-            context.print(file.yaml());
-          }
-          return 0;
-        });
+        ComposeInvocation.flags(flags),
+        ComposeProjectCommands::runConfig);
+  }
+
+  private static int runConfig(CommandContext context, ParsedFlags flags, List<String> services)
+      throws IOException {
+    ComposeInvocation compose = new ComposeInvocation(context, flags);
+    ComposeFile file =
+        compose.readLocally(compose.directory(), reader -> services.forEach(reader::service));
+    file.warnings().forEach(context::warn);
+    var _ = file.toSpec(ComposeInvocation.nameOf(file), true);
+    ProjectOutline outline = new ProjectOutline(file);
+    Optional<String> kind = LISTS.stream().filter(flags::on).findFirst();
+    if (kind.isPresent()) {
+      outline.list(kind.get()).forEach(context::line);
+    } else if (!flags.on("quiet")) {
+      context.print(flags.text("format").equals("json") ? outline.json() : outline.yaml());
+    }
+    return 0;
   }
 
   public static Command build() {
+    List<Flag> flags = new ArrayList<>(BUILD_FLAGS);
+    flags.add(Flag.toggle("quiet", "Print only errors").withLetter('q'));
+    flags.add(
+        Flag.toggle("with-dependencies", "Also build the dependencies of the named services"));
     return Command.of(
         "compose build",
         "[SERVICE...]",
         0,
         Command.ANY,
         "Build a project's images for the swarm's nodes, without deploying them",
-        ComposeInvocation.flags(List.of(Flag.toggle("quiet", "Print only errors").withLetter('q'))),
-        (context, flags, services) -> {
-          ComposeFile file = only(new ComposeInvocation(context, flags), services);
-          var _ =
-              ProjectDeploy.build(
-                  file,
-                  new RemoteProjectCluster(context, ComposeInvocation.nameOf(file), flags, true));
-          return 0;
-        });
+        ComposeInvocation.flags(flags),
+        ComposeProjectCommands::runBuild);
+  }
+
+  private static int runBuild(CommandContext context, ParsedFlags flags, List<String> services)
+      throws IOException {
+    List<String> words = new ArrayList<>();
+    for (Flag flag : BUILD_FLAGS) {
+      if (flag.kind() == Flag.Kind.LIST) {
+        flags.all(flag.name()).forEach(value -> words.add(flag.display() + "=" + value));
+      } else if (flags.on(flag.name())) {
+        words.add(flag.display());
+      }
+    }
+    ComposeFile file =
+        new ComposeInvocation(context, flags)
+            .read(
+                reader -> {
+                  services.forEach(reader.rebuild(words)::service);
+                  if (!flags.on("with-dependencies")) {
+                    reader.withoutDependencies();
+                  }
+                });
+    var _ =
+        ProjectDeploy.build(
+            ComposeProject.withoutMounts(file),
+            new RemoteProjectCluster(context, ComposeInvocation.nameOf(file), flags, true));
+    return 0;
   }
 
   private static ComposeFile only(ComposeInvocation compose, List<String> services)
@@ -132,101 +169,5 @@ public final class ComposeProjectCommands {
       }
     }
     return code;
-  }
-
-  public static Command down() {
-    return Command.of(
-        "compose down",
-        "",
-        0,
-        0,
-        "Remove a Compose project's stack, and keep its volumes",
-        ComposeInvocation.flags(
-            List.of(
-                Flag.toggle(
-                    "remove-orphans",
-                    "Accepted for compatibility: the whole stack is always removed"),
-                ComposeInvocation.timeoutFlag(),
-                Flag.toggle(
-                        "volumes",
-                        "Also delete the declared and anonymous volumes, except external ones")
-                    .withLetter('v'),
-                DataPrompt.flag())),
-        (context, flags, _) -> runDown(context, flags));
-  }
-
-  private static int runDown(CommandContext context, ParsedFlags flags) throws IOException {
-    ComposeInvocation compose = new ComposeInvocation(context, flags);
-    Optional<ComposeFile> file = fileForDown(compose);
-    String stack = file.isPresent() ? ComposeInvocation.nameOf(file.get()) : compose.stack();
-    RemoteProjectCluster cluster = new RemoteProjectCluster(context, stack, flags, false);
-    if (flags.on("volumes") && !isAdmin(context)) {
-      throw new IOException(
-          "cannot remove the volumes of " + stack + ": only an admin may; omit --volumes");
-    }
-    List<Service> services = compose.services(stack, List.of());
-    List<ServiceSpec> deployed = services.stream().map(Service::getSpec).toList();
-    Predicate<VolumeCopy> owned =
-        copy -> file.isPresent() && file.get().ownsVolume(stack, deployed, copy.getName());
-    Predicate<VolumeCopy> deleted = owned.and(_ -> flags.on("volumes"));
-    DataPrompt prompt = DataPrompt.of(context, flags);
-    if (flags.on("volumes") && prompt.mayAsk()) {
-      List<String> copies =
-          cluster.volumes().getCopiesList().stream()
-              .filter(deleted)
-              .map(ComposeProjectCommands::describe)
-              .toList();
-      if (!copies.isEmpty()) {
-        prompt.confirm("This deletes the data in volume " + String.join(", ", copies) + ".");
-      }
-    }
-    compose.setStopTimeout(services);
-    int code = StackRmCommand.remove(context, List.of(new StackNamespace(stack)), true);
-    if (code != 0) {
-      return code;
-    }
-    ListVolumesResponse listing = cluster.volumes();
-    listing.getWarningsList().forEach(context::warn);
-    for (VolumeCopy copy : listing.getCopiesList()) {
-      if (deleted.test(copy)) {
-        context.line("Removing volume " + describe(copy));
-        code |=
-            context.forEach(
-                List.of(copy.getName()),
-                name ->
-                    context
-                        .api()
-                        .delete(
-                            RequestTarget.of("swarm", "volumes", name)
-                                .with("node", copy.getNodeId())));
-      } else if (owned.test(copy) || copy.getName().startsWith(stack + "_")) {
-        context.line("Keeping volume " + describe(copy));
-      }
-    }
-    return code;
-  }
-
-  /** With {@code -p}, only {@code --volumes} needs the file, which says what may be deleted. */
-  private static Optional<ComposeFile> fileForDown(ComposeInvocation compose) throws IOException {
-    try {
-      return Optional.of(compose.read(_ -> {}));
-    } catch (IOException | ComposeError e) {
-      ParsedFlags flags = compose.flags();
-      if (!flags.has("project-name") || flags.has("file") || flags.on("volumes")) {
-        throw e;
-      }
-      return Optional.empty();
-    }
-  }
-
-  private static String describe(VolumeCopy copy) {
-    return Printable.of(copy.getName() + " on " + copy.getNodeName());
-  }
-
-  private static boolean isAdmin(CommandContext context) throws IOException {
-    return UserJsonMappings.SPEC
-            .readResponse(UserSpec.class, context.api().get(RequestTarget.of("swarm", "whoami")))
-            .getRole()
-        == UserRole.USER_ROLE_ADMIN;
   }
 }

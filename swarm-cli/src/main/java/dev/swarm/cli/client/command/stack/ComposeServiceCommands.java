@@ -1,40 +1,31 @@
 package dev.swarm.cli.client.command.stack;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.exec.ExecCommand;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.LocalTerminal;
-import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.service.ServiceLogPrinter;
-import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.client.command.task.TaskListPrinter;
-import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.TaskJsonMappings;
-import dev.swarm.cli.json.TaskMoveJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.compose.ComposeError;
-import dev.swarm.compose.ProjectStops;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.progress.NodeProgress;
+import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
-import dev.swarm.v1.MovePlan;
-import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
  * Implements the {@code swarm compose} commands that are other commands with short service names.
  */
 public final class ComposeServiceCommands {
-  /** The feature level from which the managers can start only the exited tasks. */
-  private static final int START_EXITED_LEVEL = 9;
 
   private interface Action {
     int run(ComposeInvocation compose, String stack, List<Service> services) throws IOException;
@@ -66,18 +57,57 @@ public final class ComposeServiceCommands {
   public static Command ps() {
     List<Flag> flags = new ArrayList<>(TaskListPrinter.flags());
     flags.removeIf(flag -> flag.name().equals("filter"));
+    flags.add(Flag.list("filter", "status=STATUS", "Like --status"));
+    flags.add(Flag.toggle("services", "Only print the names of the listed tasks' services"));
+    flags.add(
+        Flag.list(
+            "status",
+            "status",
+            "Only list the tasks that are \"created\", \"running\" or \"exited\""));
     flags.add(Flag.toggle("all", "Also list the tasks that have ended").withLetter('a'));
-    return command(
-        "ps",
-        "List a project's tasks",
-        flags,
-        (compose, stack, services) -> {
-          TaskListPrinter.print(
-              compose.context(),
-              compose.flags(),
-              compose.tasks(stack, services, compose.flags().on("all")));
-          return 0;
-        });
+    return command("ps", "List a project's tasks", flags, ComposeServiceCommands::runPs);
+  }
+
+  private static int runPs(ComposeInvocation compose, String stack, List<Service> services)
+      throws IOException {
+    ParsedFlags flags = compose.flags();
+    List<String> statuses = new ArrayList<>(flags.values("status", ComposeServiceCommands::status));
+    statuses.addAll(flags.values("filter", text -> status(text.replaceFirst("^status=", ""))));
+    List<JsonNode> listed = new ArrayList<>();
+    Set<String> serviceIds = new HashSet<>();
+    for (JsonNode json : compose.tasks(stack, services, flags.on("all") || !statuses.isEmpty())) {
+      Task task = TaskJsonMappings.TASK.readResponse(Task.class, json);
+      if (statuses.isEmpty() || statuses.contains(statusOf(task))) {
+        listed.add(json);
+        serviceIds.add(task.getServiceId());
+      }
+    }
+    if (flags.on("services")) {
+      services.stream()
+          .filter(
+              service ->
+                  (flags.on("all") && statuses.isEmpty()) || serviceIds.contains(service.getId()))
+          .map(ComposeInvocation::nameOf)
+          .map(new StackNamespace(stack)::descope)
+          .forEach(compose.context()::line);
+    } else {
+      TaskListPrinter.print(compose.context(), flags, listed);
+    }
+    return 0;
+  }
+
+  private static String status(String text) {
+    if (!text.matches("created|running|exited")) {
+      throw new InvalidValueException("the status created, running or exited", text);
+    }
+    return text;
+  }
+
+  private static String statusOf(Task task) {
+    int state = task.getStatus().getState().getNumber();
+    return state < TaskState.RUNNING_VALUE
+        ? "created"
+        : state == TaskState.RUNNING_VALUE ? "running" : "exited";
   }
 
   public static Command logs() {
@@ -134,139 +164,5 @@ public final class ComposeServiceCommands {
   static String target(ComposeInvocation compose, String service) throws IOException {
     return new StackNamespace(compose.stack()).scope(service)
         + compose.flags().value("index", NumberParser::uint).map(index -> "." + index).orElse("");
-  }
-
-  public static Command stop() {
-    return command(
-        "stop",
-        "Stop a project's services, and keep them with their volumes",
-        List.of(ComposeInvocation.timeoutFlag()),
-        (compose, stack, all) -> {
-          for (List<Service> stage : stages(compose, stack, all).reversed()) {
-            stopStage(compose, stack, stage);
-          }
-          return 0;
-        });
-  }
-
-  private static void stopStage(ComposeInvocation compose, String stack, List<Service> services)
-      throws IOException {
-    compose.setStopTimeout(services);
-    for (Service service : services) {
-      var _ = compose.edit(service, ProjectStops::stop);
-    }
-    DaemonPoller poller = new DaemonPoller(compose.context(), "tasks to stop");
-    ProgressDisplay display = ProgressDisplay.of(compose.context(), false);
-    var _ =
-        poller.await(
-            () ->
-                TaskJsonMappings.TASK.readResponses(
-                    Task.class, compose.tasks(stack, services, true)),
-            tasks -> poller.explain(display, NodeProgress.stopped(tasks)));
-    services.forEach(service -> report(compose, stack, service, "stopped"));
-  }
-
-  /** Groups the services that can be stopped, with dependencies before their users. */
-  private static List<List<Service>> stages(
-      ComposeInvocation compose, String stack, List<Service> services) {
-    Map<String, Integer> order = startOrder(compose);
-    Map<Integer, List<Service>> stages = new TreeMap<>();
-    for (Service service : stoppable(services)) {
-      String name = new StackNamespace(stack).descope(ComposeInvocation.nameOf(service));
-      stages.computeIfAbsent(order.getOrDefault(name, 0), _ -> new ArrayList<>()).add(service);
-    }
-    return List.copyOf(stages.values());
-  }
-
-  private static Map<String, Integer> startOrder(ComposeInvocation compose) {
-    try {
-      return ProjectStops.startOrder(compose.readLocally(compose.directory(), _ -> {}));
-    } catch (IOException | ComposeError e) {
-      return Map.of(); // with -p, these commands need no file
-    }
-  }
-
-  private static List<Service> stoppable(List<Service> services) {
-    return services.stream().filter(service -> ProjectStops.canStop(service.getSpec())).toList();
-  }
-
-  public static Command start() {
-    return command(
-        "start",
-        "Start a project's stopped or exited services",
-        List.of(),
-        (compose, stack, services) -> start(compose, stack, services, false));
-  }
-
-  public static Command restart() {
-    return command(
-        "restart",
-        "Restart a project's services, without deploying changes",
-        List.of(ComposeInvocation.timeoutFlag()),
-        (compose, stack, services) -> start(compose, stack, services, true));
-  }
-
-  private static int start(
-      ComposeInvocation compose, String stack, List<Service> services, boolean running)
-      throws IOException {
-    int code = 0;
-    for (List<Service> stage : stages(compose, stack, services)) {
-      code |= startStage(compose, stack, stage, running);
-    }
-    return code;
-  }
-
-  private static int startStage(
-      ComposeInvocation compose, String stack, List<Service> services, boolean running)
-      throws IOException {
-    if (running) {
-      compose.setStopTimeout(services);
-    }
-    List<ServiceWaiter.Watched> changed = new ArrayList<>();
-    for (Service service : services) {
-      if (!running
-          && !ProjectStops.isStopped(service.getSpec())
-          && compose.context().featureLevel() >= START_EXITED_LEVEL) {
-        if (startExited(compose, service)) {
-          changed.add(unchanged(service));
-          report(compose, stack, service, "starting");
-        }
-      } else if (running
-          || compose.tasks(stack, List.of(service), false).size()
-              < Math.max(1, service.getSpec().getReplicated().getReplicas())) {
-        changed.add(compose.edit(service, ProjectStops::start));
-        report(compose, stack, service, running ? "restarting" : "starting");
-      }
-    }
-    return ServiceWaiter.await(compose.context(), changed, true);
-  }
-
-  /** Waits for the present spec, even if a rollback has restored it. */
-  private static ServiceWaiter.Watched unchanged(Service service) {
-    return new ServiceWaiter.Watched(
-        ComposeInvocation.nameOf(service),
-        ServiceProgressRequest.newBuilder()
-            .setServiceId(service.getId())
-            .setSince(service.getMeta().getVersion().getIndex())
-            .setExpectsRollback(true)
-            .build());
-  }
-
-  /** Returns whether any task had exited. */
-  private static boolean startExited(ComposeInvocation compose, Service service)
-      throws IOException {
-    RequestTarget target =
-        RequestTarget.of("services", service.getId(), "restart").with("exited", "true");
-    return TaskMoveJsonMappings.PLAN
-            .readResponse(MovePlan.class, compose.context().api().post(target, null))
-            .getMovesCount()
-        > 0;
-  }
-
-  private static void report(
-      ComposeInvocation compose, String stack, Service service, String what) {
-    compose
-        .context()
-        .line(new StackNamespace(stack).descope(ComposeInvocation.nameOf(service)) + ": " + what);
   }
 }

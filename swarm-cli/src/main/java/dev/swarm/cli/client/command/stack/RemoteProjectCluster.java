@@ -124,6 +124,11 @@ final class RemoteProjectCluster implements ProjectCluster {
     }
   }
 
+  @Override
+  public void warn(String line) {
+    context.warn(Printable.of(line));
+  }
+
   /** Prints the output of the last step, which may have failed. */
   void printWithheld() {
     withheld.forEach(this::print);

@@ -106,6 +106,21 @@ public final class StackRmCommand {
     return 0;
   }
 
+  /** Removes only the stack's services with these IDs, and waits for their tasks to end. */
+  static int removeServices(CommandContext context, String stack, List<String> ids)
+      throws IOException {
+    StackResourceFetcher selection = new StackResourceFetcher(context, new StackNamespace(stack));
+    JsonNode all = selection.all("services");
+    SystemServiceCheck.requireNone("remove services of stack " + stack, all);
+    List<JsonNode> services =
+        all.valueStream().filter(service -> ids.contains(Named.of(service).id())).toList();
+    if (!removeAll(context, "services", services)) {
+      return 1;
+    }
+    await(context, selection, services);
+    return 0;
+  }
+
   static String name(JsonNode object) {
     Named named = Named.of(object);
     return named.spec().name().isEmpty() ? named.name() : named.spec().name();

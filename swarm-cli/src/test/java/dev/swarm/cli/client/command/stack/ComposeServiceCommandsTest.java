@@ -54,6 +54,61 @@ final class ComposeServiceCommandsTest {
     }
   }
 
+  private Outcome run(StackTestCluster cluster, String input, String words) {
+    return cluster.run(
+        input, ("compose -p app --project-directory=" + folder + " " + words).split(" "));
+  }
+
+  private String ok(StackTestCluster cluster, String words) {
+    Outcome outcome = run(cluster, "", words);
+    assertEquals(0, outcome.code(), outcome.err());
+    return outcome.out();
+  }
+
+  @Test
+  void createdServicesStartInOrderAndOnlyStoppedServicesAreRemoved() throws IOException {
+    Files.writeString(
+        folder.resolve("compose.yaml"),
+        """
+        services:
+          migrate: {image: job}
+          api:
+            image: a
+            depends_on: {migrate: {condition: service_completed_successfully}}
+            deploy: &quick {update_config: {monitor: 10ms}}
+          web: {image: a, links: [api], deploy: *quick}
+        """);
+    try (StackTestCluster cluster = new StackTestCluster(folder)) {
+      ok(cluster, "create --pull=never -y --quiet-pull");
+      assertEquals(0, cluster.get("tasks").size());
+      ok(cluster, "start");
+      assertEquals(
+          List.of(
+              "app_migrate started", "app_migrate completed", "app_api started", "app_web started"),
+          cluster.events);
+      assertEquals("", ok(cluster, "create --pull=never"));
+      assertEquals("api\nweb\n", ok(cluster, "ps --services --filter status=running"));
+      assertEquals("app\n", ok(cluster, "ls -q"));
+
+      assertEquals("api: restarting\nweb: restarting\n", ok(cluster, "restart api"));
+      assertEquals("api: restarting\n", ok(cluster, "restart --no-deps api"));
+
+      assertEquals("web: killed\n", ok(cluster, "kill web"));
+      assertEquals("Remove migrate, web? [y/N] ", run(cluster, "n\n", "rm").out());
+      assertEquals(1, run(cluster, "", "down api typo").code());
+      assertEquals(3, cluster.get("services").size());
+      ok(cluster, "rm -f");
+      ok(cluster, "down web");
+      assertEquals("api\n", ok(cluster, "ps -a --services"));
+
+      assertTrue(run(cluster, "", "--dry-run down").err().contains("up --dry-run"));
+      assertTrue(run(cluster, "", "run -p 80 web").err().contains("does not support --publish"));
+      assertTrue(run(cluster, "", "top").err().contains("exec SERVICE ps"));
+      assertTrue(ok(cluster, "--ansi never version --short").matches("\\d+\\.\\d+\\.\\d+\n"));
+      assertEquals(1, cluster.get("services").size());
+    }
+  }
+
   @Test
   void dependenciesStopLastAndStartFirstIfTheFileExists() throws IOException {
     try (StackTestCluster cluster = new StackTestCluster(folder)) {

@@ -1,0 +1,89 @@
+package dev.swarm.cli.client.command.stack;
+
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.UserJsonMappings;
+import dev.swarm.core.text.Printable;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.UserRole;
+import dev.swarm.v1.UserSpec;
+import dev.swarm.v1.VolumeCopy;
+import docker.swarmkit.v1.Service;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Removes a project's services and volumes, for {@code down} and {@code rm}. */
+record ComposeRemoval(DeployedProject project) {
+  /** Checks, before anything is removed, that the user may delete volumes. */
+  void requireAdmin() throws IOException {
+    UserSpec user =
+        UserJsonMappings.SPEC.readResponse(
+            UserSpec.class, context().api().get(RequestTarget.of("swarm", "whoami")));
+    if (user.getRole() != UserRole.USER_ROLE_ADMIN) {
+      throw new IOException(
+          "cannot remove the volumes of "
+              + project.stack()
+              + ": only an admin may; omit --volumes");
+    }
+  }
+
+  /** Describes the data that would be lost, if there is any. */
+  Optional<String> loss(Predicate<String> deleted) throws IOException {
+    List<String> copies =
+        project.cluster().volumes().getCopiesList().stream()
+            .filter(copy -> deleted.test(copy.getName()))
+            .map(ComposeRemoval::describe)
+            .toList();
+    return copies.isEmpty()
+        ? Optional.empty()
+        : Optional.of("This deletes the data in volume " + String.join(", ", copies) + ".");
+  }
+
+  /** Removes services before their dependencies. */
+  int removeServices(List<Service> services) throws IOException {
+    for (List<Service> stage : project.stages(services).reversed()) {
+      int code =
+          StackRmCommand.removeServices(
+              context(), project.stack(), stage.stream().map(Service::getId).toList());
+      if (code != 0) {
+        return code;
+      }
+    }
+    return 0;
+  }
+
+  /** Deletes volumes, and names the {@code related} volumes that remain. */
+  int removeVolumes(Predicate<String> deleted, Predicate<String> related) throws IOException {
+    CommandContext context = context();
+    ListVolumesResponse listing = project.cluster().volumes();
+    listing.getWarningsList().forEach(context::warn);
+    int code = 0;
+    for (VolumeCopy copy : listing.getCopiesList()) {
+      if (deleted.test(copy.getName())) {
+        context.line("Removing volume " + describe(copy));
+        code |=
+            context.forEach(
+                List.of(copy.getName()),
+                name ->
+                    context
+                        .api()
+                        .delete(
+                            RequestTarget.of("swarm", "volumes", name)
+                                .with("node", copy.getNodeId())));
+      } else if (related.test(copy.getName())) {
+        context.line("Keeping volume " + describe(copy));
+      }
+    }
+    return code;
+  }
+
+  private CommandContext context() {
+    return project.compose().context();
+  }
+
+  private static String describe(VolumeCopy copy) {
+    return Printable.of(copy.getName() + " on " + copy.getNodeName());
+  }
+}

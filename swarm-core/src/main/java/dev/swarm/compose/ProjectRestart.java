@@ -1,0 +1,172 @@
+package dev.swarm.compose;
+
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.ApplyDataResponse;
+import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.ConfigSpec;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.SecretSpec;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Gives deployed services the present versions of their mounted files, which a container sees when
+ * Docker Compose starts it again. No other change of the project applies.
+ */
+public final class ProjectRestart {
+  /** Stores a version of a secret or config. */
+  public interface DataStore {
+    ApplyDataResponse apply(ApplyDataRequest request) throws IOException;
+  }
+
+  private final ComposeProject project;
+  private final StackNamespace stack;
+  private final ProjectCluster cluster;
+  private final LocalBinds local;
+  private final Map<String, MountedFiles> files = new LinkedHashMap<>();
+  private final List<SourceVolume> volumes = new ArrayList<>();
+
+  /**
+   * Reads the files of the services, and changes nothing.
+   *
+   * @throws ComposeError if a file is unreadable, or a task has changed an edited file too
+   */
+  public ProjectRestart(
+      ComposeFile file, List<ServiceSpec> services, ProjectOptions options, ProjectCluster cluster)
+      throws IOException {
+    this.cluster = cluster;
+    project = file.contents();
+    stack = StackNamespace.named(file.projectName().orElseThrow());
+    local = asDeployed(volumesOf(cluster.services()));
+    for (ServiceSpec service : services) {
+      files.put(
+          service.getAnnotations().getName(), new MountedFiles(project, stack, local, service));
+    }
+    planEdits(volumesOf(services), options);
+  }
+
+  private static Set<String> volumesOf(List<ServiceSpec> services) {
+    return services.stream()
+        .flatMap(service -> service.getTask().getContainer().getMountsList().stream())
+        .map(Mount::getSource)
+        .collect(Collectors.toSet());
+  }
+
+  /** A source that is deployed without a volume gets none. */
+  private LocalBinds asDeployed(Set<String> mounted) {
+    LocalBinds wanted = new LocalBinds(project, stack, Set.of(), mounted);
+    Set<Path> readOnly = new HashSet<>(wanted.volumes().keySet());
+    readOnly.removeIf(source -> mounted.contains(wanted.volumeName(source)));
+    return new LocalBinds(project, stack, readOnly, mounted);
+  }
+
+  private void planEdits(Set<String> mounted, ProjectOptions options) throws IOException {
+    for (Path path : Stream.concat(options.send().stream(), options.skip().stream()).toList()) {
+      if (local.volumeOf(path).map(local::volumeName).filter(mounted::contains).isEmpty()) {
+        throw new ComposeError(
+            "cannot send or skip %s: it is not in a writable bind mount of the services"
+                .formatted(local.shown(path)));
+      }
+    }
+    for (Path source : local.volumes().keySet()) {
+      if (mounted.contains(local.volumeName(source))) {
+        SourceVolume volume = new SourceVolume(source, local, options, cluster);
+        volume.planEdits(true);
+        volumes.add(volume);
+      }
+    }
+  }
+
+  /** Sends the files, and returns the task specs that use them, by the services' full names. */
+  public Map<String, TaskSpec> send(DataStore store) throws IOException {
+    Map<String, TaskSpec> tasks = new LinkedHashMap<>();
+    for (var service : files.entrySet()) {
+      String name = stack.descope(service.getKey());
+      MountedFiles mounted = service.getValue();
+      TaskSpec.Builder task = mounted.task().toBuilder();
+      mounted
+          .stale()
+          .forEach(source -> warnStale(name, source, "it is not deployed in its present form"));
+      if (!mounted.embedded().isEmpty()) {
+        replaceLayers(name, mounted.embedded(), task.getContainerBuilder());
+      }
+      store(mounted.objects(), store, task);
+      tasks.put(service.getKey(), task.build());
+    }
+    for (SourceVolume volume : volumes) {
+      volume.sendEdits();
+      volume.warnings().forEach(cluster::warn);
+      if (volume.changedFiles() > 0) {
+        cluster.report(
+            "%s: volume %s %s"
+                .formatted(local.shown(volume.source()), volume.name(), volume.note()));
+      }
+    }
+    return tasks;
+  }
+
+  private void replaceLayers(
+      String name, List<ProjectBinds.Embedded> parts, ContainerSpec.Builder container)
+      throws IOException {
+    Optional<String> image =
+        new ProjectImages(project, stack, parts)
+            .replaceFiles(name, container.getImage(), local, cluster);
+    if (image.isPresent()) {
+      container.setImage(image.get());
+    } else {
+      parts.forEach(
+          part ->
+              warnStale(
+                  name,
+                  part.source(),
+                  "it is an image layer, and this machine cannot reproduce the deployed image"));
+    }
+  }
+
+  private void warnStale(String service, Path source, String cause) {
+    cluster.warn(
+        "%1$s: the tasks do not get local edits to %2$s, because %3$s; run 'swarm compose up %1$s'"
+            .formatted(service, local.shown(source), cause));
+  }
+
+  private void store(StackSpec objects, DataStore store, TaskSpec.Builder task) throws IOException {
+    for (SecretSpec secret : objects.getSecretsList()) {
+      String name = secret.getAnnotations().getName();
+      String id = apply(store, "secret " + name, ApplyDataRequest.newBuilder().setSecret(secret));
+      TaskFiles.editSecrets(task).stream()
+          .filter(each -> each.getSecretName().equals(name))
+          .forEach(each -> each.setSecretId(id));
+    }
+    for (ConfigSpec config : objects.getConfigsList()) {
+      String name = config.getAnnotations().getName();
+      String id = apply(store, "config " + name, ApplyDataRequest.newBuilder().setConfig(config));
+      TaskFiles.editConfigs(task).stream()
+          .filter(each -> each.getConfigName().equals(name))
+          .forEach(each -> each.setConfigId(id));
+    }
+  }
+
+  private String apply(DataStore store, String object, ApplyDataRequest.Builder request)
+      throws IOException {
+    ApplyDataResponse applied = store.apply(request.build());
+    applied.getWarningsList().forEach(cluster::warn);
+    if (applied.getAction() == ApplyDataResponse.Action.NEW_VERSION) {
+      cluster.report("Updated " + object);
+    }
+    return applied.getId();
+  }
+}
