@@ -139,12 +139,30 @@ final class MountedFiles {
   private void add(StackSpec translated, ContainerSpec rest) {
     ContainerSpec files = translated.getServices(0).getSpec().getTask().getContainer();
     objects.addAllConfigs(translated.getConfigsList()).addAllSecrets(translated.getSecretsList());
-    task.setContainer(
-        rest.toBuilder()
-            .addAllConfigs(files.getConfigsList())
-            .addAllSecrets(files.getSecretsList())
-            .addAllMounts(
-                files.getMountsList().stream().filter(MountedFiles::isDirectory).toList()));
+    List<Mount> directories =
+        files.getMountsList().stream().filter(MountedFiles::isDirectory).toList();
+    // In another order, the next deploy would report these lists as changed.
+    List<Mount> order = List.copyOf(task.getContainer().getMountsList());
+    task.getContainerBuilder()
+        .clearConfigs()
+        .addAllConfigs(
+            merged(
+                rest.getConfigsList(),
+                files.getConfigsList(),
+                Comparator.comparing(ConfigReference::getConfigName)))
+        .clearSecrets()
+        .addAllSecrets(
+            merged(
+                rest.getSecretsList(),
+                files.getSecretsList(),
+                Comparator.comparing(SecretReference::getSecretName)))
+        .clearMounts()
+        .addAllMounts(
+            merged(rest.getMountsList(), directories, Comparator.comparingInt(order::indexOf)));
+  }
+
+  private static <T> List<T> merged(List<T> kept, List<T> added, Comparator<T> order) {
+    return Stream.concat(kept.stream(), added.stream()).sorted(order).toList();
   }
 
   /** Removes the files and directories that a deploy of the source has added. */

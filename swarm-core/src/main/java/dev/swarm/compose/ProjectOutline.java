@@ -30,23 +30,15 @@ public final class ProjectOutline {
     return project.allServices().has(service);
   }
 
-  /** Returns the services, and all that depend on them directly or indirectly. */
-  public Set<String> withDependents(List<String> services) {
-    return withDependents(services, dependency -> true);
-  }
-
   /** Returns the services, and all that a link or {@code restart: true} restarts with them. */
   public Set<String> restartedWith(List<String> services) {
-    return withDependents(services, dependency -> dependency.on("restart"));
-  }
 
-  private Set<String> withDependents(List<String> services, Predicate<Mapping> follows) {
     Set<String> all = new LinkedHashSet<>(services);
     for (Deque<String> open = new ArrayDeque<>(all); !open.isEmpty(); ) {
       String name = open.remove();
       for (String other : project.serviceNames()) {
         Mapping dependencies = project.services().child(other).child("depends_on");
-        if (dependencies.has(name) && follows.test(dependencies.child(name)) && all.add(other)) {
+        if (dependencies.child(name).on("restart") && all.add(other)) {
           open.add(other);
         }
       }

@@ -37,7 +37,7 @@ public final class ProjectRestart {
   private final StackNamespace stack;
   private final ProjectCluster cluster;
   private final LocalBinds local;
-  private final Map<String, MountedFiles> files = new LinkedHashMap<>();
+  private final Map<ServiceSpec, MountedFiles> files = new LinkedHashMap<>();
   private final List<SourceVolume> volumes = new ArrayList<>();
 
   /**
@@ -53,8 +53,7 @@ public final class ProjectRestart {
     stack = StackNamespace.named(file.projectName().orElseThrow());
     local = asDeployed(volumesOf(cluster.services()));
     for (ServiceSpec service : services) {
-      files.put(
-          service.getAnnotations().getName(), new MountedFiles(project, stack, local, service));
+      files.put(service, new MountedFiles(project, stack, local, service));
     }
     planEdits(volumesOf(services), options);
   }
@@ -91,11 +90,12 @@ public final class ProjectRestart {
     }
   }
 
-  /** Sends the files, and returns the task specs that use them, by the services' full names. */
-  public Map<String, TaskSpec> send(DataStore store) throws IOException {
-    Map<String, TaskSpec> tasks = new LinkedHashMap<>();
+  /** Sends the files, and returns the specs that use them, by the services' full names. */
+  public Map<String, ServiceSpec> send(DataStore store) throws IOException {
+    Map<String, ServiceSpec> specs = new LinkedHashMap<>();
     for (var service : files.entrySet()) {
-      String name = stack.descope(service.getKey());
+      String fullName = service.getKey().getAnnotations().getName();
+      String name = stack.descope(fullName);
       MountedFiles mounted = service.getValue();
       TaskSpec.Builder task = mounted.task().toBuilder();
       mounted
@@ -105,18 +105,18 @@ public final class ProjectRestart {
         replaceLayers(name, mounted.embedded(), task.getContainerBuilder());
       }
       store(mounted.objects(), store, task);
-      tasks.put(service.getKey(), task.build());
+      specs.put(fullName, service.getKey().toBuilder().setTask(task).build());
     }
     for (SourceVolume volume : volumes) {
       volume.sendEdits();
       volume.warnings().forEach(cluster::warn);
-      if (volume.changedFiles() > 0) {
+      if (!volume.note().isEmpty()) {
         cluster.report(
-            "%s: volume %s %s"
+            "%s: volume %s; %s"
                 .formatted(local.shown(volume.source()), volume.name(), volume.note()));
       }
     }
-    return tasks;
+    return specs;
   }
 
   private void replaceLayers(

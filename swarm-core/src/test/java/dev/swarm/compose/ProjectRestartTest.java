@@ -8,7 +8,7 @@ import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.testing.FakeProjectCluster;
 import dev.swarm.v1.ApplyDataResponse;
-import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +49,18 @@ class ProjectRestartTest {
   }
 
   @Test
+  void specWithoutEditsStaysTheSame() throws IOException {
+    write(MOUNTS + ", /cache", "");
+    var unused = cluster.up(folder);
+    ProjectRestart restart =
+        new ProjectRestart(
+            ComposeFile.project(folder).read(), cluster.deployed, ProjectOptions.DEFAULTS, cluster);
+    assertEquals(
+        Map.of("app_web", cluster.deployed.getFirst()),
+        restart.send(request -> ApplyDataResponse.getDefaultInstance()));
+  }
+
+  @Test
   void changedMountsDoNotApply() throws IOException {
     write("'./other:/www:ro', './conf:/moved:ro', './data:/data'", "== other/a\n2\n== data/x\n2\n");
     assertEquals("{/conf=, /www/a=, /www/b=, /www/inner/c=}", restart());
@@ -81,7 +93,7 @@ class ProjectRestartTest {
 
   /** Returns the content that was sent for each file of the task. */
   private String restart() throws IOException {
-    Map<String, TaskSpec> tasks =
+    Map<String, ServiceSpec> specs =
         new ProjectRestart(
                 ComposeFile.project(folder).read(),
                 cluster.deployed,
@@ -93,8 +105,8 @@ class ProjectRestartTest {
                         .setId(request.getConfig().getData().toStringUtf8().strip())
                         .build());
     Map<String, String> files = new TreeMap<>();
-    tasks.values().stream()
-        .flatMap(task -> TaskFiles.configs(task).stream())
+    specs.values().stream()
+        .flatMap(spec -> TaskFiles.configs(spec.getTask()).stream())
         .forEach(
             config ->
                 files.put(Path.of(config.getFile().getName()).toString(), config.getConfigId()));

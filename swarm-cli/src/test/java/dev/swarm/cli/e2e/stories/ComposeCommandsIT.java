@@ -103,7 +103,7 @@ final class ComposeCommandsIT {
         () -> shop.swarm("exec web ls /hup").succeeded());
     shop.swarm("kill web").ok();
     assertTrue(shop.swarm("rm -fv").ok().contains("Removing volume shop_anon-web-cache"));
-    assertEquals("db", shop.swarm("ps -a --services").ok());
+    assertEquals("db\n", shop.swarm("ps -a --services").ok());
     String down = shop.swarm("down -v db").ok();
     assertTrue(
         down.contains("Removing volume shop_rows") && down.contains("Keeping volume shop_dir-data"),
@@ -156,7 +156,8 @@ final class ComposeCommandsIT {
               "sh",
               "-c",
               "echo $FLAVOR $SETTING $(cat /code) $(cat /conf /www/page /large/page /data/page /state /run/secrets/key) $(ls /www /large | grep -c obsolete)")
-          .ok();
+          .ok()
+          .strip();
     }
 
     CommandResult swarm(String words) {

@@ -11,10 +11,8 @@ import dev.swarm.core.deploy.StackNamespace;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -43,7 +41,7 @@ public final class ComposeDownCommand {
         ComposeDownCommand::run);
   }
 
-  private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
+  private static int run(CommandContext context, ParsedFlags flags, List<String> names)
       throws IOException {
     ComposeInvocation compose = new ComposeInvocation(context, flags);
     // The file says which volumes may be deleted.
@@ -53,11 +51,7 @@ public final class ComposeDownCommand {
             flags.has("file") || flags.on("volumes")
                 ? Optional.of(compose.read(_ -> {}))
                 : compose.readIfPresent());
-    Collection<String> names =
-        project
-            .outline()
-            .map(outline -> outline.withDependents(operands))
-            .orElse(Set.copyOf(operands));
+
     List<Service> services =
         project.select(flags.on("remove-orphans") ? withOrphans(project, names) : names);
     ComposeRemoval removal = new ComposeRemoval(project);
@@ -84,7 +78,7 @@ public final class ComposeDownCommand {
         owned.or(volume -> whole && volume.startsWith(project.stack() + "_")));
   }
 
-  private static Collection<String> withOrphans(DeployedProject project, Collection<String> names) {
+  private static List<String> withOrphans(DeployedProject project, List<String> names) {
     if (names.isEmpty() || project.file().isEmpty()) {
       return names;
     }
@@ -97,7 +91,7 @@ public final class ComposeDownCommand {
         .toList();
   }
 
-  private static Predicate<String> ownedVolumes(DeployedProject project, Collection<String> names) {
+  private static Predicate<String> ownedVolumes(DeployedProject project, List<String> names) {
     if (project.file().isEmpty()) {
       return _ -> false;
     }

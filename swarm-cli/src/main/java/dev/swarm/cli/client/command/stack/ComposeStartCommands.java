@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.TaskMoveJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ProjectOptions;
 import dev.swarm.compose.ProjectRestart;
 import dev.swarm.compose.ProjectStops;
 import dev.swarm.v1.MovePlan;
@@ -13,8 +14,8 @@ import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
-import docker.swarmkit.v1.TaskSpec;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,13 +42,13 @@ public final class ComposeStartCommands {
         0,
         Command.ANY,
         "Start a project's stopped or exited services",
-        ComposeInvocation.flags(ComposeUpCommand.fileFlags()),
+        ComposeInvocation.flags(fileFlags()),
         (context, flags, names) ->
             new ComposeStartCommands(DeployedProject.of(context, flags), false).run(names));
   }
 
   public static Command restart() {
-    List<Flag> own = new ArrayList<>(ComposeUpCommand.fileFlags());
+    List<Flag> own = new ArrayList<>(fileFlags());
     own.add(Flag.toggle("no-deps", "Do not restart the dependents that have \"restart: true\""));
     own.add(ComposeInvocation.timeoutFlag());
     return Command.of(
@@ -61,9 +62,19 @@ public final class ComposeStartCommands {
             new ComposeStartCommands(DeployedProject.of(context, flags), true).run(names));
   }
 
+  private static List<Flag> fileFlags() {
+    return ComposeUpCommand.fileFlags().stream()
+        .filter(flag -> flag.name().matches("send|skip"))
+        .toList();
+  }
+
+  private List<Path> paths(String flag) {
+    return compose.flags().values(flag, compose.directory()::resolve);
+  }
+
   private int run(List<String> names) throws IOException {
     List<Service> services = select(names);
-    Map<String, TaskSpec> edited = sendFiles(services);
+    Map<String, ServiceSpec> edited = sendFiles(services);
     int code = 0;
     for (List<Service> stage : project.stages(services)) {
       int result = startStage(stage, edited);
@@ -89,8 +100,8 @@ public final class ComposeStartCommands {
         .toList();
   }
 
-  /** Returns the new task specs of the services of which all tasks start again. */
-  private Map<String, TaskSpec> sendFiles(List<Service> services) throws IOException {
+  /** Returns the new specs of the services of which all tasks start again. */
+  private Map<String, ServiceSpec> sendFiles(List<Service> services) throws IOException {
     if (project.file().isEmpty()) {
       if (compose.flags().hasAny("send", "skip")) {
         throw UsageError.conflict("--send and --skip need the project's files; name them with -f");
@@ -106,20 +117,21 @@ public final class ComposeStartCommands {
     return new ProjectRestart(
             project.file().get(),
             starting,
-            ComposeUpCommand.options(compose, false, false),
+            new ProjectOptions(false, false, paths("send"), paths("skip")),
             project.cluster())
         .send(request -> new SecretOrConfigApplier(compose.context(), request).apply());
   }
 
-  private int startStage(List<Service> services, Map<String, TaskSpec> edited) throws IOException {
+  private int startStage(List<Service> services, Map<String, ServiceSpec> edited)
+      throws IOException {
     if (restart) {
       compose.setStopTimeout(services);
     }
     List<ServiceWaiter.Watched> changed = new ArrayList<>();
     for (Service service : services) {
       ServiceSpec spec = service.getSpec();
-      TaskSpec task = edited.getOrDefault(ComposeInvocation.nameOf(service), spec.getTask());
-      boolean all = restart || ProjectStops.isStopped(spec) || !task.equals(spec.getTask());
+      ServiceSpec wanted = edited.getOrDefault(ComposeInvocation.nameOf(service), spec);
+      boolean all = restart || ProjectStops.isStopped(spec) || !wanted.equals(spec);
       if (!all && compose.context().featureLevel() >= START_EXITED_LEVEL) {
         if (startExited(compose, service)) {
           changed.add(unchanged(service));
@@ -128,25 +140,26 @@ public final class ComposeStartCommands {
       } else if (all
           || compose.tasks(project.stack(), List.of(service), false).size()
               < Math.max(1, spec.getReplicated().getReplicas())) {
-        changed.add(replaceTasks(service, task));
+        changed.add(replaceTasks(service, wanted));
         project.report(service, restart ? "restarting" : "starting");
       }
     }
     return ServiceWaiter.await(compose.context(), changed, true);
   }
 
-  private ServiceWaiter.Watched replaceTasks(Service service, TaskSpec task) throws IOException {
-    TaskSpec before = service.getSpec().getTask();
+  private ServiceWaiter.Watched replaceTasks(Service service, ServiceSpec wanted)
+      throws IOException {
+    ServiceSpec before = service.getSpec();
     return compose.edit(
         service,
         spec -> {
-          if (!task.equals(before)) {
-            if (!spec.getTask().equals(before)) {
+          if (!wanted.equals(before)) {
+            if (!spec.build().equals(before)) {
               throw new IOException(
                   "cannot start %s with the edited files: another command has changed the service; try again"
                       .formatted(project.shortName(service)));
             }
-            spec.setTask(task);
+            spec.clear().mergeFrom(wanted);
           }
           ProjectStops.start(spec);
         });
