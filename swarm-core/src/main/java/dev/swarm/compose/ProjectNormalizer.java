@@ -13,16 +13,14 @@ final class ProjectNormalizer {
 
   static Mapping normalize(Mapping whole, ComposeProfiles profiles, ComposeLoader loader) {
     Mapping active = profiles.select(whole.child("services"));
-    var files = new ComposeEnvFileResolver(loader.folder(), loader.variables());
-    ComposeWarnings warnings = loader.shared().warnings;
+    var files = new ComposeEnvFileResolver(loader.folder(), loader.variables(), loader.shared());
     Mapping tree =
         ComposePathResolver.each(
             whole.with("services", active),
             "services",
             given -> {
-              Mapping service = files.resolveInProject(given, "env_file", "environment", warnings);
-              service =
-                  withDefaults(files.resolveInProject(service, "label_file", "labels", warnings));
+              Mapping service = files.resolveInProject(given, "env_file", "environment");
+              service = withDefaults(files.resolveInProject(service, "label_file", "labels"));
               checkDependencies(service.child("depends_on"), active, whole.child("services"));
               return service;
             });
@@ -45,14 +43,20 @@ final class ProjectNormalizer {
             .flatMap(each -> each.text("source").stream());
   }
 
-  private static Mapping withDefaults(Mapping given) {
+  static Mapping withDefaults(Mapping given) {
     Mapping service = given;
     for (YamlValue link : given.items("links")) {
       String name = ((Scalar) link).text().split(":", 2)[0];
       service =
           service.edit(
               "depends_on",
-              all -> all.has(name) ? all : all.with(name, ProjectSchema.started(link.position())));
+              all ->
+                  all.has(name)
+                      ? all
+                      : all.with(
+                          name,
+                          ProjectSchema.started(link.position())
+                              .with("restart", Scalar.yes(link.position()))));
     }
     if (given.child("networks").names().isEmpty()
         && !given.has("network_mode")

@@ -136,6 +136,11 @@ sealed class RemoteProjectCluster implements ProjectCluster permits RemoteTakeov
     }
   }
 
+  @Override
+  public void warn(String line) {
+    context.warn(Printable.of(line));
+  }
+
   /** Prints the output of the last step, which may have failed. */
   void printWithheld() {
     withheld.forEach(this::print);
