@@ -1,9 +1,12 @@
 package dev.swarm.compose;
 
+import dev.swarm.core.deploy.DeployReport;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.v1.DeployStatus;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.EngineDescription;
@@ -12,8 +15,13 @@ import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.PluginDescription;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Derives the job of {@code swarm compose run} from a project's service. */
@@ -21,6 +29,10 @@ public final class ProjectJob {
   private static final int NAME_LENGTH_MAX = 63;
 
   private static final Pattern OLD_ENGINE = Pattern.compile("(1\\d?|20)\\..*");
+
+  /** The labels that place a job with its service's host paths. */
+  private static final List<String> INHERITED_LABELS =
+      List.of(ProjectLabels.PROJECT, ProjectLabels.NODE, "swarm.compose.shared-paths");
 
   private ProjectJob() {}
 
@@ -35,6 +47,12 @@ public final class ProjectJob {
         .setName(freeName(service.getAnnotations().getName(), deployed))
         .putLabels(StackNamespace.LABEL, StackLabel.of(service.getAnnotations()))
         .putAllLabels(ContainerOption.replacingTasks(service.getAnnotations().getLabelsMap()));
+    INHERITED_LABELS.stream()
+        .filter(service.getAnnotations()::containsLabels)
+        .forEach(
+            label ->
+                job.getAnnotationsBuilder()
+                    .putLabels(label, service.getAnnotations().getLabelsOrThrow(label)));
     TaskSpec.Builder task = job.getTaskBuilder().clearRestart();
     task.getRestartBuilder().setCondition(docker.swarmkit.v1.RestartPolicy.RestartCondition.NONE);
     task.getNetworksBuilderList().forEach(NetworkAttachmentConfig.Builder::clearAliases);
@@ -50,6 +68,67 @@ public final class ProjectJob {
         .filter(mount -> ProjectLabels.isAnonymous(mount.build()))
         .forEach(mount -> mount.clearSource().clearVolumeOptions());
     return job;
+  }
+
+  /** Checks a name for {@link #rename}. */
+  public static void checkName(ComposeFile file, String name) {
+    String scoped = new StackNamespace(file.projectName().orElseThrow()).scope(name);
+    if (!name.matches("\\p{Alnum}([\\w-]*\\p{Alnum})?") || scoped.length() > NAME_LENGTH_MAX) {
+      throw new ComposeError(
+          "invalid job name %s: use letters and digits, with - or _ between them, and at most %d characters"
+              .formatted(scoped, NAME_LENGTH_MAX));
+    }
+    if (file.contents().allServices().has(name)) {
+      throw new ComposeError(
+          "cannot name the job " + name + ": the project has such a service; choose another name");
+    }
+  }
+
+  /**
+   * Gives the job of {@code service} a name in its stack. DNS and exec also find it without the
+   * prefix.
+   */
+  public static void rename(ServiceSpec.Builder job, ServiceSpec service, String name) {
+    job.getAnnotationsBuilder()
+        .setName(new StackNamespace(StackLabel.of(service.getAnnotations())).scope(name))
+        .putLabels(ExecLabels.CONTAINER_NAME, name);
+    for (int i = 0; i < service.getTask().getNetworksCount(); i++) {
+      // The host's network allows no aliases.
+      if (service.getTask().getNetworks(i).getAliasesCount() > 0) {
+        job.getTaskBuilder().getNetworksBuilder(i).addAliases(name);
+      }
+    }
+  }
+
+  /** Reads files of variables, with the syntax of {@code env_file}. */
+  public static Map<String, String> variables(List<Path> files, Map<String, String> environment)
+      throws IOException {
+    Map<String, String> variables = new TreeMap<>();
+    for (Path file : files) {
+      DotEnvReader.read(file, environment, variables, new ComposeWarnings());
+    }
+    return variables;
+  }
+
+  /**
+   * Returns the job as one that runs only on a node that can attach a client, and only once it has.
+   *
+   * @param terminal the size, as in {@link ExecLabels#ATTACH}
+   */
+  public static ServiceSpec attached(ServiceSpec job, boolean input, Optional<String> terminal) {
+    ServiceSpec.Builder result = job.toBuilder();
+    result.getAnnotationsBuilder().putLabels(ExecLabels.ATTACH, terminal.orElse(""));
+    result.getTaskBuilder().getContainerBuilder().setOpenStdin(input).setTty(terminal.isPresent());
+    return result.build();
+  }
+
+  /**
+   * Whether deploying a job's dependencies now would cancel steps or the rollback of the stack's
+   * deploy.
+   */
+  public static boolean mustAwait(DeployStatus deploy) {
+    return DeployReport.isActive(deploy.getDeployment())
+        && (!deploy.getSubmitted() || deploy.getDeployment().getRollbackOnFailure());
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.RescheduleDelay;
@@ -205,6 +206,10 @@ final class ProjectTranslator {
     Mapping given = project.services().child(stack.descope(service.getAnnotations().getName()));
     Mapping deploy = given.child("deploy");
     service.getAnnotationsBuilder().putLabels(ProjectLabels.PROJECT, stack.name());
+    given
+        .text("container_name")
+        .ifPresent(
+            name -> service.getAnnotationsBuilder().putLabels(ExecLabels.CONTAINER_NAME, name));
     if (given.text("restart").orElse("").matches("|no|on-failure:[1-9].*")
         && !deploy.has("restart_policy")
         && !deploy.child("update_config").has("failure_action")) {

@@ -2,10 +2,15 @@ package dev.swarm.compose;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.core.spec.ExecLabels;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.StackLabel;
 import docker.swarmkit.v1.EngineDescription;
+import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,6 +21,28 @@ class ProjectJobTest {
       engine.addPluginsBuilder().setType("Log").setName(driver);
     }
     return engine.build();
+  }
+
+  @Test
+  void jobKeepsThePlacementLabelsButNotTheContainerName() {
+    Map<String, String> kept =
+        Map.of(
+            StackLabel.KEY,
+            "shop",
+            ProjectLabels.PROJECT,
+            "shop",
+            ProjectLabels.NODE,
+            "n1",
+            "swarm.compose.shared-paths",
+            "/srv");
+    ServiceSpec.Builder service = ServiceSpec.newBuilder();
+    service
+        .getAnnotationsBuilder()
+        .setName("shop_web")
+        .putAllLabels(kept)
+        .putLabels(ExecLabels.CONTAINER_NAME, "front");
+    service.getTaskBuilder().getContainerBuilder().setImage("nginx");
+    assertEquals(kept, ProjectJob.of(service.build(), List.of()).getAnnotations().getLabelsMap());
   }
 
   @ParameterizedTest

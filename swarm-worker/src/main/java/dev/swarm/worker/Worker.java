@@ -49,6 +49,7 @@ import dev.swarm.worker.template.TemplatingEngine;
 import dev.swarm.worker.volume.NodeMarks;
 import dev.swarm.worker.volume.VolumeHandler;
 import docker.swarmkit.v1.AssignmentsMessage;
+import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeTLSInfo;
 import docker.swarmkit.v1.SessionMessage;
@@ -122,6 +123,7 @@ public final class Worker implements AutoCloseable {
   private final String machine;
   private final String softwareVersion;
   private final String bootId = BootId.read();
+  private final boolean allowsExec;
   private final Managers managers;
   private final TaskSet tasks;
   private final StatusReporter reporter;
@@ -219,6 +221,7 @@ public final class Worker implements AutoCloseable {
         new UsageSampler(need(b.engine, "engine"), loop, tasks::tasks)::sample);
     ImageHandlers.register(requests, need(b.engine, "engine"));
     need(b.engine, "engine").images().ifPresent(images -> images.fetchPushedThrough(() -> session));
+    allowsExec = b.exec;
     ExecHandler execs =
         new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, NodeThreads::start);
     requests.registerWithLink(ExecProtocol.INVITE, execs::accept);
@@ -408,15 +411,16 @@ public final class Worker implements AutoCloseable {
     if (!name.isEmpty()) {
       describedHostname = name;
     }
+    EngineDescription described =
+        offer
+            .withConditions(networkFailureMonitor.conditions())
+            .withConditions(conditions.get())
+            .engine();
     return NodeDescription.newBuilder()
         .setHostname(describedHostname)
         .setPlatform(offer.platform())
         .setResources(offer.resources())
-        .setEngine(
-            offer
-                .withConditions(networkFailureMonitor.conditions())
-                .withConditions(conditions.get())
-                .engine())
+        .setEngine(allowsExec ? ExecHandler.advertise(described) : described)
         .setTlsInfo(tlsInfo.get())
         .setDataPathAddr(dataPathAddr.get())
         .addAllHostNetworks(networks.map(NetworkFollower::hostNetworks).orElse(List.of()))

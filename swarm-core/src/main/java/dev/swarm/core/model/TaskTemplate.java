@@ -2,6 +2,7 @@ package dev.swarm.core.model;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.TaskPolicy;
@@ -69,7 +70,9 @@ public record TaskTemplate(
         TaskPolicy.parse(spec, endpoint)
             .needing(privileges(spec, service))
             .needingPlugins(
-                ReadOnlySocket.isSet(service, spec) ? List.of(ReadOnlySocket.PLUGIN) : List.of()),
+                ReadOnlySocket.isSet(service, spec) ? List.of(ReadOnlySocket.PLUGIN) : List.of())
+            .needingPlugins(
+                ExecLabels.awaitsClient(service) ? List.of(ExecLabels.PLUGIN) : List.of()),
         OptionalLong.empty());
   }
 

@@ -37,6 +37,7 @@ public final class Bounds {
                   "dev.swarm.v1.AgentAnswer.payload", new Limit(AgentMethod.ANSWER_BYTES_MAX, 1)),
               exec("ExecInput.start", ExecProtocol.START_BYTES_MAX),
               exec("ExecStart.command", ExecProtocol.START_BYTES_MAX),
+              exec("ExecStart.env", ExecProtocol.START_BYTES_MAX),
               exec("ExecInput.stdin", ExecProtocol.CHUNK_BYTES_MAX),
               exec("ExecOutput.stdout", ExecProtocol.OUTPUT_BYTES_MAX),
               exec("ExecOutput.stderr", ExecProtocol.OUTPUT_BYTES_MAX),

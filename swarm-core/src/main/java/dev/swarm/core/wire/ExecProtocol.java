@@ -51,13 +51,18 @@ public final class ExecProtocol {
     if (start.getTarget().isBlank()) {
       return Optional.of("specify a service or task");
     }
+    if (start.getMainProcess()) {
+      return start.getCommandCount() > 0 || hasCommandOptions(start)
+          ? Optional.of("attaching to the main process allows no command or command options")
+          : problem(start.getTerminal());
+    }
     if (start.getCommandCount() == 0 || start.getCommand(0).isEmpty()) {
       return Optional.of("specify a command");
     }
     if (start.getCommandList().stream().anyMatch(word -> word.indexOf('\0') >= 0)) {
       return Optional.of("the command must not contain a NUL character");
     }
-    return problem(start.getTerminal());
+    return optionProblem(start).or(() -> problem(start.getTerminal()));
   }
 
   /** Returns why a terminal size is invalid, if it is. */
@@ -67,11 +72,42 @@ public final class ExecProtocol {
         : Optional.empty();
   }
 
+  private static Optional<String> optionProblem(ExecStart start) {
+    if (start.getEnvList().stream()
+        .anyMatch(entry -> entry.indexOf('=') < 1 || entry.contains("\0"))) {
+      return Optional.of("a variable must have the form NAME=VALUE, without a NUL character");
+    }
+    if ((start.getRunAs() + start.getWorkingDir()).chars().anyMatch(Character::isISOControl)) {
+      return Optional.of("the user and the working directory must not contain a control character");
+    }
+    if (!start.getWorkingDir().isEmpty() && !start.getWorkingDir().startsWith("/")) {
+      return Optional.of("the working directory must be an absolute path");
+    }
+    return start.getDetach() && (start.getStdin() || start.hasTerminal())
+        ? Optional.of("a detached command cannot have input or a terminal")
+        : Optional.empty();
+  }
+
+  private static boolean hasCommandOptions(ExecStart start) {
+    return !start.getRunAs().isEmpty()
+        || start.getEnvCount() > 0
+        || !start.getWorkingDir().isEmpty()
+        || start.getDetach();
+  }
+
+  /** Whether the request has a field that an older node would ignore. */
+  public static boolean hasNodeOptions(ExecStart start) {
+    return hasCommandOptions(start) || start.getMainProcess();
+  }
+
   /**
    * Returns the program's name for the audit log. A mistakenly quoted command line or a leading
    * {@code NAME=value} is cut off, because it may contain a password.
    */
   public static String program(ExecStart start) {
+    if (start.getMainProcess()) {
+      return "(main)";
+    }
     String first = start.getCommandCount() == 0 ? "" : start.getCommand(0);
     return Excerpt.of(AFTER_PROGRAM.matcher(first).replaceFirst("..."), PROGRAM_BYTES_MAX);
   }

@@ -126,7 +126,9 @@ final class BrokeredSession {
     } else {
       client.send(message);
       if (message.hasExitCode()) {
-        end(Status.OK, "exited with code " + message.getExitCode());
+        end(
+            Status.OK,
+            start.getDetach() ? "detached" : "exited with code " + message.getExitCode());
       }
     }
   }
@@ -171,6 +173,7 @@ final class BrokeredSession {
         OPERATION,
         ExecTargets.name(task),
         event,
-        "session=%s node=%s program=%s".formatted(id, nodeName, ExecProtocol.program(start)));
+        "session=%s node=%s program=%s".formatted(id, nodeName, ExecProtocol.program(start))
+            + (start.getRunAs().isEmpty() ? "" : " as=" + start.getRunAs()));
   }
 }

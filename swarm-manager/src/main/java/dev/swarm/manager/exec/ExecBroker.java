@@ -2,6 +2,7 @@ package dev.swarm.manager.exec;
 
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.control.task.ExecTargets;
+import dev.swarm.core.deploy.NewestVersion;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -17,6 +18,7 @@ import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ExecProtocol;
+import dev.swarm.core.wire.ExecWait;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.audit.AuditLog;
 import dev.swarm.manager.dispatcher.AgentRequestException;
@@ -234,8 +236,14 @@ public final class ExecBroker implements CommitListener {
         if (problem.isPresent()) {
           throw new RejectedException(Rejection.invalid(problem.get()));
         }
-        Task task = new ExecTargets(snapshot).select(start.getTarget(), start.getNode());
+        ExecTargets targets = new ExecTargets(snapshot);
+        Task task =
+            start.getNewestVersion()
+                ? NewestVersion.select(snapshot, start)
+                : targets.select(start.getTarget(), start.getNode());
+        // This also covers the options: a user who passes could deploy the task with them.
         permissions.requireInside(task, snapshot);
+        targets.requireSupport(task, start);
         checkLimits(task);
         BrokeredSession opened =
             new BrokeredSession(
@@ -252,8 +260,9 @@ public final class ExecBroker implements CommitListener {
         invite(opened, caller);
       } catch (RejectedException e) {
         String why = e.rejection().message();
-        // RoleInterceptor audits denials.
-        if (e.rejection().kind() != Rejection.Kind.PERMISSION_DENIED) {
+        // RoleInterceptor audits denials, and a waiting client repeats its request.
+        if (e.rejection().kind() != Rejection.Kind.PERMISSION_DENIED
+            && ExecWait.awaitedDeploy(why).isEmpty()) {
           audit.record(audited, BrokeredSession.OPERATION, start.getTarget(), "rejected", why);
         }
         peer.close(Replies.status(e.rejection()).withDescription("cannot exec: " + why));

@@ -18,7 +18,8 @@ public final class ExecRequest {
   /**
    * Returns a request without standard input or a terminal.
    *
-   * @param target a service, {@code SERVICE.SLOT} or a task, by name, ID or ID prefix
+   * @param target a service, {@code SERVICE.SLOT} or a task, by name, ID or ID prefix, or a
+   *     project's {@code container_name}
    * @param command the program and its arguments; no shell interprets them
    */
   public static ExecRequest of(String target, List<String> command) {
@@ -30,6 +31,46 @@ public final class ExecRequest {
   public static ExecRequest of(String target, String... command) {
     Arguments.notNull("target", target, "command", command);
     return of(target, List.of(command));
+  }
+
+  /**
+   * Returns the request that a daemon forwards for its client.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  public static ExecRequest of(ExecStart start) {
+    Arguments.notNull("start", start);
+    return new ExecRequest(start.toBuilder());
+  }
+
+  /**
+   * Runs the command as {@code USER} or {@code USER:GROUP}, by name or ID, instead of as the task's
+   * user.
+   */
+  public ExecRequest asUser(String user) {
+    Arguments.notNull("user", user);
+    return new ExecRequest(start.toBuilder().setRunAs(user));
+  }
+
+  /** Adds a variable to the task's environment, or overrides one. */
+  public ExecRequest withEnv(String name, String value) {
+    Arguments.notNull("name", name, "value", value);
+    if (name.isEmpty() || name.contains("=")) {
+      throw new IllegalArgumentException("a variable's name must not be empty or contain '='");
+    }
+    return new ExecRequest(start.toBuilder().addEnv(name + "=" + value));
+  }
+
+  /** Runs the command in this directory, which must be an absolute path in the container. */
+  public ExecRequest inDirectory(String directory) {
+    Arguments.notNull("directory", directory);
+    return new ExecRequest(start.toBuilder().setWorkingDir(directory));
+  }
+
+  /** Leaves the command running in the background. The session has no output, and exit code 0. */
+  public ExecRequest detached() {
+    return new ExecRequest(start.toBuilder().setDetach(true));
   }
 
   /** Selects the service's task on this node. */

@@ -3,6 +3,7 @@ package dev.swarm.node.client;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.wire.ExecProtocol;
 import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.v1.ExecGrpc;
@@ -10,8 +11,10 @@ import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
 import dev.swarm.v1.ExecStarted;
 import dev.swarm.v1.TerminalSize;
+import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
+import docker.swarmkit.v1.ListClustersRequest;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
@@ -56,7 +59,25 @@ public final class ExecSession implements AutoCloseable {
     this.call = call;
   }
 
+  /** An older leader would ignore the options. */
+  private static void requireOptionSupport(RetryingManagerConnection connection) {
+    int level =
+        connection
+            .call(control -> control.listClusters(ListClustersRequest.getDefaultInstance()))
+            .getClusters(0)
+            .getFeatureLevel();
+    if (level < FeatureLevel.PROJECT_STATE) {
+      throw new InvalidRequestException(
+          "cannot exec with these options: they require feature level %d; upgrade all managers"
+              .formatted(FeatureLevel.PROJECT_STATE),
+          null);
+    }
+  }
+
   static ExecSession open(RetryingManagerConnection connection, ExecRequest request) {
+    if (ExecProtocol.hasNodeOptions(request.start()) || request.start().getNewestVersion()) {
+      requireOptionSupport(connection);
+    }
     ExecSession session;
     // A caller that is itself serving an RPC must not propagate that RPC's cancellation.
     Context detached = CallingUser.detached();

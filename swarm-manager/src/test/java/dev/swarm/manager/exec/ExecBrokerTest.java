@@ -37,6 +37,33 @@ class ExecBrokerTest {
   }
 
   @Test
+  void optionsThatAreInvalidOrThatTheNodeWouldIgnoreAreRejected() {
+    ExecStart plain = ExecStart.newBuilder().setTarget("web").addCommand("id").build();
+    for (ExecStart.Builder start :
+        List.of(
+            plain.toBuilder().setRunAs("1"),
+            plain.toBuilder().addEnv("A=b"),
+            plain.toBuilder().setWorkingDir("/"),
+            plain.toBuilder().setDetach(true))) {
+      assertEnded(swarm.run(start), Status.Code.FAILED_PRECONDITION, "upgrade the node");
+    }
+    for (ExecStart.Builder start :
+        List.of(
+            plain.toBuilder().setRunAs("a\n"),
+            plain.toBuilder().addEnv("=b"),
+            plain.toBuilder().setWorkingDir("here"),
+            plain.toBuilder().setDetach(true).setStdin(true),
+            plain.toBuilder().setMainProcess(true))) {
+      assertEnded(swarm.run(start), Status.Code.INVALID_ARGUMENT, "cannot exec");
+    }
+    assertEnded(
+        swarm.run(plain.toBuilder().clearCommand().setMainProcess(true)),
+        Status.Code.FAILED_PRECONDITION,
+        "does not wait for a client");
+    assertEquals(List.of(), agent.invitations);
+  }
+
+  @Test
   void onlyTheTasksNodeCanAttachAndOnlyOnce() {
     Agent other = swarm.addDaemon("b");
     Peer<ExecOutput, ExecInput> client = swarm.run("web");

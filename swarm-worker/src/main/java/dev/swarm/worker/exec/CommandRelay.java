@@ -84,7 +84,7 @@ final class CommandRelay {
       copyOutput(command);
       int code = command.awaitExit();
       send(ExecOutput.newBuilder().setExitCode(code).build());
-      return "exited on this node with code " + code;
+      return start.getDetach() ? "detached on this node" : "exited on this node with code " + code;
     } catch (IOException | RuntimeException e) {
       String why =
           ended.isDone()

@@ -1,10 +1,13 @@
 package dev.swarm.worker.exec;
 
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.spec.ExecLabels;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.v1.ExecInvitation;
 import dev.swarm.v1.ExecInvitationAnswer;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
+import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.Task;
 import java.util.Collection;
 import java.util.Optional;
@@ -32,6 +35,16 @@ public final class ExecHandler {
     this.engine = engine;
     this.tasks = tasks;
     this.threads = threads;
+  }
+
+  /**
+   * Adds {@link ExecLabels#PLUGIN} for the built-in container engine. A custom engine could ignore
+   * an option.
+   */
+  public static EngineDescription advertise(EngineDescription engine) {
+    return engine.getPluginsList().contains(ProjectLabels.PLUGIN)
+        ? engine.toBuilder().addPlugins(ExecLabels.PLUGIN).build()
+        : engine;
   }
 
   public CompletionStage<ExecInvitationAnswer> accept(AgentLink link, ExecInvitation invitation) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.control.task;
 
+import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeQueries;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -10,11 +11,16 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.ExecProtocol;
+import dev.swarm.v1.ExecStart;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Selects the task in which {@code swarm exec} runs a command. */
@@ -36,15 +42,23 @@ public final class ExecTargets {
    * Returns the running task that {@code target} names. Among several, prefers a task that can run
    * the command and is not shutting down, and then the lowest slot.
    *
-   * @param target a service, {@code SERVICE.SLOT} or a task, by name, ID or ID prefix
+   * @param target a service, {@code SERVICE.SLOT} or a task, by name, ID or ID prefix, or a
+   *     project's {@code container_name}
    * @param node if not empty, the name, ID or ID prefix of the task's node
    */
   public Task select(String target, String node) throws RejectedException {
+    return select(target, node, task -> true);
+  }
+
+  /** Like {@link #select(String, String)}, among the eligible tasks. */
+  public Task select(String target, String node, Predicate<Task> eligible)
+      throws RejectedException {
     Candidates candidates = candidates(target);
     Optional<NodeId> on =
         node.isEmpty() ? Optional.empty() : Optional.of(NodeQueries.resolve(snapshot, node));
     List<Task> placed =
         candidates.tasks().stream()
+            .filter(eligible)
             .filter(task -> on.isEmpty() || task.node().equals(on.get()))
             .toList();
     return placed.stream()
@@ -52,6 +66,28 @@ public final class ExecTargets {
         .filter(task -> placed.size() == 1 || !isAbandoned(task))
         .min(preference())
         .orElseThrow(() -> notRunning(candidates, placed, on));
+  }
+
+  /** Rejects a request whose options the task's node would ignore. */
+  public void requireSupport(Task task, ExecStart start) throws RejectedException {
+    if (start.getMainProcess() && !ExecLabels.awaitsClient(task.template().service())) {
+      throw new RejectedException(
+          Refuse.precondition(
+              "task " + name(task) + " does not wait for a client; specify a command"));
+    }
+    boolean supported =
+        task.template().spec().hasContainer()
+            && snapshot
+                .nodes()
+                .find(task.node())
+                .filter(node -> ExecLabels.isSupportedBy(node.description().getEngine()))
+                .isPresent();
+    if (ExecProtocol.hasNodeOptions(start) && !supported) {
+      throw new RejectedException(
+          Refuse.precondition(
+              "node %s cannot set a user, variables or a working directory for task %s, or detach: that requires a container, and a current Swarm daemon without --no-exec; upgrade the node, or omit the options"
+                  .formatted(snapshot.nodeName(task.node()), name(task))));
+    }
   }
 
   /** A task with a health check stays in state Starting until it is healthy. */
@@ -102,6 +138,31 @@ public final class ExecTargets {
             .or(() -> byTaskName(target));
     if (exact.isPresent()) {
       return exact.get();
+    }
+    List<Service> named =
+        snapshot.services().stream()
+            .filter(
+                service ->
+                    target.equals(
+                        service
+                            .spec()
+                            .getAnnotations()
+                            .getLabelsMap()
+                            .get(ExecLabels.CONTAINER_NAME)))
+            .toList();
+    if (named.size() > 1) {
+      throw new RejectedException(
+          Rejection.invalid(
+              "several services have the container name %s; specify one of %s"
+                  .formatted(
+                      target,
+                      named.stream()
+                          .map(Service::name)
+                          .sorted()
+                          .collect(Collectors.joining(", ")))));
+    }
+    if (!named.isEmpty()) {
+      return of(named.getFirst());
     }
     List<Candidates> byPrefix =
         Stream.concat(

@@ -68,7 +68,10 @@ final class CommandOutputReader {
         decoding.unlock();
       }
     }
-    Output next = readAhead.remove();
+    Output next = readAhead.poll();
+    if (next == null) {
+      return read(); // the session has ended, and another thread discards the output
+    }
     readAheadBytes.addAndGet(-size(next));
     return Optional.of(next);
   }

@@ -16,13 +16,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A command in a task's container, run through Docker Engine's exec API. The request overrides
- * nothing, so the command gets the container's user, environment, limits and namespaces.
+ * A process in a task's container: a command that Docker Engine's exec API runs with the
+ * container's limits and namespaces, or the container's main process.
  */
 final class ContainerCommand implements TaskCommand {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerCommand.class);
@@ -43,23 +44,96 @@ final class ContainerCommand implements TaskCommand {
   private final EngineConnection connection;
   private final Optional<ContainerProcess> process;
   private final CommandOutputReader output;
+  private final Optional<Runnable> stopContainer;
   private volatile int exitCode;
   private volatile boolean exited;
   private volatile boolean closed;
 
   private ContainerCommand(
-      EngineApi api, String path, boolean tty, EngineConnection connection, String containerId)
+      EngineApi api,
+      String path,
+      boolean tty,
+      EngineConnection connection,
+      String containerId,
+      Optional<MainProcess> main)
       throws IOException {
     this.api = api;
     this.path = path;
     this.tty = tty;
     this.connection = connection;
+    stopContainer = main.map(MainProcess::stop);
     JsonNode state = await(now -> now.path("Pid").asLong() > 0 || hasExited(now));
     long pid = state.path("Pid").asLong();
     int code = state.path("ExitCode").asInt();
     output =
-        new CommandOutputReader(connection.input(), tty, pid == 0 && (code == 126 || code == 127));
+        main.map(MainProcess::output)
+            .orElseGet(
+                () ->
+                    new CommandOutputReader(
+                        connection.input(), tty, pid == 0 && (code == 126 || code == 127)));
     process = hasExited(state) ? Optional.empty() : ContainerProcess.find(pid, containerId);
+  }
+
+  private record MainProcess(CommandOutputReader output, Runnable stop) {}
+
+  /**
+   * Connects to a container before it starts, so that no output is lost.
+   *
+   * @param launch returns once the container has started
+   * @param stop returns once the container has stopped
+   */
+  static TaskCommand attach(
+      EngineApi api,
+      Executor threads,
+      String containerId,
+      ExecStart start,
+      Runnable launch,
+      Runnable stop) {
+    String path = "/containers/" + containerId;
+    String request =
+        "%s/attach?stream=1&stdout=1&stderr=1&stdin=%b&detachKeys=%s"
+            .formatted(path, start.getStdin(), EngineApi.escape(DETACH_KEYS));
+    try {
+      // The engine would pass a request body to the process as input.
+      EngineConnection connection = EngineConnection.hijack(api.address(), request, "");
+      CommandOutputReader output =
+          new CommandOutputReader(connection.input(), start.hasTerminal(), false);
+      MainProcess main =
+          new MainProcess(
+              output,
+              () -> {
+                threads.execute(() -> discard(output));
+                stop.run();
+              });
+      // The engine answers no request about an exited container while its output is backed up.
+      AtomicBoolean starting = new AtomicBoolean(true);
+      threads.execute(() -> output.readAhead(starting::get));
+      try {
+        launch.run();
+        return new ContainerCommand(
+                api, path, start.hasTerminal(), connection, containerId, Optional.of(main))
+            .begin(start, threads);
+      } catch (IOException | RuntimeException e) {
+        try (connection) {
+          main.stop().run();
+        }
+        throw e;
+      } finally {
+        starting.set(false);
+      }
+    } catch (IOException e) {
+      throw new EngineException(Reason.of(e), e);
+    }
+  }
+
+  private static void discard(CommandOutputReader output) {
+    try {
+      while (output.read().isPresent()) {
+        // A process that is blocked on its output cannot shut down.
+      }
+    } catch (IOException e) {
+      LOG.debug("the output of a stopping container has ended: {}", Reason.of(e));
+    }
   }
 
   /** Starts a command, and waits until it runs or the engine has failed to start it. */
@@ -76,18 +150,25 @@ final class ContainerCommand implements TaskCommand {
         options
             .deepCopy()
             .put("AttachStdin", start.getStdin())
-            .put("AttachStdout", true)
-            .put("AttachStderr", true)
+            .put("AttachStdout", !start.getDetach())
+            .put("AttachStderr", !start.getDetach())
             .put("DetachKeys", DETACH_KEYS);
     ContainerCreateRequest.strings(create, "Cmd", start.getCommandList());
+    ContainerCreateRequest.strings(create, "Env", start.getEnvList());
+    ContainerCreateRequest.text(create, "User", start.getRunAs());
+    ContainerCreateRequest.text(create, "WorkingDir", start.getWorkingDir());
     String path =
         "/exec/" + api.post("/containers/" + containerId + "/exec", create).path("Id").asText();
-    ContainerCommand command;
+    if (start.getDetach()) {
+      api.post(path + "/start", options.put("Detach", true));
+      return new DetachedCommand();
+    }
     try {
       EngineConnection connection =
-          EngineConnection.hijack(api.address(), path + "/start", options);
+          EngineConnection.hijack(api.address(), path + "/start", options.toString());
       try {
-        command = new ContainerCommand(api, path, tty, connection, containerId);
+        return new ContainerCommand(api, path, tty, connection, containerId, Optional.empty())
+            .begin(start, threads);
       } catch (IOException | RuntimeException e) {
         connection.close();
         throw e;
@@ -95,10 +176,13 @@ final class ContainerCommand implements TaskCommand {
     } catch (IOException e) {
       throw new EngineException(Reason.of(e), e);
     }
+  }
+
+  private TaskCommand begin(ExecStart start, Executor threads) {
     // Engines before 23.0 ignore ConsoleSize.
-    command.resize(start.getTerminal().getRows(), start.getTerminal().getColumns());
-    threads.execute(() -> command.readAheadOnExit(threads));
-    return command;
+    resize(start.getTerminal().getRows(), start.getTerminal().getColumns());
+    threads.execute(() -> readAheadOnExit(threads));
+    return this;
   }
 
   private void readAheadOnExit(Executor threads) {
@@ -127,10 +211,15 @@ final class ContainerCommand implements TaskCommand {
    */
   private boolean readAheadUnlessRunning(Executor threads) throws InterruptedException {
     CompletableFuture<Boolean> running =
-        CompletableFuture.supplyAsync(() -> !hasExited(api.get(path + "/json")), threads)
+        CompletableFuture.supplyAsync(() -> !hasExited(state()), threads)
             .exceptionally(error -> false);
     Thread.sleep(LATE_ANSWER);
     return output.readAhead(() -> !running.getNow(false));
+  }
+
+  private JsonNode state() {
+    JsonNode inspected = api.get(path + "/json");
+    return stopContainer.isPresent() ? inspected.path("State") : inspected;
   }
 
   private static boolean hasExited(JsonNode state) {
@@ -139,7 +228,7 @@ final class ContainerCommand implements TaskCommand {
 
   private JsonNode await(Predicate<JsonNode> condition) throws IOException {
     for (Duration pause = POLLS.first(); !closed; pause = POLLS.after(pause)) {
-      JsonNode state = api.get(path + "/json");
+      JsonNode state = state();
       if (condition.test(state)) {
         return state;
       }
@@ -203,9 +292,11 @@ final class ContainerCommand implements TaskCommand {
   public void close() {
     closed = true;
     // Stop the command first, so that it cannot mistake the disconnect for the end of its input.
-    if (!exited) {
-      process.ifPresent(ContainerProcess::stop);
+    try (connection) {
+      if (!exited) {
+        stopContainer.ifPresentOrElse(
+            Runnable::run, () -> process.ifPresent(ContainerProcess::stop));
+      }
     }
-    connection.close();
   }
 }

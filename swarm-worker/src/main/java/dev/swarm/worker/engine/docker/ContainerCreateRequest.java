@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Duration;
 import dev.swarm.core.names.ContainerDns;
 import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.template.TaskContext;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.secret.FileMount;
@@ -18,11 +19,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Converts a task to the Engine API request that creates its container. */
 final class ContainerCreateRequest {
   static final String LABEL = "com.docker.swarm.";
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+  private static final Pattern TERMINAL_SIZE = Pattern.compile("(\\d{1,4})x(\\d{1,4})");
 
   private ContainerCreateRequest() {}
 
@@ -77,6 +81,17 @@ final class ContainerCreateRequest {
                     .set(attachment.network(), attachment.endpoint()));
     if (main.isEmpty() || !main.get().network().equals("host")) {
       PortBindingConverter.publish(task, body, host);
+    }
+    if (ExecLabels.awaitsClient(task.getServiceAnnotations())) {
+      // Otherwise the end of the client's input would not reach the process.
+      flag(body, "StdinOnce", spec.getOpenStdin());
+      Matcher size =
+          TERMINAL_SIZE.matcher(task.getServiceAnnotations().getLabelsOrThrow(ExecLabels.ATTACH));
+      if (size.matches()) {
+        host.putArray("ConsoleSize")
+            .add(Integer.parseInt(size.group(1)))
+            .add(Integer.parseInt(size.group(2)));
+      }
     }
     body.set("HostConfig", host);
     return body;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Disk;
+import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.host.NodeThreads;
@@ -45,6 +46,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -64,6 +66,10 @@ public final class DockerEngine implements Engine {
 
   private static final Logger LOG = LoggerFactory.getLogger(DockerEngine.class);
   private static final long DESCRIBE_SECONDS_MAX = 8;
+  private static final long CLIENT_SECONDS_MAX = 120;
+
+  /** Shorter than the time that the leader gives an exec session to start. */
+  private static final long START_SECONDS_MAX = 25;
 
   private final EngineApi api;
   private final VolumeDescriptions volumeDescriptions = new VolumeDescriptions(this::listVolumes);
@@ -96,6 +102,9 @@ public final class DockerEngine implements Engine {
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
     // The engine ends a followed log immediately if the container has not been started yet.
     private final CompletableFuture<Void> started = new CompletableFuture<>();
+    // For a container that starts only with a client: whether one came, and when it is connected.
+    private final AtomicBoolean hasClient = new AtomicBoolean();
+    private final CompletableFuture<Void> attached = new CompletableFuture<>();
     // Set if this daemon run created the container, which saves a lookup.
     private volatile String containerId = "";
     private volatile boolean fresh;
@@ -399,7 +408,21 @@ public final class DockerEngine implements Engine {
         settled, inspectedContainer -> started(task, inspectedContainer, taskHandle.warnings));
   }
 
+  /** Returns whether {@code event} happened in time, and before the task was stopped. */
+  private static boolean happens(
+      CompletableFuture<Void> event, TaskHandle taskHandle, long seconds) {
+    CompletableFuture.anyOf(event, taskHandle.cancelled)
+        .completeOnTimeout(false, seconds, TimeUnit.SECONDS)
+        .join();
+    return event.isDone();
+  }
+
   private String startNow(Task task, TaskHandle taskHandle) {
+    if (ExecLabels.awaitsClient(task.getServiceAnnotations())
+        && containers.inspect(need(task)).isNew()
+        && !happens(taskHandle.attached, taskHandle, CLIENT_SECONDS_MAX)) {
+      throw new EngineException("the container was not started, because no client attached to it");
+    }
     taskHandle.lock.lock();
     try {
       if (taskHandle.cancelled.isDone()) {
@@ -451,7 +474,39 @@ public final class DockerEngine implements Engine {
 
   @Override
   public CompletionStage<TaskCommand> exec(Task task, ExecStart start) {
-    return async(() -> ContainerCommand.start(api, executor, need(task), start));
+    return async(() -> execNow(task, start));
+  }
+
+  private TaskCommand execNow(Task task, ExecStart start) {
+    String id = need(task);
+    TaskHandle taskHandle = handles.computeIfAbsent(task.getId(), unused -> new TaskHandle());
+    // A task is in state Starting before its container runs.
+    boolean isNew = !taskHandle.started.isDone() && containers.inspect(id).isNew();
+    if (!start.getMainProcess()) {
+      if (isNew) {
+        awaitStart(taskHandle);
+      }
+      return ContainerCommand.start(api, executor, id, start);
+    }
+    if (!isNew || taskHandle.hasClient.getAndSet(true)) {
+      throw new EngineException("another client has attached to the task");
+    }
+    return ContainerCommand.attach(
+        api,
+        executor,
+        id,
+        start,
+        () -> {
+          taskHandle.attached.complete(null);
+          awaitStart(taskHandle);
+        },
+        () -> stop(task).toCompletableFuture().join());
+  }
+
+  private static void awaitStart(TaskHandle taskHandle) {
+    if (!happens(taskHandle.started, taskHandle, START_SECONDS_MAX)) {
+      throw new EngineException("the task's container did not start");
+    }
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.swarm.worker.engine.docker;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.host.http.HttpReply;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -90,9 +89,8 @@ final class EngineConnection implements Closeable {
   }
 
   /** Posts {@code body}. The connection then carries raw bytes in both directions. */
-  static EngineConnection hijack(URI engine, String path, JsonNode body) throws IOException {
-    EngineConnection connection =
-        send(engine, "POST", path, Map.of("Upgrade", "tcp"), body.toString());
+  static EngineConnection hijack(URI engine, String path, String body) throws IOException {
+    EngineConnection connection = send(engine, "POST", path, Map.of("Upgrade", "tcp"), body);
     int status = connection.reply.status();
     if (status != HttpReply.SWITCHING_PROTOCOLS && status != 200) {
       connection.close();
