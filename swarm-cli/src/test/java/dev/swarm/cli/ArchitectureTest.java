@@ -409,6 +409,7 @@ class ArchitectureTest {
           "dev.swarm.cli.client.command.framework.InterruptHook", // a shutdown hook
           "dev.swarm.cli.client.command.framework.LocalTerminal", // a shutdown hook
           "dev.swarm.cli.client.command.exec.ExecStreams", // blocks on standard input
+          "dev.swarm.cli.client.command.exec.PeekedInput", // the same
           "dev.swarm.node.client.Stacks", // the IDs of requests
           "dev.swarm.node.client.Users", // the same
           "dev.swarm.manager.tls.RequestIds", // the same

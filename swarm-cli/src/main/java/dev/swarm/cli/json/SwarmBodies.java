@@ -49,7 +49,15 @@ public final class SwarmBodies {
       boolean tty,
       Optional<List<String>> cmd,
       Optional<String> node,
-      Optional<List<Long>> consoleSize) {}
+      Optional<List<Long>> consoleSize,
+      ExecOptions options,
+      ExecSelection selection) {}
+
+  public record ExecOptions(String user, List<String> env, String workingDir, boolean detach)
+      implements RecordJson.Inline {}
+
+  public record ExecSelection(boolean mainProcess, boolean newestVersion, String awaitedDeploy)
+      implements RecordJson.Inline {}
 
   /** The {@code Swarm} field of {@code /info}. */
   public record LocalNode(

@@ -228,12 +228,12 @@ final class ExecIT {
     awaitOutput(terminal, "restored-5");
   }
 
-  private static void type(Process terminal, String keys) throws IOException {
+  static void type(Process terminal, String keys) throws IOException {
     terminal.getOutputStream().write(keys.getBytes(UTF_8));
     terminal.getOutputStream().flush();
   }
 
-  private static void awaitOutput(Process process, String text) {
+  static void awaitOutput(Process process, String text) {
     InputStream in = process.getInputStream();
     StringBuilder seen = new StringBuilder();
     Poller.await(

@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.stack;
 
-import dev.swarm.cli.client.command.exec.ExecCommand;
+import dev.swarm.cli.client.command.exec.ExecClient;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
@@ -38,7 +38,7 @@ public final class ComposeCopyCommand {
         2,
         2,
         "Copy files from or to a project's running tasks",
-        ComposeInvocation.flags(List.of(ComposeServiceCommands.indexFlag())),
+        ComposeInvocation.flags(List.of(ComposeExecCommand.indexFlag())),
         ComposeCopyCommand::run);
   }
 
@@ -57,31 +57,50 @@ public final class ComposeCopyCommand {
     if (from.matches()) {
       return download(
           context,
-          ComposeServiceCommands.target(compose, from.group(1)),
+          ComposeExecCommand.target(compose, from.group(1)),
           absolute(from.group(2)),
           Path.of(paths.get(1)));
     }
     if (!Files.exists(Path.of(paths.get(0)))) {
       throw new IOException("cannot copy " + paths.get(0) + ": no such file or directory");
     }
-    String stack = compose.stack();
-    List<String> targets =
-        TaskJsonMappings.TASK
-            .readResponses(
-                Task.class,
-                compose.tasks(stack, compose.services(stack, List.of(to.group(1))), false))
-            .stream()
-            .filter(task -> task.getStatus().getState() == TaskState.RUNNING && !flags.has("index"))
-            .map(Task::getId)
-            .toList();
     int code = 0;
-    for (String target :
-        targets.isEmpty()
-            ? List.of(ComposeServiceCommands.target(compose, to.group(1)))
-            : targets) {
+    for (String target : replicas(compose, to.group(1))) {
       code = Math.max(code, upload(context, paths.get(0), target, absolute(to.group(2))));
     }
     return code;
+  }
+
+  /** Names each replica by its slot, because a deploy may replace its task. */
+  private static List<String> replicas(ComposeInvocation compose, String service)
+      throws IOException {
+    String target = ComposeExecCommand.target(compose, service);
+    if (compose.flags().has("index")) {
+      return List.of(target);
+    }
+    // Waits for a deploy, which may create or scale the service.
+    var _ = isDirectory(compose.context(), target, "/");
+    String stack = compose.stack();
+    List<String> slots =
+        TaskJsonMappings.TASK
+            .readResponses(
+                Task.class, compose.tasks(stack, compose.services(stack, List.of(service)), true))
+            .stream()
+            .filter(ComposeCopyCommand::occupiesSlot)
+            .map(task -> target + "." + (task.getSlot() == 0 ? task.getNodeId() : task.getSlot()))
+            .distinct()
+            .sorted()
+            .toList();
+    return slots.isEmpty() ? List.of(target) : slots;
+  }
+
+  /** Skips a replica that has exited, is scaled away, or that no node can run. */
+  private static boolean occupiesSlot(Task task) {
+    return task.getDesiredStateValue() <= TaskState.RUNNING_VALUE
+        && task.getStatus().getStateValue() <= TaskState.RUNNING_VALUE
+        && (!task.getNodeId().isEmpty()
+            || task.getDesiredState() == TaskState.READY
+            || task.getStatus().getErr().isEmpty());
   }
 
   /** As in {@code docker cp}, a path is relative to the container's root. */
@@ -199,17 +218,16 @@ public final class ComposeCopyCommand {
   }
 
   private static int exec(
-      CommandContext context, InputStream in, PrintStream out, String target, String... words)
-      throws IOException {
+      CommandContext context, InputStream in, PrintStream out, String target, String... words) {
     CommandContext.ClientEnvironment own = context.clientEnvironment();
-    return ComposeInvocation.run(
+    CommandContext redirected =
         new CommandContext(
             context.api(),
             new CommandContext.ClientEnvironment(
-                out, own.err(), in, own.environment(), own.clock(), own.sleeper(), false)),
-        ExecCommand.command(),
-        Stream.concat(
-                Stream.of("--interactive", target, "sh", "-c", "\"$@\"", "sh"), Stream.of(words))
-            .toList());
+                out, own.err(), in, own.environment(), own.clock(), own.sleeper(), false));
+    return new ExecClient(redirected, true, false)
+        .runInNewestVersion(
+            target,
+            Stream.concat(Stream.of("sh", "-c", "\"$@\"", "sh"), Stream.of(words)).toList());
   }
 }

@@ -1,38 +1,33 @@
 package dev.swarm.cli.client.command.stack;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.exec.ExecClient;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.DataPrompt;
-import dev.swarm.cli.client.command.service.JobFollower;
-import dev.swarm.cli.client.command.service.RegistryAuthHeaderBuilder;
-import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.json.ApiViews;
-import dev.swarm.cli.json.ServiceJsonMappings;
+import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.JobMounts;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectJob;
 import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.model.Node;
-import dev.swarm.core.spec.StackLabel;
-import dev.swarm.core.template.Template;
 import dev.swarm.core.text.Printable;
-import dev.swarm.core.text.TextSplitter;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.StackPlan;
-import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Implements {@code swarm compose run}, as a job with a service's settings. */
 public final class ComposeRunCommand {
@@ -40,19 +35,28 @@ public final class ComposeRunCommand {
 
   public static Command command() {
     List<Flag> flags = new ArrayList<>(ComposeUpCommand.fileFlags());
+    flags.addAll(ComposeJobOverrides.flags());
+    flags.addAll(ComposeExecCommand.streamFlags());
     flags.addAll(
         List.of(
             Flag.toggle("build", "Accepted for compatibility: images are always built"),
             Flag.toggle("detach", "Print the job's name, and do not wait").withLetter('d'),
-            Flag.value("entrypoint", "command", "Override the service's entrypoint"),
-            Flag.list("env", "NAME=VALUE", "Set a variable").withLetter('e'),
             Flag.toggle("no-deps", "Do not deploy the service's dependencies"),
-            Flag.toggle("no-tty", "Accepted for compatibility: a job has no terminal or input")
-                .withLetter('T'),
+            Flag.value(
+                    "pull",
+                    "string",
+                    "When to look up newer images (\"always\", \"missing\", \"never\") (default \"missing\")")
+                .withChoices("always", "missing", "never", "policy"),
+            Flag.toggle("quiet", "Print no progress").withLetter('q'),
+            Flag.toggle("quiet-build", "Like --quiet"),
+            Flag.toggle("quiet-pull", "Like --quiet"),
+            Flag.toggle(
+                "remove-orphans",
+                "Remove services that are no longer in the Compose files, and earlier jobs"),
             Flag.toggle("rm", "Remove the job when it has ended"),
-            Flag.value("user", "user", "Run as this user").withLetter('u'),
+            Flag.list("volume", "SOURCE:TARGET", "Mount a volume, or a path of this node")
+                .withLetter('v'),
             Flag.toggle("with-registry-auth", "Send this user's registry credentials to the nodes"),
-            Flag.value("workdir", "directory", "Run in this directory").withLetter('w'),
             DataPrompt.flag()));
     return Command.of(
             "compose run",
@@ -65,84 +69,131 @@ public final class ComposeRunCommand {
         .withFlagsFirst();
   }
 
-  private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
+  /**
+   * Resolves synonyms. {@code -p} is a port if its value has a colon, which no project's name has.
+   */
+  private static ParsedFlags normalized(ParsedFlags flags) {
+    Map<String, List<String>> given = new LinkedHashMap<>();
+    for (String name : flags.names()) {
+      for (String value : flags.all(name)) {
+        String meant =
+            switch (name) {
+              case "project-name" -> value.contains(":") ? "publish" : name;
+              case "quiet-build", "quiet-pull" -> "quiet";
+              default -> name;
+            };
+        given.computeIfAbsent(meant, _ -> new ArrayList<>()).add(value);
+      }
+    }
+    return new ParsedFlags(
+        command().flags().stream().collect(Collectors.toMap(Flag::name, flag -> flag)), given);
+  }
+
+  private static int run(CommandContext context, ParsedFlags given, List<String> operands)
       throws IOException {
+    ParsedFlags flags = normalized(given);
     if (flags.on("rm") && flags.on("detach")) {
       throw UsageError.conflict("--rm conflicts with --detach");
     }
-    // Only the job writes to standard output.
-    CommandContext.ClientEnvironment own = context.clientEnvironment();
-    CommandContext prepareContext =
-        new CommandContext(
-            context.api(),
-            new CommandContext.ClientEnvironment(
-                own.err(),
-                own.err(),
-                own.in(),
-                own.environment(),
-                own.clock(),
-                own.sleeper(),
-                own.terminal()));
-    Optional<ServiceSpec> service =
-        prepare(new ComposeInvocation(prepareContext, flags), operands.getFirst());
-    if (service.isEmpty()) {
-      return 1;
-    }
-    RemoteProjectCluster cluster =
-        new RemoteProjectCluster(
-            context, StackLabel.of(service.get().getAnnotations()), flags, false);
-    ServiceSpec.Builder job = ProjectJob.of(service.get(), cluster.services());
-    List<Node> nodes = cluster.nodes();
-    if (!flags.on("detach")) {
-      ProjectJob.keepWholeOutput(
-          job.getTaskBuilder(),
-          nodes.stream().map(node -> node.description().getEngine()).toList());
-    }
-    ContainerSpec.Builder container = job.getTaskBuilder().getContainerBuilder();
-    Map<String, String> auth =
-        flags.on("with-registry-auth")
-            ? RegistryAuthHeaderBuilder.header(container.getImage(), own.environment())
-            : Map.of();
-    override(container, flags, operands.subList(1, operands.size()), own.environment());
-    JsonNode created =
-        context
-            .api()
-            .post(
-                RequestTarget.of("services", "create"),
-                ServiceJsonMappings.SERVICE_SPEC.write(job.build()),
-                auth);
-    if (flags.on("detach")) {
-      context.line(job.getAnnotations().getName());
-      return 0;
-    }
-    List<String> oldNodes =
-        nodes.stream()
-            .filter(node -> ProjectJob.dropsLineBreaks(node.description().getEngine()))
-            .map(node -> node.id().value())
-            .toList();
-    return new JobFollower(context, ApiViews.Named.of(created).id(), oldNodes)
-        .follow(flags.on("rm"));
-  }
-
-  /** Deploys what the service needs, and returns the spec that the service itself would get. */
-  private static Optional<ServiceSpec> prepare(ComposeInvocation compose, String service)
-      throws IOException {
-    CommandContext context = compose.context();
-    ParsedFlags flags = compose.flags();
+    ExecClient client =
+        new ExecClient(
+            context,
+            ComposeExecCommand.wantsInput(flags),
+            !flags.on("detach") && ComposeExecCommand.wantsTerminal(context, flags));
+    ComposeJobOverrides overrides =
+        new ComposeJobOverrides(
+            flags, operands.subList(1, operands.size()), context.clientEnvironment().environment());
+    ComposeInvocation compose = new ComposeInvocation(withoutStandardOutput(context), flags);
     ComposeFile file =
         compose.read(
             reader ->
-                (flags.on("no-deps") ? reader.withoutDependencies() : reader).service(service));
+                (flags.on("no-deps") ? reader.withoutDependencies() : reader)
+                    .service(operands.getFirst()));
+    if (flags.has("name")) {
+      ProjectJob.checkName(file, flags.text("name"));
+    }
+    RemoteProjectCluster cluster =
+        new RemoteProjectCluster(context, ComposeInvocation.nameOf(file), flags, false);
+    JobMounts mounts =
+        new JobMounts(file, cluster, flags.has("volume") ? localNode(context) : Optional.empty());
+    for (String volume : flags.all("volume")) {
+      mounts.add(volume, compose.directory());
+    }
+    mounts.warnings().forEach(warning -> context.warn(Printable.of(warning)));
+    Optional<ServiceSpec> service = prepare(compose, file, operands.getFirst());
+    if (service.isEmpty()) {
+      return 1;
+    }
+    ServiceSpec.Builder job = ProjectJob.of(service.get(), cluster.services());
+    overrides.applyTo(job, service.get());
+    mounts.applyTo(job);
+    ComposeJobRunner runner =
+        new ComposeJobRunner(context, flags, job.build(), cluster.nodes(), mounts.isLocal());
+    return flags.on("detach") ? runner.detach() : runner.run(client);
+  }
+
+  private static Optional<String> localNode(CommandContext context) throws IOException {
+    return context.api().endpoint() instanceof Endpoint.Unix
+        ? Optional.of(context.localNode().nodeId())
+        : Optional.empty();
+  }
+
+  /** Only the job writes to standard output. */
+  private static CommandContext withoutStandardOutput(CommandContext context) {
+    CommandContext.ClientEnvironment own = context.clientEnvironment();
+    return new CommandContext(
+        context.api(),
+        new CommandContext.ClientEnvironment(
+            own.err(),
+            own.err(),
+            own.in(),
+            own.environment(),
+            own.clock(),
+            own.sleeper(),
+            own.terminal()));
+  }
+
+  /** A new deploy supersedes the running one, which must first have done its work. */
+  private static void awaitRunningDeploy(CommandContext context, String stack) throws IOException {
+    DaemonPoller poller = new DaemonPoller(context, "the running deploy");
+    StackRequests requests = new StackRequests(context, stack);
+    for (boolean first = true;
+        StackRequests.ifFound(() -> requests.status(poller, ""))
+            .filter(ProjectJob::mustAwait)
+            .isPresent();
+        first = false) {
+      if (first) {
+        context.warn(
+            "Waiting for the running deploy; 'swarm stack status %s' shows the progress."
+                .formatted(stack));
+      }
+      poller.pause();
+    }
+  }
+
+  /** Deploys what the service needs, and returns the spec that the service itself would get. */
+  private static Optional<ServiceSpec> prepare(
+      ComposeInvocation compose, ComposeFile file, String service) throws IOException {
+    CommandContext context = compose.context();
+    ParsedFlags flags = compose.flags();
     String stack = ComposeInvocation.nameOf(file);
     String name = new StackNamespace(stack).scope(service);
     context.requireFeatureLevel(FeatureLevel.COMPOSE_PROJECTS, "deploy a Compose project");
+    if (!flags.on("no-deps")) {
+      awaitRunningDeploy(
+          context, stack); // so that the plan keeps the images which that deploy brings
+    }
     RemoteProjectCluster cluster = new RemoteProjectCluster(context, stack, flags, false);
     ProjectDeploy deploy =
         new ProjectDeploy(
             file,
             compose.plainHeader(stack),
             StackDeployRequest.lookups(context, flags.on("with-registry-auth")),
-            ResolveImage.CHANGED,
+            switch (flags.text("pull")) {
+              case "always" -> ResolveImage.ALWAYS;
+              case "never" -> ResolveImage.NEVER;
+              default -> ResolveImage.CHANGED;
+            },
             ComposeUpCommand.options(compose, false, false),
             cluster);
     DataPrompt prompt = DataPrompt.of(context, flags);
@@ -155,53 +206,24 @@ public final class ComposeRunCommand {
             whole.getSpec().getServicesList().stream()
                 .filter(each -> !each.getSpec().getAnnotations().getName().equals(name))
                 .toList());
-    if ((rest.getSpec().getServicesCount() > 0
-            || deploy.plan().getObjectsList().stream()
-                .anyMatch(step -> step.getAction() != DeployStep.Action.UNCHANGED))
-        && StackDeployCommand.deploy(
-                context,
-                rest.build(),
-                prompt,
-                new DeployWatcher(context, false, false, true),
-                context::warn)
-            != 0) {
-      return Optional.empty();
+    if (flags.on("remove-orphans")) {
+      StackDeployRequest.pruning(rest, true, file)
+          .addAllKeep(file.serviceNames().stream().map(new StackNamespace(stack)::scope).toList());
+    }
+    if (rest.getPrune()
+        || rest.getSpec().getServicesCount() > 0
+        || deploy.plan().getObjectsList().stream()
+            .anyMatch(step -> step.getAction() != DeployStep.Action.UNCHANGED)) {
+      awaitRunningDeploy(context, stack);
+      DeployWatcher watcher = new DeployWatcher(context, flags.on("quiet"), false, true);
+      if (StackDeployCommand.deploy(context, rest.build(), prompt, watcher, context::warn) != 0) {
+        return Optional.empty();
+      }
     }
     // Only now do the new secrets and configs have IDs.
     return cluster.plan(whole).getServicesList().stream()
         .filter(each -> each.getName().equals(name))
         .map(StackPlan.Service::getAfter)
         .findFirst();
-  }
-
-  private static void override(
-      ContainerSpec.Builder container,
-      ParsedFlags flags,
-      List<String> command,
-      Map<String, String> environment) {
-    if (flags.has("entrypoint")) {
-      List<String> entrypoint = flags.value("entrypoint", TextSplitter::shell).orElseThrow();
-      // A spec cannot clear the image's entrypoint, but can replace it.
-      container
-          .clearArgs()
-          .clearCommand()
-          .addAllCommand(entrypoint.isEmpty() ? command : entrypoint)
-          .addAllArgs(entrypoint.isEmpty() ? List.of() : command);
-    } else if (!command.isEmpty()) {
-      container.clearArgs().addAllArgs(command);
-    }
-    for (String variable : flags.all("env")) {
-      TextSplitter.Pair pair = TextSplitter.pair(variable);
-      String value = pair.hasValue() ? pair.value() : environment.get(pair.key());
-      if (value != null) {
-        List<String> others =
-            container.getEnvList().stream()
-                .filter(old -> !old.startsWith(pair.key() + "="))
-                .toList();
-        container.clearEnv().addAllEnv(others).addEnv(pair.key() + "=" + Template.literal(value));
-      }
-    }
-    flags.value("user", user -> user).ifPresent(container::setUser);
-    flags.value("workdir", directory -> directory).ifPresent(container::setDir);
   }
 }

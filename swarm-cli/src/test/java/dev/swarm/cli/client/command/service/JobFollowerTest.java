@@ -93,7 +93,9 @@ final class JobFollowerTest {
                   new FakeSleeper(),
                   false));
       assertEquals(
-          readable ? 0 : 125, new JobFollower(context, "job", List.of("old")).follow(true));
+          readable ? 0 : 125,
+          new JobFollower(context, new JobTask(context, "job"), List.of("old"))
+              .follow(true, () -> false));
       assertEquals(readable, daemon.requests().getLast().method().equals("DELETE"));
     }
   }

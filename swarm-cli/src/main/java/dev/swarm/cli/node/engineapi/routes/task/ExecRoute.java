@@ -10,6 +10,7 @@ import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
 import dev.swarm.node.client.ExecRequest;
 import dev.swarm.node.client.ExecSession;
 import dev.swarm.node.client.SwarmClient;
+import dev.swarm.v1.ExecStart;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -67,10 +68,21 @@ public final class ExecRoute {
     String target = in.target().orElseThrow(() -> InvalidJsonException.at("Target", "must be set"));
     List<String> command =
         in.cmd().orElseThrow(() -> InvalidJsonException.at("Cmd", "must be set"));
-    ExecRequest request = ExecRequest.of(target, command).onNode(in.node().orElse(""));
-    if (in.attachStdin()) {
-      request = request.withStdin();
-    }
+    ExecRequest request =
+        ExecRequest.of(
+            ExecStart.newBuilder()
+                .setTarget(target)
+                .addAllCommand(command)
+                .setNode(in.node().orElse(""))
+                .setStdin(in.attachStdin())
+                .setRunAs(in.options().user())
+                .addAllEnv(in.options().env())
+                .setWorkingDir(in.options().workingDir())
+                .setDetach(in.options().detach())
+                .setMainProcess(in.selection().mainProcess())
+                .setNewestVersion(in.selection().newestVersion())
+                .setAwaitedDeploy(in.selection().awaitedDeploy())
+                .build());
     if (!in.tty()) {
       return request;
     }
