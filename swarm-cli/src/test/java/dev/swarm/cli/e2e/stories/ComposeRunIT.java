@@ -199,6 +199,17 @@ final class ComposeRunIT {
   }
 
   @Test
+  void signalWithoutATerminalRemovesTheJob() throws IOException {
+    Process client = start("exec $RUN --name signalled new cat");
+    ExecIT.type(client, "?");
+    ExecIT.awaitOutput(client, "?");
+    client.toHandle().destroy();
+    ExecIT.awaitOutput(client, "stopped and removed");
+    assertEquals(130, client.onExit().join().exitValue());
+    assertEquals(1, manager.swarm("service", "inspect", "shop_signalled").code());
+  }
+
+  @Test
   void commandsAfterADetachedUpReachTheNewVersion() {
     assertEquals("2", shell("V=2 $UP -d && $S compose exec --index 2 web sh -c 'echo $V'").line());
     shell("V=3 $UP -d && $S compose cp compose.yaml web:/copy").ok();
