@@ -1,9 +1,8 @@
 package dev.swarm.compose;
 
-import dev.swarm.core.spec.HostPathMount;
-import java.nio.file.Files;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.image.ImageVolumeQuery;
+import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.StackPlan;
@@ -11,6 +10,7 @@ import dev.swarm.v1.StackService;
 import dev.swarm.v1.TaskChange;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -155,7 +155,12 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
 
   private static boolean hasData(ServiceSpec service, Mount mount, StackPlan plan) {
     return mount.getType() == Mount.Type.BIND
-        ? HostPathMount.of(service).stream().anyMatch(path -> path.writes() && (Files.isDirectory(Path.of(path.path())) || Files.isRegularFile(Path.of(path.path()))))
+        ? HostPathMount.of(service).stream()
+            .anyMatch(
+                path ->
+                    path.writes()
+                        && (Files.isDirectory(Path.of(path.path()))
+                            || Files.isRegularFile(Path.of(path.path()))))
         : plan.getVolumesList().stream()
             .anyMatch(
                 volume ->

@@ -2,6 +2,7 @@ package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.VolumeKind;
@@ -246,5 +247,10 @@ public final class JobMounts {
 
   private static ComposeError error(String source, String cause) {
     return new ComposeError("cannot mount " + source + ": " + cause);
+  }
+
+  /** Returns the ID of the node on which the client runs, if any. */
+  public static Optional<String> clientNode(ProjectCluster cluster) throws IOException {
+    return ClientNode.find(cluster.volumes(), cluster.nodes()).map(Node::idText);
   }
 }

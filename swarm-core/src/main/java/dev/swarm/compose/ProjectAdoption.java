@@ -220,7 +220,11 @@ public final class ProjectAdoption {
       if (submitted || resumed) {
         cluster.removeStack();
         cluster.updateProject(
-            UpdateProjectRequest.newBuilder().setStack(stack).setForgetImages(true).setForgetPaths(true).build());
+            UpdateProjectRequest.newBuilder()
+                .setStack(stack)
+                .setForgetImages(true)
+                .setForgetPaths(true)
+                .build());
       }
       for (Map.Entry<String, String> volume : volumes.entrySet()) {
         if (resumed || handedOver.contains(volume.getKey())) {

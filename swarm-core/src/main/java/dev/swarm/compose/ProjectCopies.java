@@ -1,8 +1,8 @@
 package dev.swarm.compose;
 
-import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.port.Reason;
+import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeCopy;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,10 +23,11 @@ public final class ProjectCopies {
     List<String> warnings = new ArrayList<>();
     try {
       ListVolumesResponse listing = cluster.volumes();
- if (listing.getProject().hasDirectory()) { return List.of(); }
- Set<String> existing = listing.getCopiesList().stream()
-              .map(VolumeCopy::getName)
-              .collect(Collectors.toSet());
+      if (listing.getProject().hasDirectory()) {
+        return List.of();
+      }
+      Set<String> existing =
+          listing.getCopiesList().stream().map(VolumeCopy::getName).collect(Collectors.toSet());
       LocalBinds local =
           new LocalBinds(file.contents(), StackNamespace.named(stack), Set.of(), existing);
       for (Path source : local.volumes().keySet()) {

@@ -1,7 +1,5 @@
 package dev.swarm.compose;
 
-import dev.swarm.v1.HostPathUse;
-import dev.swarm.v1.HostPathState;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
@@ -9,6 +7,8 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.ComposeContainer;
+import dev.swarm.v1.HostPathState;
+import dev.swarm.v1.HostPathUse;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.v1.VolumeCopy;
@@ -19,10 +19,12 @@ import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -166,13 +168,27 @@ public final class ProjectEjection {
   }
 
   private void checkHostPaths(List<Node> nodes) {
-    Set<Path> mounted = project.allServices().children().stream().flatMap(service -> service.mappings("volumes").stream())
-        .flatMap(mount -> mount.text("source").stream()).map(source -> Path.of(source).normalize()).collect(Collectors.toSet());
+    Set<Path> mounted =
+        project.allServices().children().stream()
+            .flatMap(service -> service.mappings("volumes").stream())
+            .flatMap(mount -> mount.text("source").stream())
+            .map(source -> Path.of(source).normalize())
+            .collect(Collectors.toSet());
     for (HostPathState path : listing.getHostPathsList()) {
       List<String> ids = path.getUsesList().stream().map(HostPathUse::getNodeId).toList();
-      if (mounted.contains(Path.of(path.getPath())) && !ids.isEmpty() && !ids.contains(node.idText())) {
-        throw refusal("the data in %s is on node %s; run the command there, or stop the project, copy the directory here, and deploy it with the constraint node.hostname==%s"
-            .formatted(path.getPath(), nodes.stream().filter(other -> ids.contains(other.idText())).map(Node::name).findFirst().orElse(ids.getFirst()), node.hostname()));
+      if (mounted.contains(Path.of(path.getPath()))
+          && !ids.isEmpty()
+          && !ids.contains(node.idText())) {
+        throw refusal(
+            "the data in %s is on node %s; run the command there, or stop the project, copy the directory here, and deploy it with the constraint node.hostname==%s"
+                .formatted(
+                    path.getPath(),
+                    nodes.stream()
+                        .filter(other -> ids.contains(other.idText()))
+                        .map(Node::name)
+                        .findFirst()
+                        .orElse(ids.getFirst()),
+                    node.hostname()));
       }
     }
   }
@@ -205,7 +221,7 @@ public final class ProjectEjection {
     // This changes nothing, but fails early for a user who may not take the last step.
     cluster.updateProject(update().setDirectory(listing.getProject().getDirectory()).build());
     EjectedImages images = new EjectedImages(project, services, listing.getProject(), cluster);
-    cluster.stopServices();
+    stopServices();
     try {
       copyFiles();
     } catch (IOException e) {
@@ -242,6 +258,23 @@ public final class ProjectEjection {
 
   private UpdateProjectRequest.Builder update() {
     return UpdateProjectRequest.newBuilder().setStack(stack.name());
+  }
+
+  /** Stops each service before its dependencies. */
+  private void stopServices() throws IOException {
+    Map<String, Integer> order = ProjectStops.startOrder(project.file());
+    Map<Integer, List<String>> stages = new TreeMap<>(Comparator.reverseOrder());
+    services.stream()
+        .filter(ProjectStops::canStop)
+        .forEach(
+            service ->
+                stages
+                    .computeIfAbsent(
+                        order.getOrDefault(nameOf(service), 0), unused -> new ArrayList<>())
+                    .add(service.getAnnotations().getName()));
+    for (List<String> stage : stages.values()) {
+      cluster.stop(stage);
+    }
   }
 
   private void copyFiles() throws IOException {

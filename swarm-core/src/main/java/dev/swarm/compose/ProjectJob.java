@@ -16,6 +16,7 @@ import docker.swarmkit.v1.PluginDescription;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ public final class ProjectJob {
 
   /** The labels that place a job with its service's host paths. */
   private static final List<String> INHERITED_LABELS =
-      List.of(ProjectLabels.PROJECT, ProjectLabels.NODE, "swarm.compose.shared-paths");
+      List.of(ProjectLabels.PROJECT, ProjectLabels.NODE, ProjectLabels.SHARED_PATHS);
 
   private ProjectJob() {}
 
@@ -105,7 +106,12 @@ public final class ProjectJob {
       throws IOException {
     Map<String, String> variables = new TreeMap<>();
     for (Path file : files) {
-      DotEnvReader.read(file, environment, variables, new ComposeWarnings());
+      DotEnvReader.read(
+          file,
+          environment,
+          variables,
+          new ComposeLoader.Shared(
+              ComposeDialect.PROJECT, new InputFiles(), InputStream.nullInputStream(), true));
     }
     return variables;
   }

@@ -39,6 +39,7 @@ public final class ProjectRestart {
   private final LocalBinds local;
   private final Map<ServiceSpec, MountedFiles> files = new LinkedHashMap<>();
   private final List<SourceVolume> volumes = new ArrayList<>();
+  private final FileRestarts restarts = new FileRestarts();
 
   /**
    * Reads the files of the services, and changes nothing.
@@ -56,6 +57,13 @@ public final class ProjectRestart {
       files.put(service, new MountedFiles(project, stack, local, service));
     }
     planEdits(volumesOf(services), options);
+    restarts.plan(
+        volumes,
+        volume ->
+            services.stream()
+                .filter(service -> volumesOf(List.of(service)).contains(volume.name()))
+                .toList(),
+        Map.of());
   }
 
   private static Set<String> volumesOf(List<ServiceSpec> services) {
@@ -74,6 +82,10 @@ public final class ProjectRestart {
   }
 
   private void planEdits(Set<String> mounted, ProjectOptions options) throws IOException {
+    if (!options.replace().isEmpty()) {
+      throw new ComposeError(
+          "cannot replace a volume's data in a start; run 'swarm compose up --replace'");
+    }
     for (Path path : Stream.concat(options.send().stream(), options.skip().stream()).toList()) {
       if (local.volumeOf(path).map(local::volumeName).filter(mounted::contains).isEmpty()) {
         throw new ComposeError(
@@ -105,7 +117,9 @@ public final class ProjectRestart {
         replaceLayers(name, mounted.embedded(), task.getContainerBuilder());
       }
       store(mounted.objects(), store, task);
-      specs.put(fullName, service.getKey().toBuilder().setTask(task).build());
+      ServiceSpec.Builder spec = service.getKey().toBuilder().setTask(task);
+      spec.getAnnotationsBuilder().putAllLabels(restarts.labels(fullName));
+      specs.put(fullName, spec.build());
     }
     for (SourceVolume volume : volumes) {
       volume.sendEdits();

@@ -1,12 +1,12 @@
 package dev.swarm.compose;
 
-import dev.swarm.core.spec.HostPathMount;
 import com.google.protobuf.Int64Value;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.ExecLabels;
+import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.RescheduleDelay;

@@ -2,9 +2,7 @@ package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.ReplacedVolume;
-import dev.swarm.v1.ComposeContainer;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackSpec;
 import dev.swarm.v1.VolumeCopy;

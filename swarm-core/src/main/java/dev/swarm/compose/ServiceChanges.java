@@ -3,6 +3,7 @@ package dev.swarm.compose;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.v1.DeployStep;
@@ -77,6 +78,7 @@ final class ServiceChanges {
     result
         .getAnnotationsBuilder()
         .removeLabels(StackNamespace.IMAGE_LABEL)
+        .removeLabels(ExecLabels.CONTAINER_NAME)
         .removeLabels(ProjectLabels.TAG)
         .removeLabels(ProjectLabels.STOPPED)
         .removeLabels(ProjectLabels.RECREATED)

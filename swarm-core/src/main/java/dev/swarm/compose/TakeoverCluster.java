@@ -19,8 +19,10 @@ public interface TakeoverCluster extends ProjectCluster {
   /** Returns the tasks of the stack's services. */
   List<Task> tasks() throws IOException;
 
-  /** Stops the stack's services like {@code compose stop}, and waits for their tasks. */
-  void stopServices() throws IOException;
+  /**
+   * Stops the services with these full names like {@code compose stop}, and waits for their tasks.
+   */
+  void stop(List<String> services) throws IOException;
 
   /** Removes the stack, and waits until its tasks have stopped. */
   void removeStack() throws IOException;

@@ -214,7 +214,7 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   }
 
   @Override
-  public void stopServices() throws IOException {
+  public void stop(List<String> services) throws IOException {
     change("stop services");
   }
 

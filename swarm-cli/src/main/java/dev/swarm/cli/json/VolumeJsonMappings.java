@@ -1,11 +1,11 @@
 package dev.swarm.cli.json;
 
-import dev.swarm.v1.HostPathUse;
-import dev.swarm.v1.HostPathState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import dev.swarm.v1.ComposeContainer;
+import dev.swarm.v1.HostPathState;
+import dev.swarm.v1.HostPathUse;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.MoveVolumeRequest;
 import dev.swarm.v1.ProjectState;
@@ -54,8 +54,12 @@ public final class VolumeJsonMappings {
           .field("Move", "move", MOVE)
           .build();
 
-  private static final ProtobufJsonMapping HOST_PATH = ProtobufJsonMapping.of(HostPathState.getDefaultInstance())
-  .always("Path", "path").always("Uses", "uses", ProtobufJsonMapping.conventional(HostPathUse.getDefaultInstance())).build();
+  private static final ProtobufJsonMapping HOST_PATH =
+      ProtobufJsonMapping.of(HostPathState.getDefaultInstance())
+          .always("Path", "path")
+          .always(
+              "Uses", "uses", ProtobufJsonMapping.conventional(HostPathUse.getDefaultInstance()))
+          .build();
 
   public static final ProtobufJsonMapping LIST =
       ProtobufJsonMapping.of(ListVolumesResponse.getDefaultInstance())
@@ -70,7 +74,8 @@ public final class VolumeJsonMappings {
               "project",
               ProtobufJsonMapping.conventional(
                   ProjectState.getDefaultInstance(), CommonJsonMappings.PLATFORM))
-          .field("Machines", "machines").field("HostPaths", "host_paths", HOST_PATH)
+          .field("Machines", "machines")
+          .field("HostPaths", "host_paths", HOST_PATH)
           .build();
 
   public static final ProtobufJsonMapping REMOVED =

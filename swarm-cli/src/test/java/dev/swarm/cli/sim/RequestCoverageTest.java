@@ -39,6 +39,8 @@ class RequestCoverageTest {
           "PushedImages/BeginPush PushedImages/WriteLayer ImageReplicas",
           "Changes the state only as ImportVolume does, and otherwise only files",
           "Volumes/SyncVolume",
+          "Only renames a directory on a node, between a container of Docker Compose and a task",
+          "Volumes/HandOverVolume",
           "Always answered with UNIMPLEMENTED",
           "Control/CreateExtension Control/RemoveExtension Control/CreateResource"
               + " Control/UpdateResource Control/RemoveResource Control/CreateVolume"
@@ -79,6 +81,7 @@ class RequestCoverageTest {
       case "Alerts" -> Set.of(Feature.ALERTS);
       case "Backups" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.BACKUPS, Feature.RESTORES);
       case "Proxy" -> Set.of(Feature.SERVICES, Feature.NETWORKS, Feature.PROXY);
+      case "Deploys" -> Set.of(Feature.STACKS, Feature.HOST_PATHS);
       case "Maintenance" -> Set.of(Feature.MAINTENANCE);
       case "Volumes" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.VOLUME_COMMANDS);
       case "PushedImages" -> Set.of(Feature.STACKS, Feature.PUSHED_IMAGES);

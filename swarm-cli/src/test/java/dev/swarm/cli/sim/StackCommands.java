@@ -25,6 +25,7 @@ import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackSpec;
+import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.v1.UpdatesGrpc;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.CreateServiceRequest;
@@ -99,6 +100,13 @@ record StackCommands(SimClient client) {
                   RemoveRevisionsRequest.newBuilder().setStack(stack).build())
               .thenCompose(
                   _ -> prune(DeployRequest.newBuilder().setStack(stack).setPrune(true).build()));
+      case "swarm compose pull" ->
+          client.submit(
+              DeploysGrpc.getUpdateProjectMethod(),
+              UpdateProjectRequest.newBuilder()
+                  .setStack(line.value("project-name").orElse(""))
+                  .addPulledTags(line.target() + ":latest")
+                  .build());
       case "client repeat-deploy" ->
           client.submit(
               DeploysGrpc.getDeployMethod(),

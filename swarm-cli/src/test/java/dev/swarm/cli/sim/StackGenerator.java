@@ -37,6 +37,11 @@ final class StackGenerator {
             + "\n"
             + cancel(ScriptLine.of(deploy).target());
       }
+      case 4 ->
+          (choose.has(Feature.HOST_PATHS)
+                  ? "swarm compose pull --project-name=" + stack() + " web\n"
+                  : "")
+              + deploy("swarm");
       default -> deploy("swarm");
     };
   }

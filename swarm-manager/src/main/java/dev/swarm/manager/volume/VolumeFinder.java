@@ -108,7 +108,15 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
   private static ListVolumesResponse.Builder describeProject(Snapshot snapshot, String project) {
     ListVolumesResponse.Builder response = ListVolumesResponse.newBuilder();
     if (!project.isEmpty() && snapshot.featureLevel() >= FeatureLevel.PROJECT_STATE) {
-      response.setProject(ProjectControl.find(snapshot, project));ProjectControl.paths(snapshot, project).all().forEach(path -> response.addHostPathsBuilder().setPath(path.getPath()).addAllUses(path.getUsesList()));
+      response.setProject(ProjectControl.find(snapshot, project));
+      ProjectControl.paths(snapshot, project)
+          .all()
+          .forEach(
+              path ->
+                  response
+                      .addHostPathsBuilder()
+                      .setPath(path.getPath())
+                      .addAllUses(path.getUsesList()));
     }
     return response;
   }

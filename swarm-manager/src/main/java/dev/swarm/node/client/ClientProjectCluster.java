@@ -2,27 +2,39 @@ package dev.swarm.node.client;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
-import dev.swarm.compose.ProjectCluster;
+import dev.swarm.compose.ProjectStops;
+import dev.swarm.compose.TakeoverCluster;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.progress.NodeProgress;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.host.image.ImageSource;
 import dev.swarm.host.registry.JsonParser;
 import dev.swarm.manager.volume.ArchiveCall;
 import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployResponse;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.DeploysGrpc;
+import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.SyncVolumeRequest;
+import dev.swarm.v1.UpdateProjectRequest;
+import dev.swarm.v1.VolumeReference;
 import dev.swarm.v1.VolumesGrpc;
 import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.SwarmException;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.Task;
 import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +44,10 @@ import org.slf4j.LoggerFactory;
 
 /** Sends a project's requests through the Java client. */
 record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connection, String stack)
-    implements ProjectCluster {
+    implements TakeoverCluster {
   private static final Logger LOG = LoggerFactory.getLogger(Stacks.class);
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   @Override
   public List<Node> nodes() {
@@ -86,6 +100,72 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
   @Override
   public void report(String line) {
     LOG.info("{}: {}", stack, line);
+  }
+
+  @Override
+  public void updateProject(UpdateProjectRequest request) {
+    var unused =
+        connection.callService(DeploysGrpc::newBlockingStub, stub -> stub.updateProject(request));
+  }
+
+  @Override
+  public DeployResponse deploy(DeployRequest request) {
+    return client.stacks().deploy(request).response();
+  }
+
+  @Override
+  public DeployStatus status(String deployId) {
+    return new DeployCalls(connection).status(stack, deployId);
+  }
+
+  @Override
+  public List<Task> tasks() {
+    return services().stream()
+        .flatMap(service -> client.tasks().ofService(service.getAnnotations().getName()).stream())
+        .toList();
+  }
+
+  @Override
+  public void stop(List<String> services) {
+    services.forEach(
+        name -> client.services().update(name, service -> service.spec(ProjectStops::stop)));
+    var unused =
+        ConditionPoller.await(
+            connection,
+            STOP_TIMEOUT,
+            "the tasks of stack " + stack + " to stop",
+            poll ->
+                services.stream()
+                    .flatMap(name -> new Tasks(poll).ofService(name).stream())
+                    .toList(),
+            NodeProgress::stopped,
+            SwarmException::new);
+  }
+
+  @Override
+  public void removeStack() {
+    client.stacks().remove(stack, STOP_TIMEOUT);
+  }
+
+  @Override
+  public void handOver(HandOverVolumeRequest request) {
+    var unused =
+        connection.callService(VolumesGrpc::newBlockingStub, stub -> stub.handOverVolume(request));
+  }
+
+  @Override
+  public void removeVolume(VolumeReference volume) {
+    client.volumes().onNode(volume.getNode()).remove(volume.getName());
+  }
+
+  @Override
+  public void export(String volume, OutputStream out) throws IOException {
+    var unused = client.volumes().withSparseExports().exportStoppedTo(volume, out);
+  }
+
+  @Override
+  public void pause() {
+    RetryingManagerConnection.sleep(POLL_INTERVAL, connection.deadline());
   }
 
   void requireFeatureLevel(int level, String operation) {

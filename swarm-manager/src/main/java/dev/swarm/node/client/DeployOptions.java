@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectDeploy;
+import dev.swarm.compose.ProjectMode;
 import dev.swarm.compose.ProjectOptions;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
  */
 @PublicApi
 public final class DeployOptions {
+  private final ProjectMode mode;
   private final DeployRequest request;
   private final boolean ordered;
   private final Optional<ResolveImage> resolveImage;
@@ -40,11 +42,13 @@ public final class DeployOptions {
   private final ProjectOptions project;
 
   private DeployOptions(
+      ProjectMode mode,
       DeployRequest request,
       boolean ordered,
       Optional<ResolveImage> resolveImage,
       Map<String, String> credentials,
       ProjectOptions project) {
+    this.mode = mode;
     this.project = project;
     this.request = request;
     this.ordered = ordered;
@@ -55,6 +59,7 @@ public final class DeployOptions {
   /** Returns options that pin every image to its digest, and set no timeout. */
   public static DeployOptions defaults() {
     return new DeployOptions(
+        ProjectMode.STORED,
         DeployRequest.getDefaultInstance(),
         false,
         Optional.empty(),
@@ -85,7 +90,7 @@ public final class DeployOptions {
 
   /** Deploys each service of a Compose file after those in its {@code depends_on}. */
   public DeployOptions ordered() {
-    return new DeployOptions(request, true, resolveImage, credentials, project);
+    return new DeployOptions(mode, request, true, resolveImage, credentials, project);
   }
 
   /**
@@ -94,7 +99,7 @@ public final class DeployOptions {
    */
   public DeployOptions resolveImage(ResolveImage when) {
     Arguments.notNull("when", when);
-    return new DeployOptions(request, ordered, Optional.of(when), credentials, project);
+    return new DeployOptions(mode, request, ordered, Optional.of(when), credentials, project);
   }
 
   /**
@@ -108,11 +113,36 @@ public final class DeployOptions {
     all.put(
         registryOf(registry + "/image"),
         new Credentials(registry, username, password, "", "").encoded());
-    return new DeployOptions(request, ordered, resolveImage, all, project);
+    return new DeployOptions(mode, request, ordered, resolveImage, all, project);
   }
 
   private DeployOptions with(DeployRequest.Builder changed) {
-    return new DeployOptions(changed.build(), ordered, resolveImage, credentials, project);
+    return new DeployOptions(mode, changed.build(), ordered, resolveImage, credentials, project);
+  }
+
+  /**
+   * Mounts a project's writable directories where they are, like {@code up --in-place}. The program
+   * must run on a node. Later deploys keep this choice.
+   */
+  public DeployOptions inPlace() {
+    return mode == ProjectMode.ADOPT ? this : with(ProjectMode.IN_PLACE);
+  }
+
+  /**
+   * Takes over the project that Docker Compose runs on this node, like {@code up --adopt --yes}.
+   * The deploy then returns only after it has succeeded. If it fails, Docker Compose's containers
+   * run again.
+   */
+  public DeployOptions adopt() {
+    return with(ProjectMode.ADOPT);
+  }
+
+  DeployOptions forPlan() {
+    return mode == ProjectMode.STORED ? with(ProjectMode.PREVIEW) : this;
+  }
+
+  private DeployOptions with(ProjectMode changed) {
+    return new DeployOptions(changed, request, ordered, resolveImage, credentials, project);
   }
 
   /** Replaces the tasks of a project's unchanged services too, like {@code up --force-recreate}. */
@@ -149,6 +179,7 @@ public final class DeployOptions {
   public DeployOptions replace(Path source) {
     Arguments.notNull("source", source);
     return new DeployOptions(
+        mode,
         request,
         ordered,
         resolveImage,
@@ -163,6 +194,7 @@ public final class DeployOptions {
 
   private DeployOptions with(boolean recreate, boolean renew, List<Path> send, List<Path> skip) {
     return new DeployOptions(
+        mode,
         request,
         ordered,
         resolveImage,
@@ -196,6 +228,10 @@ public final class DeployOptions {
   /** Plans the deploy of a Compose project. Returns empty for any other source. */
   Optional<ProjectDeploy> projectDeploy(StackSource source, ClientProjectCluster cluster) {
     if (!(source instanceof ComposeFile file) || file.projectName().isEmpty()) {
+      if (mode == ProjectMode.ADOPT || mode == ProjectMode.IN_PLACE) {
+        throw new IllegalArgumentException(
+            "only a Compose project can be adopted or deployed in place; read it with ComposeFile.project");
+      }
       return Optional.empty();
     }
     cluster.requireFeatureLevel(FeatureLevel.COMPOSE_PROJECTS, "deploy a Compose project");
@@ -207,6 +243,7 @@ public final class DeployOptions {
               lookups(cluster),
               resolveImage.orElse(ResolveImage.CHANGED),
               project,
+              mode,
               cluster));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

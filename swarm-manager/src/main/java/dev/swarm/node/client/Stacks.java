@@ -1,7 +1,10 @@
 package dev.swarm.node.client;
 
+import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ComposeProject;
+import dev.swarm.compose.ProjectAdoption;
 import dev.swarm.compose.ProjectDeploy;
+import dev.swarm.compose.ProjectEjection;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackNamespace;
@@ -31,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The operations on stacks and their revisions. A stack consists of the services whose label {@code
@@ -90,9 +94,18 @@ public final class Stacks {
     ClientProjectCluster cluster = new ClientProjectCluster(client, connection, stack);
     StackSource active = ComposeProject.withDeployed(source, stack, cluster::services);
     Optional<ProjectDeploy> project = options.projectDeploy(active, cluster);
-    DeployRequest request;
+    DeployResponse response;
     try {
-      request = project.isPresent() ? project.get().prepare() : options.requestFor(active, cluster);
+      if (project.filter(ProjectDeploy::adopts).isPresent()) {
+        ProjectAdoption adoption = new ProjectAdoption(project.orElseThrow(), cluster);
+        response = adoption.run(adoption.prepare());
+      } else {
+        response =
+            cluster.deploy(
+                project.isPresent()
+                    ? project.get().prepare()
+                    : options.requestFor(active, cluster));
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -102,7 +115,7 @@ public final class Stacks {
             .addAllWarnings(active.warnings())
             .addAllWarnings(project.map(ProjectDeploy::mountNotes).orElse(List.of()))
             .addAllWarnings(project.map(ProjectDeploy::warnings).orElse(List.of()))
-            .mergeFrom(deploy(request).response())
+            .mergeFrom(response)
             .build());
   }
 
@@ -130,8 +143,13 @@ public final class Stacks {
     Arguments.notNull("stack", stack, "source", source, "options", options);
     ClientProjectCluster cluster = new ClientProjectCluster(client, connection, stack);
     StackSource active = ComposeProject.withDeployed(source, stack, cluster::services);
-    Optional<ProjectDeploy> project = options.projectDeploy(active, cluster);
+    Optional<ProjectDeploy> project = options.forPlan().projectDeploy(active, cluster);
     return StackPlan.newBuilder()
+        .addAllWarnings(
+            project
+                .filter(ProjectDeploy::adopts)
+                .map(deploy -> adoptionNotes(deploy, cluster))
+                .orElse(List.of()))
         .addAllWarnings(active.warnings())
         .addAllWarnings(project.map(ProjectDeploy::planNotes).orElse(List.of()))
         .addAllWarnings(project.map(ProjectDeploy::warnings).orElse(List.of()))
@@ -140,6 +158,28 @@ public final class Stacks {
                 .map(ProjectDeploy::plan)
                 .orElseGet(() -> plan(options.requestFor(active, cluster))))
         .build();
+  }
+
+  private static List<String> adoptionNotes(ProjectDeploy deploy, ClientProjectCluster cluster) {
+    try {
+      return new ProjectAdoption(deploy, cluster).notes();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Returns a project and its data to Docker Compose on this node, like {@code compose eject}.
+   * Afterwards, run {@code docker compose up -d} in the project's directory.
+   *
+   * @return what was done, and warnings
+   * @throws dev.swarm.compose.ComposeError if Docker Compose would not find all data on this node
+   */
+  public List<String> eject(String stack, ComposeFile project) throws IOException {
+    Arguments.notNull("stack", stack, "project", project);
+    ProjectEjection ejection =
+        new ProjectEjection(project, stack, new ClientProjectCluster(client, connection, stack));
+    return Stream.concat(ejection.notes().stream(), ejection.run().stream()).toList();
   }
 
   /** Plans a complete request, without looking up images. */

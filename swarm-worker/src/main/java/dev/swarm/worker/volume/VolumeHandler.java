@@ -82,7 +82,7 @@ public final class VolumeHandler {
     requests.register(
         VolumeProtocol.HAND_OVER,
         request -> async(() -> handOver(request.getVolume().getName(), request.getReceiver())));
-requests.register(
+    requests.register(
         VolumeProtocol.HOST_PATHS,
         new HostPathInspector(() -> store.filter(VolumeStore::sharesHostPaths).isPresent(), threads)
             ::inspect);

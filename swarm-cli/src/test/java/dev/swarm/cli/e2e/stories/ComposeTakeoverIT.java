@@ -84,7 +84,10 @@ final class ComposeTakeoverIT {
     expect(1, "cancelled", shell("echo n | swarm compose up --adopt"));
 
     lab.journal().step("a failed or interrupted deploy starts the same containers again");
-    expect(1, "shop_web\nDocker Compose's containers run again", shell("CHECK=false swarm compose up --adopt --yes"));
+    expect(
+        1,
+        "shop_web\nDocker Compose's containers run again",
+        shell("CHECK=false swarm compose up --adopt --yes"));
     expect(1, "was interrupted\nDocker Compose's containers run again", signalAdoption("HUP"));
     assertEquals(container, shell("docker-compose ps -q web").ok());
     assertEquals(

@@ -1,11 +1,10 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.store.HostPaths;
-import dev.swarm.core.model.HostPath;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Project;
@@ -16,6 +15,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.HostPaths;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.KeptImage;
@@ -117,7 +117,14 @@ public final class ProjectControl {
       }
       List<Change> changes = new ArrayList<>(store(draft, next));
       if (request.getForgetPaths()) {
-        paths(draft, request.getStack()).all().forEach(path -> changes.add(new Change.Remove(StoredKinds.HOST_PATHS, HostPath.idOf(path.getStack(), path.getPath()))));
+        paths(draft, request.getStack())
+            .all()
+            .forEach(
+                path ->
+                    changes.add(
+                        new Change.Remove(
+                            StoredKinds.HOST_PATHS,
+                            HostPath.idOf(path.getStack(), path.getPath()))));
       }
       return Verdict.accept(changes, after -> UpdateProjectResponse.getDefaultInstance());
     };
@@ -150,8 +157,15 @@ public final class ProjectControl {
       return Optional.of(
           Refuse.invalid("a pull must name at most %d valid images".formatted(IMAGES_MAX)));
     }
-    if (request.getForgetPaths() && paths(snapshot, request.getStack()).services(snapshot.services()).findAny().isPresent()) {
-      return Optional.of(Refuse.precondition("cannot forget the paths of project %s: it has services; remove them first".formatted(request.getStack())));
+    if (request.getForgetPaths()
+        && paths(snapshot, request.getStack())
+            .services(snapshot.services())
+            .findAny()
+            .isPresent()) {
+      return Optional.of(
+          Refuse.precondition(
+              "cannot forget the paths of project %s: it has services; remove them first"
+                  .formatted(request.getStack())));
     }
     if (!setsDirectory(request)) {
       return Optional.empty();

@@ -1,13 +1,18 @@
 package dev.swarm.cli.client.command.stack;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.ProjectCopies;
 import dev.swarm.compose.ProjectOutline;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.v1.ProjectDirectory;
+import dev.swarm.v1.UpdateProjectRequest;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
@@ -30,6 +35,9 @@ public final class ComposeDownCommand {
         ComposeInvocation.flags(
             List.of(
                 Flag.toggle(
+                    "forget",
+                    "Also forget the project's image digests, and where its directories are"),
+                Flag.toggle(
                     "remove-orphans",
                     "With SERVICE, also remove services that are no longer in the Compose files"),
                 ComposeInvocation.timeoutFlag(),
@@ -44,6 +52,12 @@ public final class ComposeDownCommand {
   private static int run(CommandContext context, ParsedFlags flags, List<String> names)
       throws IOException {
     ComposeInvocation compose = new ComposeInvocation(context, flags);
+    if (flags.on("forget")) {
+      if (!names.isEmpty()) {
+        throw UsageError.conflict("--forget applies to the whole project; omit the services");
+      }
+      context.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "use --forget");
+    }
     // The file says which volumes may be deleted.
     DeployedProject project =
         DeployedProject.of(
@@ -64,6 +78,14 @@ public final class ComposeDownCommand {
         prompt.confirm(loss.get());
       }
     }
+    RemoteProjectCluster cluster = new RemoteProjectCluster(context, project.stack(), flags, false);
+    UpdateProjectRequest.Builder forget =
+        UpdateProjectRequest.newBuilder().setStack(project.stack());
+    if (flags.on("forget")) {
+      // This changes nothing, but fails early for a user who is not an admin.
+      cluster.updateProject(
+          forget.setDirectory(cluster.volumes().getProject().getDirectory()).build());
+    }
     compose.setStopTimeout(services);
     boolean whole = services.size() == project.services().size();
     int code =
@@ -72,6 +94,19 @@ public final class ComposeDownCommand {
             : removal.removeServices(services);
     if (code != 0) {
       return code;
+    }
+    project
+        .file()
+        .ifPresent(
+            file ->
+                ProjectCopies.differences(file, project.stack(), cluster).forEach(cluster::warn));
+    if (flags.on("forget")) {
+      cluster.updateProject(
+          forget
+              .setDirectory(ProjectDirectory.getDefaultInstance())
+              .setForgetImages(true)
+              .setForgetPaths(true)
+              .build());
     }
     return removal.removeVolumes(
         owned.and(_ -> flags.on("volumes")),

@@ -34,7 +34,7 @@ final class ComposeJobOverrides {
     }
     this.flags = flags;
     this.command = command;
-    entrypoint = flags.value("entrypoint", TextSplitter::shell);
+    entrypoint = flags.value("entrypoint", TextSplitter::words);
     ports = flags.values("publish", PortSyntax::parse).stream().flatMap(List::stream).toList();
     variables =
         new LinkedHashMap<>(

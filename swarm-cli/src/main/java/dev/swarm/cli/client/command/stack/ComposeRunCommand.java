@@ -7,13 +7,11 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.DataPrompt;
-import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.JobMounts;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectJob;
-import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.text.Printable;
@@ -39,7 +37,7 @@ public final class ComposeRunCommand {
     flags.addAll(ComposeExecCommand.streamFlags());
     flags.addAll(
         List.of(
-            Flag.toggle("build", "Accepted for compatibility: images are always built"),
+            Flag.toggle("build", "Also rebuild the images that 'compose build' built with flags"),
             Flag.toggle("detach", "Print the job's name, and do not wait").withLetter('d'),
             Flag.toggle("no-deps", "Do not deploy the service's dependencies"),
             Flag.value(
@@ -115,7 +113,8 @@ public final class ComposeRunCommand {
     RemoteProjectCluster cluster =
         new RemoteProjectCluster(context, ComposeInvocation.nameOf(file), flags, false);
     JobMounts mounts =
-        new JobMounts(file, cluster, flags.has("volume") ? localNode(context) : Optional.empty());
+        new JobMounts(
+            file, cluster, flags.has("volume") ? JobMounts.clientNode(cluster) : Optional.empty());
     for (String volume : flags.all("volume")) {
       mounts.add(volume, compose.directory());
     }
@@ -130,12 +129,6 @@ public final class ComposeRunCommand {
     ComposeJobRunner runner =
         new ComposeJobRunner(context, flags, job.build(), cluster.nodes(), mounts.isLocal());
     return flags.on("detach") ? runner.detach() : runner.run(client);
-  }
-
-  private static Optional<String> localNode(CommandContext context) throws IOException {
-    return context.api().endpoint() instanceof Endpoint.Unix
-        ? Optional.of(context.localNode().nodeId())
-        : Optional.empty();
   }
 
   /** Only the job writes to standard output. */
@@ -180,8 +173,8 @@ public final class ComposeRunCommand {
     String name = new StackNamespace(stack).scope(service);
     context.requireFeatureLevel(FeatureLevel.COMPOSE_PROJECTS, "deploy a Compose project");
     if (!flags.on("no-deps")) {
-      awaitRunningDeploy(
-          context, stack); // so that the plan keeps the images which that deploy brings
+      // The plan must keep the images that the running deploy brings.
+      awaitRunningDeploy(context, stack);
     }
     RemoteProjectCluster cluster = new RemoteProjectCluster(context, stack, flags, false);
     ProjectDeploy deploy =
@@ -189,11 +182,7 @@ public final class ComposeRunCommand {
             file,
             compose.plainHeader(stack),
             StackDeployRequest.lookups(context, flags.on("with-registry-auth")),
-            switch (flags.text("pull")) {
-              case "always" -> ResolveImage.ALWAYS;
-              case "never" -> ResolveImage.NEVER;
-              default -> ResolveImage.CHANGED;
-            },
+            compose.pullPolicy(),
             ComposeUpCommand.options(compose, false, false),
             cluster);
     DataPrompt prompt = DataPrompt.of(context, flags);

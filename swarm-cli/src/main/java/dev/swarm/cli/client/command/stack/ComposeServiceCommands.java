@@ -1,17 +1,14 @@
 package dev.swarm.cli.client.command.stack;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.client.command.exec.ExecCommand;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.client.command.framework.LocalTerminal;
 import dev.swarm.cli.client.command.service.ServiceLogPrinter;
 import dev.swarm.cli.client.command.task.TaskListPrinter;
 import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.text.InvalidValueException;
-import dev.swarm.core.text.NumberParser;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
@@ -123,46 +120,5 @@ public final class ComposeServiceCommands {
           }
           return 0;
         });
-  }
-
-  public static Command exec() {
-    return Command.of(
-            "compose exec",
-            "SERVICE COMMAND [ARG...]",
-            2,
-            Command.ANY,
-            "Run a command in a running task of a project",
-            ComposeInvocation.flags(
-                List.of(
-                    indexFlag(),
-                    Flag.toggle("interactive", "Send standard input to the command (default true)")
-                        .withLetter('i'),
-                    Flag.toggle("no-tty", "Give the command no pseudo-terminal").withLetter('T'),
-                    Flag.toggle("tty", "Give the command a pseudo-terminal (default on a terminal)")
-                        .withLetter('t'))),
-            (context, flags, operands) -> {
-              boolean input = !flags.has("interactive") || flags.on("interactive");
-              boolean terminal =
-                  context.clientEnvironment().terminal() && LocalTerminal.settings().isPresent();
-              List<String> words = new ArrayList<>();
-              words.add("--interactive=" + input);
-              words.add(
-                  "--tty="
-                      + (!flags.on("no-tty") && (flags.has("tty") ? flags.on("tty") : terminal)));
-              words.add(target(new ComposeInvocation(context, flags), operands.getFirst()));
-              words.addAll(operands.subList(1, operands.size()));
-              return ComposeInvocation.run(context, ExecCommand.command(), words);
-            })
-        .withFlagsFirst();
-  }
-
-  static Flag indexFlag() {
-    return Flag.value("index", "number", "The replica, if the service has several");
-  }
-
-  /** Returns the target of an exec. */
-  static String target(ComposeInvocation compose, String service) throws IOException {
-    return new StackNamespace(compose.stack()).scope(service)
-        + compose.flags().value("index", NumberParser::uint).map(index -> "." + index).orElse("");
   }
 }

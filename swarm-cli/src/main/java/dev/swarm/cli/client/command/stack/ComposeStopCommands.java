@@ -120,7 +120,7 @@ public final class ComposeStopCommands {
     return services.stream().filter(service -> ProjectStops.canStop(service.getSpec())).toList();
   }
 
-  private static void stopAll(DeployedProject project, List<Service> services, String outcome)
+  static void stopAll(DeployedProject project, List<Service> services, String outcome)
       throws IOException {
     ComposeInvocation compose = project.compose();
     for (Service service : services) {

@@ -10,15 +10,11 @@ import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectMode;
 import dev.swarm.compose.ProjectOptions;
-import dev.swarm.compose.ProjectReader;
 import dev.swarm.core.deploy.DeployRequests;
-import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.Durations;
-import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
 import dev.swarm.core.text.Printable;
-import dev.swarm.core.text.TextSplitter;
 import dev.swarm.v1.DeployRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,7 +46,7 @@ public final class ComposeUpCommand {
             Flag.toggle(
                 "adopt",
                 "Take over the project that Docker Compose runs on this node, with its images and data"),
-            Flag.toggle("build", "Accepted for compatibility: images are always built"),
+            Flag.toggle("build", "Also rebuild the images that 'compose build' built with flags"),
             Flag.toggle("dry-run", "Only print the plan, and exit with 2 if there are changes"),
             Flag.toggle("force-recreate", "Replace the tasks of unchanged services too"),
             Flag.toggle(
@@ -110,29 +106,12 @@ public final class ComposeUpCommand {
     return flags.on("dry-run") ? ProjectMode.PREVIEW : ProjectMode.STORED;
   }
 
-  private static void select(ProjectReader reader, ParsedFlags flags, List<String> services) {
-    services.forEach(reader::service);
-    if (flags.on("no-deps")) {
-      reader.withoutDependencies();
-    }
-    var _ =
-        flags.values(
-            "scale",
-            text -> {
-              TextSplitter.Pair pair = TextSplitter.pair(text);
-              if (!pair.value().matches("\\d{1,9}")) {
-                throw new InvalidValueException("SERVICE=REPLICAS, as in web=3", text);
-              }
-              return reader.scale(pair.key(), Integer.parseInt(pair.value()));
-            });
-  }
-
   private static int run(CommandContext context, ParsedFlags given, List<String> services)
       throws IOException {
     DeployPreloader.start();
     ParsedFlags flags = given.on("wait") ? given.without("detach") : given;
     ComposeInvocation compose = new ComposeInvocation(context, flags);
-    ComposeFile file = compose.read(reader -> select(reader, flags, services));
+    ComposeFile file = compose.read(reader -> compose.select(reader, services));
     Set<String> warnings = new LinkedHashSet<>(file.warnings());
     try {
       return deploy(compose, file, warnings);
@@ -152,12 +131,6 @@ public final class ComposeUpCommand {
     flags
         .value("wait-timeout", NumberParser::uint)
         .ifPresent(seconds -> header.getTimeoutBuilder().setSeconds(seconds));
-    ResolveImage when =
-        switch (flags.text("pull")) {
-          case "always" -> ResolveImage.ALWAYS;
-          case "never" -> ResolveImage.NEVER;
-          default -> ResolveImage.CHANGED;
-        };
     context.requireFeatureLevel(FeatureLevel.COMPOSE_PROJECTS, "deploy a Compose project");
     RemoteProjectCluster cluster =
         new RemoteProjectCluster(context, stack, flags, flags.on("verbose"));
@@ -166,7 +139,7 @@ public final class ComposeUpCommand {
             file,
             header.build(),
             StackDeployRequest.lookups(context, flags.on("with-registry-auth")),
-            when,
+            compose.pullPolicy(),
             options(compose, flags.on("force-recreate"), flags.on("renew-anon-volumes")),
             mode(flags),
             cluster);

@@ -13,6 +13,7 @@ import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.VolumeReference;
+import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -52,9 +53,14 @@ final class RemoteTakeoverCluster extends RemoteProjectCluster implements Takeov
   }
 
   @Override
-  public void stopServices() throws IOException {
-    ComposeServiceCommands.stop(
-        compose, requests.stack(), compose.services(requests.stack(), List.of()));
+  public void stop(List<String> services) throws IOException {
+    DeployedProject project = DeployedProject.of(compose, compose.readIfPresent());
+    List<Service> selected =
+        project.services().stream()
+            .filter(service -> services.contains(ComposeInvocation.nameOf(service)))
+            .toList();
+    compose.setStopTimeout(selected);
+    ComposeStopCommands.stopAll(project, selected, "stopped");
   }
 
   @Override

@@ -1,7 +1,5 @@
 package dev.swarm.cli.node.engineapi.routes.network;
 
-import dev.swarm.v1.DeployRequest;
-import dev.swarm.core.spec.ProjectLabels;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -21,6 +19,8 @@ import dev.swarm.core.control.network.NetworkReferences.Candidate;
 import dev.swarm.core.control.network.NetworkRequestFields;
 import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.v1.DeployRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.CreateNetworkRequest;
 import docker.swarmkit.v1.ListNetworksRequest;
@@ -327,14 +327,23 @@ public final class NetworkRoutes {
    * A project replaces its networks of Docker Compose, which stay until its adoption has succeeded.
    */
   public void requireNoLocal(DeployRequest request) {
-    Set<String> names = request.getSpec().getNetworksList().stream()
+    Set<String> names =
+        request.getSpec().getNetworksList().stream()
             .map(spec -> spec.getAnnotations().getName())
             .collect(Collectors.toCollection(TreeSet::new));
     if (!names.isEmpty() && engine.isPresent()) {
       all().forEach(network -> names.remove(network.getSpec().getAnnotations().getName()));
-      if (!names.isEmpty() && request.getSpec().getServicesList().stream().anyMatch(service -> ProjectLabels.isProject(service.getSpec().getAnnotations()))) {
-        engineNetworks(engine.get(), "/networks", /* optional= */ true).valueStream()
-            .filter(local -> local.at("/Labels/com.docker.compose.project").asText().equals(request.getStack()))
+      if (!names.isEmpty()
+          && request.getSpec().getServicesList().stream()
+              .anyMatch(service -> ProjectLabels.isProject(service.getSpec().getAnnotations()))) {
+        engineNetworks(engine.get(), "/networks", /* optional= */ true)
+            .valueStream()
+            .filter(
+                local ->
+                    local
+                        .at("/Labels/com.docker.compose.project")
+                        .asText()
+                        .equals(request.getStack()))
             .forEach(local -> names.remove(local.path("Name").asText()));
       }
       names.forEach(name -> requireUnused(name, true));
