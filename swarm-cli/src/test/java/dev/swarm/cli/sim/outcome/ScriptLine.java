@@ -19,7 +19,7 @@ public record ScriptLine(List<String> words) {
       Set.of(
           "proxy",
           "service",
-          "stack",
+          "stack", "compose",
           "node",
           "volume",
           "image",
