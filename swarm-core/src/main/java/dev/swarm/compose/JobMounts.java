@@ -6,6 +6,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.VolumeKind;
+import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeCopy;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
@@ -95,7 +96,7 @@ public final class JobMounts {
         || !(readOnly || source.endsWith(".sock"))) {
       throw error(
           source,
-          "the client is not connected through a node's own socket, so the job cannot reach its files. "
+          "this machine is not a node with a current daemon, so the job cannot reach its files. "
               + ALTERNATIVE);
     }
     warnings.add(source + " is a path on the job's node; nothing is sent");
@@ -104,10 +105,12 @@ public final class JobMounts {
 
   /** A directory that the project copied to a volume lacks the tasks' writes. */
   private void checkCopies(String source, Path path) throws IOException {
+    ListVolumesResponse listing = cluster.volumes();
+    if (listing.getProject().hasDirectory()) {
+      return;
+    }
     Set<String> existing =
-        cluster.volumes().getCopiesList().stream()
-            .map(VolumeCopy::getName)
-            .collect(Collectors.toSet());
+        listing.getCopiesList().stream().map(VolumeCopy::getName).collect(Collectors.toSet());
     LocalBinds binds = new ProjectTranslator(project, stack).binds().local();
     for (Path copied : binds.volumes().keySet()) {
       String volume = binds.volumeName(copied);

@@ -151,6 +151,22 @@ final class LocalBinds {
     return names.contains(name);
   }
 
+  /** Rejects paths to send or skip that are in none of the {@code mounted} volumes. */
+  void requireInVolumes(ProjectOptions options, Set<String> mounted) {
+    for (Path path : Stream.concat(options.send().stream(), options.skip().stream()).toList()) {
+      if (volumeOf(path).map(this::volumeName).filter(mounted::contains).isEmpty()) {
+        throw new ComposeError(
+            "cannot send or skip %s: %s"
+                .formatted(
+                    shown(path),
+                    staysInPlace(path)
+                        ? "the project's files stay in %s; change them there"
+                            .formatted(inPlace.orElseThrow().location())
+                        : "it is not in a writable bind mount of the services"));
+      }
+    }
+  }
+
   /** Returns the innermost source whose volume has the path. */
   Optional<Path> volumeOf(Path path) {
     return volumes.keySet().stream().filter(path::startsWith).reduce((outer, inner) -> inner);

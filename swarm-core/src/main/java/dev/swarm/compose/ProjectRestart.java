@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Gives deployed services the present versions of their mounted files, which a container sees when
@@ -86,13 +85,7 @@ public final class ProjectRestart {
       throw new ComposeError(
           "cannot replace a volume's data in a start; run 'swarm compose up --replace'");
     }
-    for (Path path : Stream.concat(options.send().stream(), options.skip().stream()).toList()) {
-      if (local.volumeOf(path).map(local::volumeName).filter(mounted::contains).isEmpty()) {
-        throw new ComposeError(
-            "cannot send or skip %s: it is not in a writable bind mount of the services"
-                .formatted(local.shown(path)));
-      }
-    }
+    local.requireInVolumes(options, mounted);
     for (Path source : local.volumes().keySet()) {
       if (mounted.contains(local.volumeName(source))) {
         SourceVolume volume = new SourceVolume(source, local, options, cluster);

@@ -55,13 +55,7 @@ final class ProjectVolumes {
             .flatMap(service -> service.getSpec().getTask().getContainer().getMountsList().stream())
             .map(Mount::getSource)
             .collect(Collectors.toSet());
-    for (Path path : Stream.concat(options.send().stream(), options.skip().stream()).toList()) {
-      if (local.volumeOf(path).map(local::volumeName).filter(mounted::contains).isEmpty()) {
-        throw new ComposeError(
-            "cannot send or skip %s: it is not in a writable bind mount of the services"
-                .formatted(local.shown(path)));
-      }
-    }
+    local.requireInVolumes(options, mounted);
     for (Path path : options.replace()) {
       if (!local.volumes().containsKey(path) || !mounted.contains(local.volumeName(path))) {
         throw new ComposeError(

@@ -21,11 +21,20 @@ import dev.swarm.v1.Deployment.State;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.v1.Progress;
 import docker.swarmkit.v1.UpdateStatus;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
 /** Decides whether an exec can run in a service's newest version, must wait for it, or fails. */
 public final class NewestVersion {
+  /**
+   * After this time, a failed update no longer keeps commands such as a nightly dump from the old
+   * tasks.
+   */
+  private static final Duration FAILURE_PERIOD = Duration.ofMinutes(10);
+
+  private final Instant now;
   private final Snapshot snapshot;
   private final ExecStart start;
   private final String name;
@@ -33,7 +42,8 @@ public final class NewestVersion {
   /** The stack's newest deploy, if it has submitted the service or will. */
   private final Optional<Deployment> deploy;
 
-  private NewestVersion(Snapshot snapshot, ExecStart start, String name) {
+  private NewestVersion(Snapshot snapshot, ExecStart start, String name, Instant now) {
+    this.now = now;
     this.snapshot = snapshot;
     this.start = start;
     this.name = name;
@@ -53,8 +63,10 @@ public final class NewestVersion {
    *
    * @throws RejectedException with an {@link ExecWait} message if such a task may start later
    */
-  public static Task select(Snapshot snapshot, ExecStart start) throws RejectedException {
-    return new NewestVersion(snapshot, start, start.getTarget().split("\\.", 2)[0]).selectTask();
+  public static Task select(Snapshot snapshot, ExecStart start, Instant now)
+      throws RejectedException {
+    return new NewestVersion(snapshot, start, start.getTarget().split("\\.", 2)[0], now)
+        .selectTask();
   }
 
   private Task selectTask() throws RejectedException {
@@ -69,12 +81,17 @@ public final class NewestVersion {
     Service service =
         found.orElseThrow(
             () -> new RejectedException(Rejection.notFound("service " + name + " not found")));
+    ExecTargets targets = new ExecTargets(snapshot);
+    if (start.getAwaitedDeploy().isEmpty()
+        && !isRollingOut(service)
+        && now.isAfter(service.meta().updatedAt().plus(FAILURE_PERIOD))) {
+      return targets.select(start.getTarget(), start.getNode());
+    }
     // An automatic rollback leaves no previous spec. A user's rollback chooses the newest version.
     if (service.updateStatus().filter(ServiceConvergence::isRollback).isPresent()
         && (service.previous().isEmpty() || !start.getAwaitedDeploy().isEmpty())) {
       throw failure("its update was rolled back");
     }
-    ExecTargets targets = new ExecTargets(snapshot);
     try {
       return targets.select(
           start.getTarget(),

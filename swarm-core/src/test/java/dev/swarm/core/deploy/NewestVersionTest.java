@@ -39,7 +39,7 @@ class NewestVersionTest {
   private String attempt(String target) {
     ExecStart start = ExecStart.newBuilder().setTarget(target).setAwaitedDeploy(awaited).build();
     try {
-      return NewestVersion.select(stack.snapshot(), start)
+      return NewestVersion.select(stack.snapshot(), start, stack.cluster.now())
           .template()
           .spec()
           .getContainer()
@@ -104,7 +104,7 @@ class NewestVersionTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PAUSE", "ROLLBACK"})
-  void failedUpdateNeverFallsBackToTheOldTask(UpdateConfig.FailureAction action) {
+  void failedUpdateKeepsExecFromTheOldTaskForTenMinutes(UpdateConfig.FailureAction action) {
     ServiceSpec.Builder broken = spec("web", BROKEN).toBuilder();
     broken
         .getUpdateBuilder()
@@ -115,6 +115,8 @@ class NewestVersionTest {
     stack.finish(State.FAILED);
     assertOutcome("does not run its new version", "web");
     assertEquals("one", attempt("db"));
+    stack.cluster.advanceTime(Duration.ofMinutes(11));
+    assertEquals("one", attempt("web"));
     stack.deploy(stack.request(spec("web", "one")));
     assertEquals("one", attempt("web"));
   }

@@ -11,6 +11,7 @@ import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.Reason;
@@ -52,12 +53,15 @@ public final class ExecBroker implements CommitListener {
   private static final Duration INVITATION_TIMEOUT = Duration.ofSeconds(10);
 
   private final EventLoop events;
+  private final Clock clock;
   private final IdSource ids;
   private final Requests state;
   private final AgentRequests agents;
   private final Map<String, BrokeredSession> sessions = new ConcurrentHashMap<>();
 
-  public ExecBroker(EventLoop events, IdSource ids, Requests state, AgentRequests agents) {
+  public ExecBroker(
+      EventLoop events, Clock clock, IdSource ids, Requests state, AgentRequests agents) {
+    this.clock = clock;
     this.events = events;
     this.ids = ids;
     this.state = state;
@@ -239,7 +243,7 @@ public final class ExecBroker implements CommitListener {
         ExecTargets targets = new ExecTargets(snapshot);
         Task task =
             start.getNewestVersion()
-                ? NewestVersion.select(snapshot, start)
+                ? NewestVersion.select(snapshot, start, clock.now())
                 : targets.select(start.getTarget(), start.getNode());
         // This also covers the options: a user who passes could deploy the task with them.
         permissions.requireInside(task, snapshot);

@@ -19,7 +19,8 @@ public record ScriptLine(List<String> words) {
       Set.of(
           "proxy",
           "service",
-          "stack", "compose",
+          "stack",
+          "compose",
           "node",
           "volume",
           "image",
