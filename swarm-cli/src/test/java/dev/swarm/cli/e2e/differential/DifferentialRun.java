@@ -2,120 +2,197 @@ package dev.swarm.cli.e2e.differential;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.swarm.cli.e2e.differential.ProjectSite.Container;
+import dev.swarm.cli.e2e.differential.ProjectSite.Program;
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.Concurrently;
+import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Poller;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Takes one seed's steps under both programs, and compares the containers after each step. */
+/**
+ * Chooses and takes one seed's steps. An odd seed deploys from the laptop. An even seed begins
+ * under Docker Compose on a node, is adopted, and ends under Docker Compose again.
+ */
 final class DifferentialRun {
+  /** The number of steps under Swarm. */
   static final int STEPS = 12;
-  private static final Duration SETTLING = Duration.ofSeconds(90);
-  private static final Pattern CONFLICT =
-      Pattern.compile(": (\\./[^:]*) changed both here and in volume");
 
+  /** Without main.py, /code is only the parent of a mount point, and no restart keeps its files. */
+  private static final String WRITE_EVERYWHERE =
+      """
+      for d in /data /sub /conf /named /host /cache /uploads /project /code/node_modules; do echo $1 >"$d/by task"; done; \
+      [ -e /code/main.py ] && echo $1 >'/code/by task'""";
+
+  private static final List<String> WRITES =
+      List.of(
+          WRITE_EVERYWHERE,
+          "for d in /data /named /host /cache /uploads; do [ -d $d ] && mkdir -p $d/a && echo $1 >>$d/a/log; done",
+          "for f in /app.db /code/main.py /sub/a /uploads/version; do [ -f $f ] && echo $1 >>$f; done",
+          "rm -f /code/.hidden /uploads/from-image '/named/by task'");
+
+  private static final String RESTORE =
+      """
+      tee /data/piped /named/piped /host/piped /conf/piped /sub/piped /project/piped /code/piped 2>/dev/null | md5sum
+      echo "$VERSION $A"
+      exit 7""";
+  private static final int RESTORE_EXIT_CODE = 7;
+
+  private final long seed;
+  private final boolean adopted;
   private final Random random;
+  private final ImageRegistry registry;
   private final GeneratedProject project;
-  private final ProjectSite reference;
-  private final ProjectSite swarm;
-  private final List<String> history = new ArrayList<>();
-  private Set<String> deployedMounts = Set.of();
-  private int comparisons;
+  private final Comparison comparison;
+  private final ProjectPair pair;
   private int serial;
-  private boolean ended;
+  private int version;
 
-  /** A change to the local files of a project. */
-  private interface Edit {
-    void apply(Path directory) throws IOException;
+  private interface Step {
+    void take() throws IOException;
   }
 
-  DifferentialRun(long seed, ProjectSite reference, ProjectSite swarm) {
+  DifferentialRun(long seed, DifferentialLab lab) {
+    this.seed = seed;
+    adopted = seed % 2 == 0;
     random = new Random(new SplittableRandom(seed).nextLong());
-    project = new GeneratedProject(random);
-    this.reference = reference;
-    this.swarm = swarm;
+    registry = lab.registry();
+    String name = "seed" + seed;
+    Host laptop = lab.laptop();
+    Host home = lab.nodes().get(random.nextInt(2));
+    project = generate(lab, home, lab.hostPaths().resolve(name));
+    ProjectSite reference =
+        new ProjectSite(
+            lab,
+            laptop,
+            Program.DOCKER_COMPOSE,
+            laptop.disk().resolve("reference", name, name),
+            List.of(laptop));
+    Host client = adopted ? home : laptop;
+    ProjectSite subject =
+        new ProjectSite(
+            lab,
+            client,
+            adopted ? Program.DOCKER_COMPOSE : Program.SWARM,
+            client.disk().resolve("subject", name, name),
+            lab.nodes());
+    comparison = new Comparison(project, reference);
+    pair = new ProjectPair(project, comparison, reference, subject);
   }
 
-  /** Returns the steps that were taken. */
-  List<String> history() {
-    return history;
+  /** Host paths and adopted directories cannot move, so no edit moves a project away from them. */
+  private GeneratedProject generate(DifferentialLab lab, Host home, Path hostPath) {
+    if (random.nextBoolean()) {
+      List<Host> nodes = adopted ? List.of(home) : lab.nodes();
+      return new GeneratedProject(random, List.of(), nodes.stream().map(Host::name).toList());
+    }
+    String mount = hostPath + ":/host";
+    if (random.nextInt(3) == 0) {
+      // No node has the path yet.
+      return new GeneratedProject(random, List.of(mount), List.of());
+    }
+    for (Host host : List.of(lab.laptop(), home)) {
+      host.run("sh", "-c", "mkdir $0 && echo old >$0/old", hostPath.toString()).ok();
+    }
+    return new GeneratedProject(random, List.of(mount, mount + ":ro"), List.of(home.name()));
+  }
+
+  /** Describes the steps that were taken, and the project. */
+  String scenario() {
+    return comparison.scenario();
+  }
+
+  SeedCoverage run() throws IOException {
+    Map<String, String> files = project.firstFiles(registry);
+    GeneratedProject.PUBLISHED.forEach(
+        image -> registry.tag(image, pair.subject().name(), version));
+    try {
+      pair.up("first", directory -> ProjectFiles.create(directory, files));
+      assertTrue(comparison.count() > 0, "the first up compared no container");
+      if (adopted) {
+        useAndAdopt();
+      }
+      int compared = takeSteps();
+      if (adopted) {
+        useAndEject();
+      }
+      return new SeedCoverage(seed, compared, comparison.situations());
+    } finally {
+      comparison.note("remove");
+      pair.remove();
+    }
   }
 
   /** Returns how many steps compared a container. */
-  int run() throws IOException {
-    boolean hasData = random.nextBoolean();
-    for (ProjectSite site : List.of(reference, swarm)) {
-      Path release =
-          Files.createDirectories(site.directory().resolveSibling(site.name() + "-releases/1"));
-      Files.createSymbolicLink(site.directory(), release);
-      GeneratedProject.EDITABLE.forEach(file -> write(release.resolve(file), "first " + file));
-      write(
-          release.resolve("build/Dockerfile"),
-          "FROM busybox\nCOPY version /built/\nCOPY version /uploads/\nVOLUME /uploads\n");
-      write(release.resolve(".env"), "FROM_ENV_FILE='a $b # c'\n");
-      write(release.resolve("more.env"), "MORE=\"x\\ty\" # comment\nEMPTY=\n");
-      if (hasData) {
-        Files.createDirectory(release.resolve("data"));
-      }
+  private int takeSteps() throws IOException {
+    List<Step> steps =
+        new ArrayList<>(
+            List.of(this::followMovedTags, this::upFromSecondCheckout, this::pipeToRun));
+    steps.addAll(Collections.nCopies(STEPS - steps.size(), this::anyStep));
+    Collections.shuffle(steps, random);
+    int compared = 0;
+    for (int step = 0; step < STEPS && !pair.hasEnded(); step++) {
+      int before = comparison.count();
+      steps.get(step).take();
+      compared += comparison.count() > before ? 1 : 0;
     }
-    try {
-      up("first", _ -> {}, List.of());
-      assertTrue(comparisons > 0, () -> "the first up compared no container" + scenario());
-      int compared = 0;
-      for (int step = 0; step < STEPS && !ended; step++) {
-        int before = comparisons;
-        step();
-        compared += comparisons > before ? 1 : 0;
-      }
-      return compared;
-    } finally {
-      var _ = reference.compose(List.of("down", "-v", "-t0", "--remove-orphans"));
-      var _ = swarm.compose(List.of("down", "-v", "-t0"));
-    }
+    return compared;
   }
 
-  /** Writes in place, so that a mount of the single file shows the change. */
-  private static void write(Path file, String text) {
-    try {
-      Files.createDirectories(file.resolveSibling(""));
-      Files.writeString(file, text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private void useAndAdopt() throws IOException {
+    anyStep();
+    writeIn(project.services(), WRITE_EVERYWHERE);
+    anyStep();
+    moveTags();
+    pair.adopt();
+    comparison.cover(Situation.ADOPTION, "probed");
+    comparison.cover(Situation.MOVED_TAG_AT_ADOPTION, "VERSION=0");
   }
 
-  private void step() throws IOException {
+  private void useAndEject() throws IOException {
+    if (project.oneIn(3)) {
+      pair.up("add two replicas of " + project.addSpreadService());
+    }
+    comparison.note("write in every replica");
+    for (ProjectSite site : pair.sites()) {
+      int number = 0;
+      for (Container container : site.containers()) {
+        var _ = container.sh(WRITE_EVERYWHERE, "last write " + ++number);
+      }
+    }
+    pair.compare();
+    moveTags();
+    pair.eject();
+    comparison.cover(Situation.EJECTION, "last write");
+  }
+
+  private void anyStep() throws IOException {
     String service = project.any(project.services());
     switch (random.nextInt(20)) {
-      case 0, 1, 2, 3 -> up(project.edit(), _ -> {}, List.of());
+      case 0, 1, 2, 3 -> pair.up(project.edit(adopted));
       case 4, 5, 6 -> editFile();
-      case 7, 8, 9, 10, 11 -> writeInTask(service);
+      case 7, 8, 9, 10, 11 -> writeIn(Set.of(service), project.any(WRITES));
       case 12, 13 -> crash(service);
       case 14 -> beUnhealthy(service);
       case 15 -> {
-        both(project.any(List.of(List.of("down", "-t0"), List.of("down", "-t0", "-v"))));
-        up("again", _ -> {}, List.of());
+        pair.compose(project.any(List.of(List.of("down", "-t0"), List.of("down", "-t0", "-v"))));
+        pair.up("again");
       }
       case 16 ->
-          up(
+          pair.up(
               "with flags",
-              _ -> {},
+              pair.subject(),
               project.any(
                   List.of(
                       List.of("-V"),
@@ -123,19 +200,79 @@ final class DifferentialRun {
                       List.of("-V", service),
                       List.of("--no-deps", service))));
       case 17 -> {
-        both(List.of("stop", "-t0", service));
-        both(project.any(List.of(List.of("start"), List.of("restart", "-t0"))));
+        pair.compose(List.of("stop", "-t0", service));
+        pair.compose(project.any(List.of(List.of("start"), List.of("restart", "-t0"))));
       }
-      case 18 -> up("in the next release's directory", this::nextRelease, List.of());
+      case 18 -> pair.up("in the next release's directory", ProjectFiles::nextRelease);
       default -> upWithoutChange();
     }
   }
 
-  private void nextRelease(Path link) throws IOException {
-    Path old = link.toRealPath();
-    Path next = Files.move(old, old.resolveSibling(old.getFileName() + "1"));
-    Files.delete(link);
-    Files.createSymbolicLink(link, next);
+  /** Publishes a new version under each tag that the project uses, and returns their services. */
+  private List<String> moveTags() {
+    version++;
+    List<String> users = new ArrayList<>();
+    for (String image : GeneratedProject.PUBLISHED) {
+      if (users.addAll(project.usersOf(image))) {
+        comparison.note("publish version %d of %s".formatted(version, image));
+        registry.tag(image, pair.subject().name(), version);
+      }
+    }
+    return users;
+  }
+
+  private void followMovedTags() throws IOException {
+    List<String> users = moveTags();
+    if (users.isEmpty()) {
+      anyStep();
+      return;
+    }
+    boolean pull = project.oneIn(2);
+    if (!pull || project.oneIn(3)) {
+      pair.compose(List.of("down", "-t0"));
+    }
+    if (pull) {
+      pair.compose(List.of("pull", project.any(users)));
+      pair.up("with the new image");
+      comparison.cover(Situation.MOVED_TAG_PULLED, "VERSION=" + version);
+    } else {
+      pair.up("with the old image");
+      comparison.cover(Situation.MOVED_TAG_ACROSS_DOWN, "VERSION=0");
+    }
+  }
+
+  /** The reference gets the same commit in its only directory. */
+  private void upFromSecondCheckout() throws IOException {
+    project.changeEnvironment(project.any(project.services()));
+    pair.writeComposeFiles();
+    pair.up("from a fresh clone", pair.subject().cloneOnLaptop(), List.of());
+    comparison.cover(
+        adopted
+            ? Situation.SECOND_CHECKOUT_OF_ADOPTED_DATA
+            : Situation.SECOND_CHECKOUT_OF_COPIED_DATA,
+        GeneratedProject.LIVE_DATA);
+  }
+
+  private void pipeToRun() throws IOException {
+    String service = project.any(project.services());
+    byte[] bytes = new byte[project.any(List.of(0, 100, 300_000))];
+    random.nextBytes(bytes);
+    Path input =
+        Files.writeString(pair.subject().directory().resolveSibling("input"), "piped input\n");
+    Files.write(input, bytes, StandardOpenOption.APPEND);
+    comparison.note("pipe %d bytes to run %s".formatted(Files.size(input), service));
+    List<String> outputs = new ArrayList<>();
+    for (ProjectSite site : pair.sites()) {
+      CommandResult result =
+          site.compose(
+              List.of("run", "--rm", "--no-deps", "--entrypoint=sh", service, "-c", RESTORE),
+              input);
+      assertEquals(RESTORE_EXIT_CODE, result.code(), result::toString);
+      outputs.add(result.out());
+    }
+    assertEquals(outputs.getFirst(), outputs.getLast(), "the output of run");
+    pair.compare();
+    comparison.cover(Situation.PIPED_INPUT, "piped input");
   }
 
   private void editFile() throws IOException {
@@ -144,185 +281,86 @@ final class DifferentialRun {
     // The other files are mounted by themselves, or keep their directories from being empty.
     boolean optional = file.matches("code/(run|lib|\\.|data).*|conf/d/.*");
     switch (optional ? random.nextInt(5) : 0) {
-      case 0 -> up("write " + file, at -> write(at.resolve(file), "x" + text), List.of());
-      case 1 -> up("delete " + file, at -> Files.deleteIfExists(at.resolve(file)), List.of());
+      case 0 -> pair.up("write " + file, at -> ProjectFiles.write(at.resolve(file), "x" + text));
+      case 1 -> pair.up("delete " + file, at -> Files.deleteIfExists(at.resolve(file)));
       case 2 -> {
-        boolean exists = Files.isRegularFile(swarm.directory().resolve(file));
-        up(
+        boolean exists = Files.isRegularFile(pair.subject().directory().resolve(file));
+        pair.up(
             "chmod " + file,
             at -> {
               if (exists) {
                 var _ = at.resolve(file).toFile().setExecutable(true, false);
               }
-            },
-            List.of());
+            });
       }
       case 3 ->
-          up("add beside " + file, at -> write(at.resolve(file + "." + serial), text), List.of());
+          pair.up(
+              "add beside " + file,
+              at -> ProjectFiles.write(at.resolve(file + "." + serial), text));
       default -> {
         String link = file + ".link" + ++serial;
-        up(
+        pair.up(
             "link " + link,
-            at -> Files.createSymbolicLink(at.resolve(link), Path.of("../elsewhere")),
-            List.of());
+            at -> Files.createSymbolicLink(at.resolve(link), Path.of("../elsewhere")));
       }
     }
   }
 
-  private void writeInTask(String service) {
-    String text = "task " + ++serial;
-    String script =
-        project.any(
-            List.of(
-                "for d in /data /code /sub /conf /named /cache /uploads /project"
-                    + " /code/node_modules; do echo $1 >\"$d/by task\"; done",
-                "for d in /data /named /cache /uploads; do [ -d $d ] && mkdir -p $d/a && echo $1"
-                    + " >>$d/a/log; done",
-                "for f in /app.db /code/main.py /sub/a /uploads/version; do [ -f $f ] && echo $1"
-                    + " >>$f; done",
-                "rm -f /code/.hidden /uploads/from-image '/named/by task'"));
-    inBoth(service, script, text);
-    compare("in " + service + ": " + script);
+  private void writeIn(Set<String> services, String script) {
+    comparison.note("in " + services + ": " + script);
+    services.forEach(service -> inBoth(service, script, "task " + ++serial));
+    pair.compare();
   }
 
   private void inBoth(String service, String script, String... arguments) {
-    for (ProjectSite site : List.of(reference, swarm)) {
+    for (ProjectSite site : pair.sites()) {
       var _ = site.first(service).map(container -> container.sh(script, arguments));
     }
   }
 
-  private static Optional<String> boot(ProjectSite site, String service) {
-    return site.first(service).map(container -> container.sh("cat /dev/shm/boot").out());
+  private void crash(String service) {
+    comparison.note("crash " + service);
+    Concurrently.forEach(
+        pair.sites(), site -> site.first(service).ifPresent(first -> crash(site, first)));
+    pair.compare();
   }
 
-  private void crash(String service) {
-    for (ProjectSite site : List.of(reference, swarm)) {
-      Optional<String> before = boot(site, service);
-      var _ = site.first(service).map(container -> container.sh("touch /dev/shm/crash"));
-      Poller.await(
-          "the container has exited",
-          SETTLING,
-          () -> before.isEmpty() || !boot(site, service).equals(before));
-    }
-    compare("crash " + service);
+  private void crash(ProjectSite site, Container container) {
+    int expected = site.containers().size() - (project.restarts(container.service()) ? 0 : 1);
+    var _ = container.sh("echo >/dev/shm/crash");
+    Poller.await(
+        "the container has exited, and %d run under %s".formatted(expected, site.program()),
+        Comparison.SETTLING,
+        () -> {
+          List<Container> running = site.containers();
+          return running.size() == expected && !running.contains(container);
+        });
   }
 
   private void beUnhealthy(String service) {
-    Optional<String> before = boot(swarm, service);
+    Optional<Container> before = pair.subject().first(service);
     if (!project.keepsRunningWhileUnhealthy(service) || before.isEmpty()) {
       return;
     }
-    inBoth(service, "touch /dev/shm/busy");
+    changeHealth(service, "touch /dev/shm/busy", "unhealthy");
+    changeHealth(service, "rm /dev/shm/busy", "healthy");
+    assertEquals(before, pair.subject().first(service));
+  }
+
+  private void changeHealth(String service, String script, String health) {
+    comparison.note(health + " " + service);
+    inBoth(service, script);
     Poller.await(
-        "the task is unhealthy",
-        SETTLING,
-        () -> swarm.first(service).filter(each -> each.health().equals("(healthy)")).isEmpty());
-    compare("unhealthy " + service);
-    inBoth(service, "rm /dev/shm/busy");
-    compare("healthy " + service);
-    assertEquals(before, boot(swarm, service), this::scenario);
+        "the container is " + health,
+        Comparison.SETTLING,
+        () -> pair.subject().first(service).orElseThrow().health().equals(health));
+    pair.compare();
   }
 
   private void upWithoutChange() throws IOException {
-    up("to start what has exited", _ -> {}, List.of());
-    List<Container> before = swarm.containers();
-    if (!ended) {
-      up("without a change", _ -> {}, List.of());
-      assertEquals(before, swarm.containers(), this::scenario);
-    }
-  }
-
-  private void both(List<String> words) {
-    reference.compose(words).ok();
-    swarm.compose(words).ok();
-    compare(String.join(" ", words));
-  }
-
-  private void up(String why, Edit edit, List<String> flags) throws IOException {
-    history.add("up " + flags + ": " + why);
-    edit.apply(swarm.directory());
-    write(swarm.directory().resolve("compose.yaml"), project.text());
-    List<String> before = swarm.observe();
-    List<String> words =
-        new ArrayList<>(
-            List.of("up", "--remove-orphans", "--move-volumes", "--pull=never", "--timeout=3m"));
-    words.addAll(flags);
-    CommandResult result = swarm.compose(words);
-    while (!result.succeeded()) {
-      String error = result.err();
-      assertEquals(
-          before, swarm.observe(), () -> "a refusal changed something: " + error + scenario());
-      Matcher conflict = CONFLICT.matcher(error);
-      if (conflict.find() && !words.contains("--send=" + conflict.group(1))) {
-        // Under Docker Compose, the local edit is the last write.
-        Stream.of(conflict.group(1).split(", ", -1)).forEach(path -> words.add("--send=" + path));
-        history.add("refused, then sent " + conflict.group(1));
-      } else if (EarlyEnd.in(error).findAny().isPresent()) {
-        break;
-      } else {
-        fail("up failed: " + result + scenario());
-      }
-      result = swarm.compose(words);
-    }
-    List<EarlyEnd> ends = EarlyEnd.in(result.err()).toList();
-    if (!ends.isEmpty()) {
-      history.add("ends: " + result.err().strip());
-      for (EarlyEnd end : ends) {
-        assertTrue(
-            end.follows(deployedMounts, project.mounts()),
-            () -> "no edit explains " + end + scenario());
-      }
-      ended = true;
-      return;
-    }
-    deployedMounts = project.mounts();
-    edit.apply(reference.directory());
-    write(reference.directory().resolve("compose.yaml"), project.text());
-    reference
-        .compose(
-            Stream.concat(
-                    Stream.of("up", "-d", "--build", "--remove-orphans", "-t0"), flags.stream())
-                .toList())
-        .ok();
-    compare("");
-  }
-
-  private void compare(String step) {
-    if (!step.isEmpty()) {
-      history.add(step);
-    }
-    long deadline = System.nanoTime() + SETTLING.toNanos();
-    while (true) {
-      List<String> expected = reference.observe();
-      List<String> actual = swarm.observe();
-      if (expected.equals(actual) && ProjectSite.isComplete(actual)) {
-        comparisons += actual.isEmpty() ? 0 : 1;
-        return;
-      }
-      if (System.nanoTime() > deadline) {
-        fail(
-            expected.equals(actual)
-                ? "a container does not start or answer: " + actual + scenario()
-                : "only under Docker Compose:%s%nonly under Swarm:%s%s"
-                    .formatted(without(expected, actual), without(actual, expected), scenario()));
-      }
-      Poller.pause(Duration.ofSeconds(1));
-    }
-  }
-
-  private static String without(List<String> facts, List<String> others) {
-    return facts.stream()
-        .filter(fact -> !others.contains(fact))
-        .map(fact -> "\n  " + fact)
-        .collect(Collectors.joining());
-  }
-
-  private String scenario() {
-    return "\nsteps of "
-        + swarm.name()
-        + ":\n  "
-        + String.join("\n  ", history)
-        + "\nthe project: "
-        + project.text().replaceAll("\\s+", " ");
+    pair.up("to start what has exited");
+    List<Container> before = pair.subject().containers();
+    pair.up("without a change");
+    assertEquals(before, pair.subject().containers());
   }
 }

@@ -13,15 +13,19 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A small random Compose project, and the edits that its owner makes to it. */
 final class GeneratedProject {
-  /** Each engine has this image, which declares a volume with a file in it. */
-  static final String IMAGE_WITH_VOLUME = "with-volume";
+  /** The content of a file in {@code ./data} that Git ignores. */
+  static final String LIVE_DATA = "live data";
 
-  static final List<String> NAMES = List.of("web", "my-app", "db_1", "2fa", "Admin", "worker");
+  static final List<String> PUBLISHED = List.of(ImageRegistry.PLAIN, ImageRegistry.WITH_VOLUME);
+
+  private static final List<String> NAMES =
+      List.of("web", "my-app", "db_1", "2fa", "Admin", "worker");
 
   /** Every path that a mount or an image's volume can have. */
   static final List<String> TARGETS =
@@ -33,6 +37,7 @@ final class GeneratedProject {
           "/app.db",
           "/etc/my settings.ini",
           "/named",
+          "/host",
           "/cache",
           "/uploads",
           "/built",
@@ -76,43 +81,67 @@ final class GeneratedProject {
           "/code/node_modules",
           ".:/project");
 
-  private static final List<String> VALUES =
-      List.of(
-          "plain",
-          "",
-          "two  words ",
-          "a=b=c",
-          "it's \"quoted\"",
-          "$$HOME",
-          "${FROM_ENV_FILE}",
-          "${UNSET:-de fault}",
-          "{{.Task.ID}}",
-          "back\\slash",
-          "line\nbreak",
-          "#hash",
-          "-x",
-          "1.10",
-          "true",
-          "*",
-          "100%",
-          "gr\u00fc\u00df");
-
   /** Records how it was started, serves its name, and exits on request. */
   private static final String PROGRAM =
-      "rm -f /dev/shm/*; { printf '[%s]' \"$$@\"; id -u; pwd; env | grep -v ^HOSTNAME= | sort; }"
-          + " >/dev/shm/start; cat /proc/sys/kernel/random/uuid >/dev/shm/boot; echo $$0"
-          + " >/dev/shm/who; httpd -p 8000 -h /dev/shm; while [ ! -e /dev/shm/crash ]; do usleep"
-          + " 300000; done; exit 3";
+      """
+      rm -f /dev/shm/*
+      { printf '[%s]' "$$@"; id -u; pwd; env | grep -v ^HOSTNAME= | sort; } >/dev/shm/start
+      echo $$0 >/dev/shm/who
+      httpd -p 8000 -h /dev/shm
+      mkfifo /dev/shm/crash
+      read request </dev/shm/crash
+      exit 3
+      """;
 
   private final Random random;
+  private final GeneratedStrings strings;
+  private final List<String> hostMounts;
+  private final List<String> nodes;
+  private final Set<String> hostNames = new TreeSet<>(Set.of("pinned"));
   private final Map<String, Map<String, Object>> services = new LinkedHashMap<>();
   private Optional<String> node = Optional.empty();
 
-  GeneratedProject(Random random) {
+  /**
+   * @param hostMounts the possible mounts of absolute paths; the project begins with the first
+   * @param nodes the nodes to which an edit may move the project
+   */
+  GeneratedProject(Random random, List<String> hostMounts, List<String> nodes) {
     this.random = random;
+    this.hostMounts = hostMounts;
+    this.nodes = nodes;
+    strings = new GeneratedStrings(random);
     for (int left = 1 + random.nextInt(3); left > 0; left--) {
       addService();
     }
+    if (!hostMounts.isEmpty()) {
+      addMount(any(services()), hostMounts.getFirst());
+    }
+    if (oneIn(2)) {
+      addMount(any(services()), "./data:/data");
+    }
+  }
+
+  /** Generates the files beside the Compose file, for {@link ProjectFiles#create}. */
+  Map<String, String> firstFiles(ImageRegistry registry) {
+    Map<String, String> files = new TreeMap<>();
+    EDITABLE.forEach(file -> files.put(file, "first " + file));
+    files.put(
+        "build/Dockerfile",
+        "FROM busybox\nCOPY version /built/\nCOPY version /uploads/\nVOLUME /uploads\n");
+    files.put(
+        ".env",
+        "FROM_ENV_FILE='a $b # c'\nREGISTRY=%s\nALL=%s\n"
+            .formatted(registry.address(), strings.envFileValue()));
+    files.put(
+        "more.env", "MORE=\"x\\ty\" # comment\nEMPTY=\nALL=%s\n".formatted(strings.envFileValue()));
+    files.put(".gitignore", "/app.db\n/data/*\n!/data/.gitkeep\n");
+    if (mounts().stream().anyMatch(mount -> mount.contains(" ./data:")) && !oneIn(4)) {
+      files.put("data/.gitkeep", "");
+      files.put("data/live", LIVE_DATA);
+    } else if (oneIn(2)) {
+      files.put("data/", "");
+    }
+    return files;
   }
 
   <T> T any(Collection<T> values) {
@@ -131,24 +160,45 @@ final class GeneratedProject {
     return Objects.requireNonNull(services.get(name));
   }
 
+  /** Returns the DNS names that the project has, or may have had. */
+  Set<String> hostNames() {
+    return hostNames;
+  }
+
   private String unusedName() {
-    return any(NAMES.stream().filter(name -> !services.containsKey(name)).toList());
+    String name = any(NAMES.stream().filter(each -> !services.containsKey(each)).toList());
+    hostNames.addAll(List.of(name, name + ".alias"));
+    return name;
+  }
+
+  private static String tagOf(String image) {
+    return "${REGISTRY}/" + image + ":${COMPOSE_PROJECT_NAME}";
+  }
+
+  /** Returns the services that run one of the {@link #PUBLISHED} images. */
+  List<String> usersOf(String image) {
+    return services().stream()
+        .filter(name -> tagOf(image).equals(service(name).get("image")))
+        .toList();
   }
 
   private String addService() {
     String name = unusedName();
     Map<String, Object> service = new LinkedHashMap<>();
-    switch (random.nextInt(4)) {
-      case 0 -> service.put("image", IMAGE_WITH_VOLUME);
-      case 1 -> service.put("build", "build");
-      default -> service.put("image", "busybox");
+    switch (random.nextInt(8)) {
+      case 0 -> service.put("image", "${REGISTRY}/" + ImageRegistry.UNPUBLISHED);
+      case 1 -> service.put("image", tagOf(ImageRegistry.WITH_VOLUME));
+      case 2, 3 -> service.put("build", "build");
+      default -> service.put("image", tagOf(ImageRegistry.PLAIN));
     }
     service.put("init", true);
     service.put("restart", any(List.of("no", "no", "always", "unless-stopped", "on-failure")));
-    service.put("environment", Map.of("A", any(VALUES), "b.c", any(VALUES)));
-    service.put("command", List.of(any(VALUES), any(VALUES)));
+    service.put("environment", Map.of("A", strings.value(), "b.c", strings.value()));
+    service.put("command", strings.command());
     Map<String, Object> optional = new LinkedHashMap<>();
-    optional.put("working_dir", any(List.of("/tmp", "/new dir")));
+    optional.put(
+        "working_dir",
+        any(List.of("/tmp", "/new dir", "/dir" + strings.allCharacters().replace("/", ""))));
     optional.put("user", "1000:1000");
     optional.put("env_file", "more.env");
     optional.put("tmpfs", any(List.of("/scratch", "/scratch:rw,noexec,nosuid,size=1m")));
@@ -163,17 +213,21 @@ final class GeneratedProject {
                 List.of("default", "back"),
                 Map.of("default", Map.of("aliases", List.of(name + ".alias"))))));
     optional.put("extra_hosts", List.of("pinned:127.0.0.1"));
+    // Each check starts processes, so it is frequent only if a step waits for its failure.
+    String interval = "no".equals(service.get("restart")) ? "2s" : "10s";
     optional.put(
         "healthcheck",
         Map.of(
             "test",
             "test ! -e /dev/shm/busy",
             "interval",
-            "1s",
+            interval,
             "retries",
-            3,
+            2,
             "start_period",
-            "60s"));
+            "60s",
+            "start_interval",
+            "300ms"));
     optional.forEach(
         (key, value) -> {
           if (oneIn(key.equals("healthcheck") ? 2 : 5)) {
@@ -187,6 +241,13 @@ final class GeneratedProject {
     for (int left = 1 + random.nextInt(4); left > 0; left--) {
       addMount(name);
     }
+    return name;
+  }
+
+  /** Adds two replicas that have only anonymous volumes, and so can run on both nodes. */
+  String addSpreadService() {
+    String name = addService();
+    service(name).putAll(Map.of("volumes", List.of("/cache"), "scale", 2));
     return name;
   }
 
@@ -207,7 +268,10 @@ final class GeneratedProject {
   }
 
   private String addMount(String name) {
-    String mount = any(MOUNTS);
+    return addMount(name, any(!hostMounts.isEmpty() && oneIn(6) ? hostMounts : MOUNTS));
+  }
+
+  private String addMount(String name, String mount) {
     List<String> mounts = new ArrayList<>(mounts(name));
     // The engine cannot create a mount point in a read-only mount.
     boolean impossible =
@@ -229,19 +293,39 @@ final class GeneratedProject {
     return (int) service(name).getOrDefault("scale", 1);
   }
 
-  boolean keepsRunningWhileUnhealthy(String name) {
-    return services.containsKey(name)
-        && service(name).containsKey("healthcheck")
-        && "no".equals(service(name).get("restart"));
+  boolean restarts(String name) {
+    return !"no".equals(service(name).get("restart"));
   }
 
-  /** Changes the Compose file, and describes the change. */
-  String edit() {
+  boolean keepsRunningWhileUnhealthy(String name) {
+    return service(name).containsKey("healthcheck") && !restarts(name);
+  }
+
+  boolean hasStringCommand(String name) {
+    return service(name).get("command") instanceof String;
+  }
+
+  void changeEnvironment(String name) {
+    service(name)
+        .put(
+            "environment",
+            oneIn(2)
+                ? Map.of("A", strings.value(), "NEW", strings.value())
+                : List.of("A=" + strings.value(), "NEW=" + strings.value()));
+  }
+
+  /**
+   * Changes the Compose file, and describes the change.
+   *
+   * @param keepUploads whether a mount over an image's volume must stay. Docker Compose would
+   *     continue to mount it, whereas Swarm unmounts it, which is an {@link EarlyEnd}.
+   */
+  String edit(boolean keepUploads) {
     String name = any(services.keySet());
     Map<String, Object> service = service(name);
-    switch (random.nextInt(12)) {
-      case 0, 1, 2 -> service.put("environment", Map.of("A", any(VALUES), "NEW", any(VALUES)));
-      case 3 -> service.put("command", List.of(any(VALUES)));
+    switch (random.nextInt(nodes.isEmpty() ? 10 : 12)) {
+      case 0, 1, 2 -> changeEnvironment(name);
+      case 3 -> service.put("command", strings.command());
       case 4, 5 -> {
         return "mount " + addMount(name) + " in " + name;
       }
@@ -249,6 +333,9 @@ final class GeneratedProject {
         List<String> mounts = new ArrayList<>(mounts(name));
         String removed =
             mounts.isEmpty() ? "nothing" : mounts.remove(random.nextInt(mounts.size()));
+        if (keepUploads && removed.endsWith(":/uploads")) {
+          return edit(keepUploads);
+        }
         service.put("volumes", mounts);
         return "unmount " + removed + " in " + name;
       }
@@ -271,8 +358,8 @@ final class GeneratedProject {
         return "remove " + name;
       }
       default -> {
-        node = Optional.of(any(List.of("manager", "worker")));
-        return "move everything to the " + node.get();
+        node = Optional.of(any(nodes));
+        return "move everything to " + node.get();
       }
     }
     return "change " + name;
@@ -313,7 +400,7 @@ final class GeneratedProject {
                   "placement",
                   Map.of(
                       "constraints",
-                      node.map(role -> List.of("node.role==" + role)).orElse(List.of()))));
+                      node.map(host -> List.of("node.hostname==" + host)).orElse(List.of()))));
           all.put(name, service);
         });
     try {

@@ -10,23 +10,35 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /** An Engine API client that returns raw JSON, for fields that docker-java's model lacks. */
-final class DockerApi implements AutoCloseable {
+public final class DockerApi implements AutoCloseable {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private final DockerHttpClient http;
 
-  DockerApi(String url) {
+  public DockerApi(String url) {
     http = new ZerodepDockerHttpClient.Builder().dockerHost(URI.create(url)).build();
   }
 
-  JsonNode get(String path) throws IOException {
+  public JsonNode get(String path) throws IOException {
     try (DockerHttpClient.Response reply = open(path)) {
-      byte[] body = reply.getBody().readAllBytes();
-      assertEquals(200, reply.getStatusCode(), () -> new String(body, StandardCharsets.UTF_8));
-      return MAPPER.readTree(body);
+      return json(reply);
     }
+  }
+
+  /** Like {@link #get}, but returns empty if the object does not exist. */
+  public Optional<JsonNode> find(String path) throws IOException {
+    try (DockerHttpClient.Response reply = open(path)) {
+      return reply.getStatusCode() == 404 ? Optional.empty() : Optional.of(json(reply));
+    }
+  }
+
+  private static JsonNode json(DockerHttpClient.Response reply) throws IOException {
+    byte[] body = reply.getBody().readAllBytes();
+    assertEquals(200, reply.getStatusCode(), () -> new String(body, StandardCharsets.UTF_8));
+    return MAPPER.readTree(body);
   }
 
   /** Sends a GET request and returns the streaming response, which the caller must close. */

@@ -1,0 +1,18 @@
+package dev.swarm.cli.e2e.differential;
+
+/** A situation in which a run of many seeds must have compared running containers. */
+enum Situation {
+  ADOPTION,
+  EJECTION,
+  WRITE_TO_HOST_PATH,
+  MOVED_TAG_AT_ADOPTION,
+  MOVED_TAG_ACROSS_DOWN,
+  MOVED_TAG_PULLED,
+  SECOND_CHECKOUT_OF_COPIED_DATA,
+  SECOND_CHECKOUT_OF_ADOPTED_DATA,
+  PIPED_INPUT,
+  ALL_CHARACTERS_IN_STRING_COMMAND,
+  ALL_CHARACTERS_IN_LIST_COMMAND,
+  ALL_CHARACTERS_IN_ENVIRONMENT,
+  ALL_CHARACTERS_IN_ENV_FILE
+}
