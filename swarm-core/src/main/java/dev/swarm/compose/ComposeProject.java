@@ -44,9 +44,7 @@ public final class ComposeProject {
     ComposeWarnings composeWarnings = loader.shared().warnings;
     for (String name : serviceNames()) {
       optionLabels.put(
-          name,
-          ComposeContainerOptionConverter.labels(
-              services().child(name), loader.folder(), composeWarnings));
+          name, ComposeContainerOptionConverter.labels(services().child(name), loader));
     }
     for (String name : ComposeObjectConverter.usedNetworks(services())) {
       Mapping keys = tree.child("networks").child(name);
@@ -91,7 +89,7 @@ public final class ComposeProject {
       boolean interpolate,
       List<String> profiles)
       throws IOException {
-    var shared = new ComposeLoader.Shared(ComposeDialect.STACK, in, interpolate);
+    var shared = new ComposeLoader.Shared(ComposeDialect.STACK, new InputFiles(), in, interpolate);
     ComposeLoader loader =
         new ComposeLoader(shared, folder(files.getFirst()), Map.copyOf(variables));
     Mapping whole = loader.load(files);
@@ -165,6 +163,16 @@ public final class ComposeProject {
     }
     Path parent = here.resolve(file).normalize().getParent();
     return parent == null ? here : parent;
+  }
+
+  /** Returns a project for a build, which must not replace the layers of deployed mounts. */
+  public static ComposeFile withoutMounts(ComposeFile file) {
+    ComposeProject project = file.contents();
+    return project
+        .withTree(
+            ComposePathResolver.each(
+                project.tree, "services", service -> service.without("volumes")))
+        .file();
   }
 
   ComposeProject withTree(Mapping translated) {

@@ -1,7 +1,6 @@
 package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Scalar;
-import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +18,9 @@ final class DotEnvReader {
 
   private static final Pattern SKIPPED = Pattern.compile("(?:[\\s\\h\\uFEFF]++|#[^\\n]*+)*+");
   private static final Pattern KEY =
-      Pattern.compile("(?:export\\h+)?([\\p{L}\\p{N}_.\\[\\]-]++)\\h*+(?:([=:])\\h*|(?=\\n))");
-  private static final Pattern ESCAPE = Pattern.compile("\\\\([abfnrtv$\\\\]|0[0-3][0-7]{2})");
+      Pattern.compile(
+          "(?:export\\h+)?([\\p{L}\\p{N}_.\\[\\]-]++)\\h*+(?:([=:])[ \\t\\u00A0]*|(?=\\n))");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\([abfnrtv$\\\\]|0\\d{0,3})");
 
   private final String file;
   private final String text;
@@ -38,17 +38,17 @@ final class DotEnvReader {
    * @param outer the variables that a substitution prefers to those in {@code into}
    */
   static void read(
-      Path file, Map<String, String> outer, Map<String, String> into, ComposeWarnings warnings)
+      Path file, Map<String, String> outer, Map<String, String> into, ComposeLoader.Shared shared)
       throws IOException {
-    new DotEnvReader(file.toString(), TextFileReader.read(file, BYTES_MAX))
-        .parse(outer, into, warnings);
+    new DotEnvReader(file.toString(), shared.inputs.text(file, BYTES_MAX))
+        .parse(outer, into, shared.warnings);
   }
 
   /**
    * Returns {@code outer} over the variables of the files, or else of the folder's {@code .env}.
    */
   static Map<String, String> environment(
-      List<Path> files, Path folder, Map<String, String> outer, ComposeWarnings warnings)
+      List<Path> files, Path folder, Map<String, String> outer, ComposeLoader.Shared shared)
       throws IOException {
     Path standard = folder.resolve(".env");
     Map<String, String> all = new HashMap<>();
@@ -56,7 +56,7 @@ final class DotEnvReader {
         files.isEmpty() && Files.exists(standard) && !Files.isDirectory(standard)
             ? List.of(standard)
             : files) {
-      read(file, outer, all, warnings);
+      read(file, outer, all, shared);
     }
     all.putAll(outer);
     return all;
@@ -136,7 +136,11 @@ final class DotEnvReader {
       case "$" -> code;
       case "a" -> "\007";
       case "v" -> "\013";
-      default -> ("\\" + code.replaceFirst("^0", "")).translateEscapes();
+      default -> {
+        // Docker Compose also drops the zero of an invalid octal escape.
+        String escape = "\\" + code.replaceFirst("^0", "");
+        yield code.matches("\\D|0[0-3][0-7]{2}") ? escape.translateEscapes() : escape;
+      }
     };
   }
 }

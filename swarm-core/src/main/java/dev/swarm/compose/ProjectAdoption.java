@@ -206,7 +206,7 @@ public final class ProjectAdoption {
     } catch (IOException e) {
       return response.toBuilder()
           .addWarnings(
-              "The tasks run, but Docker Compose's stopped containers or their empty volumes remain: "
+              "The tasks run, but Docker Compose's containers, networks or empty volumes remain: "
                   + Reason.of(e))
           .build();
     }
@@ -220,7 +220,7 @@ public final class ProjectAdoption {
       if (submitted || resumed) {
         cluster.removeStack();
         cluster.updateProject(
-            UpdateProjectRequest.newBuilder().setStack(stack).setForgetImages(true).build());
+            UpdateProjectRequest.newBuilder().setStack(stack).setForgetImages(true).setForgetPaths(true).build());
       }
       for (Map.Entry<String, String> volume : volumes.entrySet()) {
         if (resumed || handedOver.contains(volume.getKey())) {

@@ -1,5 +1,7 @@
 package dev.swarm.compose;
 
+import dev.swarm.v1.HostPathUse;
+import dev.swarm.v1.HostPathState;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
@@ -73,6 +75,7 @@ public final class ProjectEjection {
     }
     checkProject();
     checkVolumes();
+    checkHostPaths(nodes);
     checkTasks();
   }
 
@@ -162,6 +165,18 @@ public final class ProjectEjection {
     }
   }
 
+  private void checkHostPaths(List<Node> nodes) {
+    Set<Path> mounted = project.allServices().children().stream().flatMap(service -> service.mappings("volumes").stream())
+        .flatMap(mount -> mount.text("source").stream()).map(source -> Path.of(source).normalize()).collect(Collectors.toSet());
+    for (HostPathState path : listing.getHostPathsList()) {
+      List<String> ids = path.getUsesList().stream().map(HostPathUse::getNodeId).toList();
+      if (mounted.contains(Path.of(path.getPath())) && !ids.isEmpty() && !ids.contains(node.idText())) {
+        throw refusal("the data in %s is on node %s; run the command there, or stop the project, copy the directory here, and deploy it with the constraint node.hostname==%s"
+            .formatted(path.getPath(), nodes.stream().filter(other -> ids.contains(other.idText())).map(Node::name).findFirst().orElse(ids.getFirst()), node.hostname()));
+      }
+    }
+  }
+
   private void checkTasks() throws IOException {
     for (Task task : cluster.tasks()) {
       if (task.getDesiredState() == TaskState.COMPLETE
@@ -214,7 +229,7 @@ public final class ProjectEjection {
         .inPlace()
         .orElse(InPlaceFiles.at(project.loader().folder(), node))
         .store(listing.getProject(), cluster);
-    cluster.updateProject(update().setForgetImages(true).build());
+    cluster.updateProject(update().setForgetImages(true).setForgetPaths(true).build());
     Mapping networks = project.whole().child("networks");
     ComposeContainers.awaitRemoval(
         cluster,

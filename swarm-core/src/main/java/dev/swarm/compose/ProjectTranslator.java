@@ -1,10 +1,12 @@
 package dev.swarm.compose;
 
+import dev.swarm.core.spec.HostPathMount;
 import com.google.protobuf.Int64Value;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.RescheduleDelay;
@@ -205,6 +207,10 @@ final class ProjectTranslator {
     Mapping given = project.services().child(stack.descope(service.getAnnotations().getName()));
     Mapping deploy = given.child("deploy");
     service.getAnnotationsBuilder().putLabels(ProjectLabels.PROJECT, stack.name());
+    given
+        .text("container_name")
+        .ifPresent(
+            name -> service.getAnnotationsBuilder().putLabels(ExecLabels.CONTAINER_NAME, name));
     if (given.text("restart").orElse("").matches("|no|on-failure:[1-9].*")
         && !deploy.has("restart_policy")
         && !deploy.child("update_config").has("failure_action")) {
@@ -229,7 +235,7 @@ final class ProjectTranslator {
     }
     boolean waits =
         Storage.mountsLocal(service.getTask())
-            || Storage.writtenHostPath(service.getTask()).isPresent();
+            || HostPathMount.of(service.build()).stream().anyMatch(HostPathMount::writes);
     Annotations.Builder annotations = service.getAnnotationsBuilder();
     if (waits && !isGlobal(service.build()) && !annotations.containsLabels(RescheduleDelay.LABEL)) {
       annotations.putLabels(RescheduleDelay.LABEL, "never");

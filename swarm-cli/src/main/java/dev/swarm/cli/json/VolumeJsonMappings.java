@@ -1,5 +1,7 @@
 package dev.swarm.cli.json;
 
+import dev.swarm.v1.HostPathUse;
+import dev.swarm.v1.HostPathState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
@@ -52,6 +54,9 @@ public final class VolumeJsonMappings {
           .field("Move", "move", MOVE)
           .build();
 
+  private static final ProtobufJsonMapping HOST_PATH = ProtobufJsonMapping.of(HostPathState.getDefaultInstance())
+  .always("Path", "path").always("Uses", "uses", ProtobufJsonMapping.conventional(HostPathUse.getDefaultInstance())).build();
+
   public static final ProtobufJsonMapping LIST =
       ProtobufJsonMapping.of(ListVolumesResponse.getDefaultInstance())
           .always("Volumes", "copies", COPY)
@@ -65,7 +70,7 @@ public final class VolumeJsonMappings {
               "project",
               ProtobufJsonMapping.conventional(
                   ProjectState.getDefaultInstance(), CommonJsonMappings.PLATFORM))
-          .field("Machines", "machines")
+          .field("Machines", "machines").field("HostPaths", "host_paths", HOST_PATH)
           .build();
 
   public static final ProtobufJsonMapping REMOVED =

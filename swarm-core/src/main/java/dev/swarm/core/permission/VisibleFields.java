@@ -137,7 +137,9 @@ final class VisibleFields {
           ImageReport: images warnings; PushedImageList: images;
           PushedImageInfo: stack reference platform size_bytes pushed_at current kept_for copies;
           NodeImage: id names size_bytes pulled in_use last_used_at node_id node_name kept_for;
-          ListVolumesResponse: copies warnings compose_containers project machines;
+          ListVolumesResponse: copies warnings compose_containers project machines host_paths;
+          HostPathState: stack path uses contents stale_nodes groups; HostPathGroup: services node_ids;
+          HostPathUse: service node_id constraints job converted;
           ProjectState: stack directory images; KeptImage: service tag image platforms;
           ProjectDirectory: node_id path sources; ProjectDirectory.Source: name path file;
           ComposeContainer: name node_name service running binds networks id volumes;

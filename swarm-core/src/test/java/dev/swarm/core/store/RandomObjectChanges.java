@@ -1,17 +1,17 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.model.Project;
-import dev.swarm.v1.ProjectState;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
+import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Project;
 import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RequestReceipt;
@@ -32,8 +32,11 @@ import dev.swarm.v1.Declaration;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.DomainRecord;
+import dev.swarm.v1.HostPathContent;
+import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
+import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.ProxyData;
 import dev.swarm.v1.ReceiverInfo;
 import dev.swarm.v1.ReceiverSpec;
@@ -170,7 +173,11 @@ final class RandomObjectChanges {
                         Meta.NONE,
                         Declaration.newBuilder().setVersion(dice.nextInt(9)).build()))
                 : new Change.Remove(StoredKinds.DECLARATIONS, id),
- put ? new Change.Put<>(StoredKinds.PROJECTS, new Project(Meta.NONE, ProjectState.newBuilder().setStack(id).build())) : new Change.Remove(StoredKinds.PROJECTS, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.PROJECTS,
+                    new Project(Meta.NONE, ProjectState.newBuilder().setStack(id).build()))
+                : new Change.Remove(StoredKinds.PROJECTS, id),
             put
                 ? new Change.Put<>(
                     StoredKinds.PROXY,
@@ -180,6 +187,17 @@ final class RandomObjectChanges {
                             .setDomain(DomainRecord.newBuilder().setName(id))
                             .build()))
                 : new Change.Remove(StoredKinds.PROXY, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.HOST_PATHS,
+                    new HostPath(
+                        Meta.NONE,
+                        HostPathState.newBuilder()
+                            .setStack(id)
+                            .setPath("/srv")
+                            .putContents(id, HostPathContent.PATH_DATA)
+                            .build()))
+                : new Change.Remove(StoredKinds.HOST_PATHS, HostPath.idOf(id, "/srv")),
             new Change.SetDataVersion(
                 dice.nextBoolean() ? DataKind.DATA_KIND_SECRET : DataKind.DATA_KIND_CONFIG,
                 id,
