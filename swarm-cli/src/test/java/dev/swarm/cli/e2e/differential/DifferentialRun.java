@@ -227,7 +227,8 @@ final class DifferentialRun {
       anyStep();
       return;
     }
-    boolean pull = project.oneIn(2);
+    // Any four consecutive seeds try both, with and without an adoption.
+    boolean pull = seed % 4 >= 2;
     if (!pull || project.oneIn(3)) {
       pair.compose(List.of("down", "-t0"));
     }
