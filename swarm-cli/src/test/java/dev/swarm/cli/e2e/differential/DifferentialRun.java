@@ -266,7 +266,15 @@ final class DifferentialRun {
     for (ProjectSite site : pair.sites()) {
       CommandResult result =
           site.compose(
-              List.of("run", "--rm", "--no-deps", "--user=0", "--entrypoint=sh", service, "-c", RESTORE),
+              List.of(
+                  "run",
+                  "--rm",
+                  "--no-deps",
+                  "--user=0",
+                  "--entrypoint=sh",
+                  service,
+                  "-c",
+                  RESTORE),
               input);
       assertEquals(RESTORE_EXIT_CODE, result.code(), result::toString);
       outputs.add(result.out());
