@@ -470,6 +470,8 @@
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseParallelGC</argument>
                 <argument>-Xms1g</argument>
+                <argument>-XX:+IgnoreUnrecognizedVMOptions</argument>
+                <argument>-XX:+UseTransparentHugePages</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>

@@ -54,7 +54,7 @@ final class ComposeContainers {
       for (String id : bridge.at("Containers").keys()) {
         if (containers.stream().noneMatch(each -> each.id().equals(id))) {
           throw origin.cannotAdopt(
-              "its network %1$s becomes an overlay network, but container %2$s uses it too; run 'docker network disconnect %1$s %2$s' first"
+              "its network %1$s becomes an overlay network, so container %2$s would no longer reach the services. Let it use a published port, or adopt its project immediately after this one. To accept that, run 'docker network disconnect %1$s %2$s'"
                   .formatted(bridge.text("Name"), bridge.text("Containers", id, "Name")));
         }
       }

@@ -2,6 +2,7 @@ package dev.swarm.compose;
 
 import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.spec.ProjectLabels;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Points the tags in the client's engine to the images that a project's tasks ran. */
 final class EjectedImages {
@@ -44,7 +46,7 @@ final class EjectedImages {
           && project.allServices().has(stack.descope(kept.getService()))
           && services.stream()
               .noneMatch(service -> service.getAnnotations().getName().equals(kept.getService()))) {
-        find(kept.getImage(), kept.getTag())
+        find(kept.getImage(), kept.getTag(), true)
             .ifPresent(image -> idsByTag.put(kept.getTag(), image.text("Id")));
       }
     }
@@ -53,6 +55,7 @@ final class EjectedImages {
         add(service);
       }
     }
+    describeMoves();
   }
 
   private void add(ServiceSpec service) throws IOException {
@@ -62,7 +65,11 @@ final class EjectedImages {
         ProjectControl.imageOf(service)
             .map(KeptImage::getTag)
             .or(() -> Optional.of(localName).filter(unused -> names.isPushed(name)));
-    Optional<Inspected> image = find(service.getTask().getContainer().getImage(), localName);
+    Optional<Inspected> image =
+        find(
+            service.getTask().getContainer().getImage(),
+            localName,
+            service.getAnnotations().containsLabels(ProjectLabels.TAG));
     image.ifPresent(found -> tag.ifPresent(text -> idsByTag.put(text, found.text("Id"))));
     for (Mount mount : service.getTask().getContainer().getMountsList()) {
       if (ProjectLabels.isAnonymous(mount)) {
@@ -98,7 +105,7 @@ final class EjectedImages {
   }
 
   /** Returns empty for a pushed image that has run only on other nodes. */
-  private Optional<Inspected> find(String image, String tag) throws IOException {
+  private Optional<Inspected> find(String image, String tag, boolean adopted) throws IOException {
     if (!PushedReference.isPushed(image)) {
       if (Inspected.image(cluster, image).isEmpty()) {
         cluster.report("Pulling image " + image);
@@ -106,6 +113,7 @@ final class EjectedImages {
       }
       return Inspected.image(cluster, image);
     }
+    // In the containerd store, the manifest's digest is the image's ID.
     Optional<Inspected> found =
         cluster
             .docker(
@@ -113,15 +121,54 @@ final class EjectedImages {
                     "images", "--all", "--digests", "--no-trunc", "--format={{.Digest}} {{.ID}}"))
             .lines()
             .map(line -> line.split(" ", 2))
-            .filter(row -> image.endsWith("@" + PushedImage.publicDigest(row[0])))
+            .filter(
+                row ->
+                    Stream.of(row)
+                        .anyMatch(digest -> image.endsWith("@" + PushedImage.publicDigest(digest))))
             .findFirst()
-            .flatMap(row -> Inspected.image(cluster, row[1]));
+            .flatMap(row -> Inspected.image(cluster, row[1]))
+            .or(() -> adopted ? Inspected.image(cluster, adoptedName(image)) : Optional.empty());
     if (found.isEmpty()) {
       warnings.add(
-          "This node lacks the pushed image that ran as %s. Docker Compose uses its own; pass --build if that is outdated."
+          "This node lacks the pushed image that ran as %s. Docker Compose will use the local tag, which may be another version; pass it --build to build the present sources."
               .formatted(tag));
     }
     return found;
+  }
+
+  /** Returns the local tag under which an adoption keeps an image that it has pushed. */
+  static String adoptedName(String pushed) {
+    return ImageReference.parse(pushed).name().replace(PushedReference.PREFIX, "") + ":adopted";
+  }
+
+  /** Names the tags that move, and the other containers that Docker Compose would then replace. */
+  private void describeMoves() throws IOException {
+    for (Map.Entry<String, String> tag : idsByTag.entrySet()) {
+      if (Inspected.image(cluster, tag.getKey())
+          .filter(now -> !now.text("Id").equals(tag.getValue()))
+          .isEmpty()) {
+        continue;
+      }
+      List<String> others =
+          cluster
+              .docker(
+                  List.of(
+                      "ps",
+                      "--all",
+                      "--format={{.Names}}",
+                      "--filter=ancestor=" + tag.getKey(),
+                      "--filter=label=" + AdoptedContainer.LABEL + "config-hash"))
+              .lines()
+              .toList();
+      warnings.add(
+          "Tag %s moves to the image that the tasks ran.%s"
+              .formatted(
+                  tag.getKey(),
+                  others.isEmpty()
+                      ? ""
+                      : " The next 'docker compose up' of %s would change its version too; first give that project its own tag or a digest."
+                          .formatted(String.join(", ", others))));
+    }
   }
 
   /** Returns the image of a service that has anonymous volumes. */

@@ -2,22 +2,16 @@ package dev.swarm.compose;
 
 import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Durations;
-import dev.swarm.host.tar.TarEncoder;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
-import dev.swarm.v1.FileSync;
-import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.Progress;
-import dev.swarm.v1.SyncVolumeRequest;
 import dev.swarm.v1.UpdateProjectRequest;
-import dev.swarm.v1.VolumeReference;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,10 +29,12 @@ public final class ProjectAdoption {
   /** Without a limit, a task that never starts would keep the project down. */
   private static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(5);
 
+  private static final String SAVED_TAG = "-before-adoption";
+
   private final ProjectDeploy deploy;
   private final TakeoverCluster cluster;
   private final String stack;
-  private final Node node;
+  private final TakeoverVolumes onNode;
   private final ContainerComparison check;
   private final ComposeContainers containers;
 
@@ -61,7 +57,8 @@ public final class ProjectAdoption {
     this.deploy = deploy;
     this.cluster = cluster;
     stack = deploy.request().getStack();
-    node = deploy.origin().client().orElseThrow();
+    Node node = deploy.origin().client().orElseThrow();
+    onNode = new TakeoverVolumes(cluster, node.idText());
     resumed = !cluster.services().isEmpty();
     check = new ContainerComparison(deploy, new StackNamespace(stack), node.name());
     volumes = check.matchVolumes();
@@ -84,6 +81,11 @@ public final class ProjectAdoption {
                           : "its volumes and its image")
               : container.name() + ": is stopped, and is removed");
     }
+    if (deploy.request().getSpec().getConfigsCount() + deploy.request().getSpec().getSecretsCount()
+        > 0) {
+      notes.add(
+          "Files that are sent, such as renewed certificates, change in the tasks only with 'up' or 'restart'.");
+    }
     notes.addAll(check.warnings());
     notes.add(
         "The containers' logs, and their files outside of volumes and directories, are not kept.");
@@ -94,13 +96,35 @@ public final class ProjectAdoption {
    * Builds, pushes and pulls the images while the containers still run, and returns the request.
    */
   public DeployRequest prepare() throws IOException {
-    deploy.prepareImages();
+    prepareImages();
     DeployRequest.Builder request =
         deploy.request().toBuilder().clearInspect().clearRollbackOnFailure();
     if (Durations.toJava(request.getTimeout()).isZero()) {
       request.setTimeout(Durations.toWire(TIMEOUT_DEFAULT));
     }
     return DeployRequests.untilHealthy(request.build());
+  }
+
+  /** Leaves the built tags as they were, because Docker Compose uses them if the adoption fails. */
+  private void prepareImages() throws IOException {
+    List<String> tags =
+        deploy.images().services().stream()
+            .map(deploy.images()::localName)
+            .distinct()
+            .filter(
+                tag -> ImageReference.isTagOnly(tag) && Inspected.image(cluster, tag).isPresent())
+            .toList();
+    for (String tag : tags) {
+      cluster.docker(List.of("tag", tag, tag + SAVED_TAG));
+    }
+    try {
+      deploy.prepareImages();
+    } finally {
+      for (String tag : tags) {
+        cluster.docker(List.of("tag", tag + SAVED_TAG, tag));
+        cluster.docker(List.of("rmi", tag + SAVED_TAG));
+      }
+    }
   }
 
   /** Makes {@link #run} fail soon. Thread-safe. */
@@ -122,7 +146,7 @@ public final class ProjectAdoption {
       for (Map.Entry<String, String> volume : volumes.entrySet()) {
         handedOver.add(volume.getKey());
         if (!resumed) {
-          handOver(volume.getKey(), volume.getValue());
+          onNode.handOver(volume.getKey(), volume.getValue());
         }
       }
       requireNotCancelled();
@@ -147,7 +171,7 @@ public final class ProjectAdoption {
     try {
       for (String volume : volumes.values()) {
         if (listing.getCopiesList().stream().noneMatch(copy -> copy.getName().equals(volume))) {
-          create(volume);
+          onNode.create(volume);
           created.add(volume);
         }
       }
@@ -155,7 +179,7 @@ public final class ProjectAdoption {
       requireNotCancelled();
     } catch (IOException | RuntimeException e) {
       for (String volume : created) {
-        cluster.removeVolume(onNode(volume));
+        onNode.remove(volume);
       }
       throw e;
     }
@@ -165,16 +189,6 @@ public final class ProjectAdoption {
     return listing.getComposeContainersList().stream()
         .map(each -> each.getId() + each.getRunning())
         .collect(Collectors.toSet());
-  }
-
-  private void create(String volume) throws IOException {
-    ByteArrayOutputStream data = new ByteArrayOutputStream();
-    FileSync.getDefaultInstance().writeDelimitedTo(data);
-    new TarEncoder(data, false).finish();
-    var unused =
-        cluster.sync(
-            SyncVolumeRequest.newBuilder().setCreate(true).setVolume(onNode(volume)).build(),
-            new ByteArrayInputStream(data.toByteArray()));
   }
 
   private DeployResponse await(DeployResponse started) throws IOException {
@@ -202,7 +216,13 @@ public final class ProjectAdoption {
       for (String emptied : volumes.keySet()) {
         cluster.docker(List.of("volume", "rm", emptied));
       }
-      return response;
+      LocalBinds local = deploy.binds();
+      List<String> copies =
+          local.formerVolumes().entrySet().stream()
+              .filter(each -> local.staysInPlace(each.getKey()))
+              .map(Map.Entry::getValue)
+              .toList();
+      return response.toBuilder().addAllWarnings(TakeoverVolumes.retire(cluster, copies)).build();
     } catch (IOException e) {
       return response.toBuilder()
           .addWarnings(
@@ -228,8 +248,8 @@ public final class ProjectAdoption {
       }
       for (Map.Entry<String, String> volume : volumes.entrySet()) {
         if (resumed || handedOver.contains(volume.getKey())) {
-          handOver(volume.getValue(), volume.getKey());
-          cluster.removeVolume(onNode(volume.getValue()));
+          onNode.handOver(volume.getValue(), volume.getKey());
+          onNode.remove(volume.getValue());
         }
       }
       containers.start();
@@ -244,14 +264,5 @@ public final class ProjectAdoption {
         Thread.currentThread().interrupt();
       }
     }
-  }
-
-  private void handOver(String volume, String receiver) throws IOException {
-    cluster.handOver(
-        HandOverVolumeRequest.newBuilder().setVolume(onNode(volume)).setReceiver(receiver).build());
-  }
-
-  private VolumeReference onNode(String volume) {
-    return VolumeReference.newBuilder().setName(volume).setNode(node.idText()).build();
   }
 }

@@ -155,6 +155,10 @@ public final class ProjectDeploy {
     return origin;
   }
 
+  LocalBinds binds() {
+    return translator.binds().local();
+  }
+
   ProjectImages images() {
     return translator.images();
   }
@@ -384,6 +388,14 @@ public final class ProjectDeploy {
   void prepareImages() throws IOException {
     Map<String, String> built = translator.build(cluster, nodes, deployed.values());
     built.keySet().retainAll(project.selection().all());
+    for (Map.Entry<String, String> image : tags.localImages().entrySet()) {
+      // An ejection needs the image here, even if its tasks run on other nodes.
+      cluster.docker(
+          List.of(
+              "tag",
+              image.getValue(),
+              EjectedImages.adoptedName(images().pushedName(image.getKey()))));
+    }
     built.putAll(tags.localImages());
     base = built.isEmpty() ? base : withImages(base, push(built));
     pull();

@@ -5,6 +5,8 @@ import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.ComposeContainer;
 import dev.swarm.v1.HostPathState;
@@ -27,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -44,11 +47,12 @@ public final class ProjectEjection {
   private final Node node;
   private final List<ServiceSpec> services;
   private final LocalBinds local;
+  private final EjectedImages images;
   private final List<ReturnedFiles> returned = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
   /**
-   * Plans the return, and changes nothing.
+   * Plans the return. It changes nothing, but pulls the images that this node lacks.
    *
    * @throws ComposeError if Docker Compose would not find all data on this node
    */
@@ -79,6 +83,8 @@ public final class ProjectEjection {
     checkVolumes();
     checkHostPaths(nodes);
     checkTasks();
+    checkNetworks();
+    images = new EjectedImages(project, services, listing.getProject(), cluster);
   }
 
   private void checkProject() throws IOException {
@@ -147,13 +153,17 @@ public final class ProjectEjection {
             .filter(copy -> copy.getNodeId().equals(node.idText()))
             .map(VolumeCopy::getName)
             .toList();
+    Set<String> moving = new HashSet<>();
     List<String> moves = new ArrayList<>();
     for (VolumeCopy copy : current) {
       if (copy.getState() == VolumeCopy.State.MISSING) {
         throw refusal(
             "the data of volume %s is missing; see 'swarm volume ls'".formatted(copy.getName()));
       } else if (!here.contains(copy.getName())) {
-        moves.add("'swarm volume move %s %s'".formatted(copy.getName(), node.name()));
+        if (!moving.contains(copy.getName())) {
+          addGroup(copy.getName(), moving);
+          moves.add("'swarm volume move %s %s'".formatted(copy.getName(), node.name()));
+        }
       } else if (!copy.getNodeId().equals(node.idText())) {
         warnings.add(
             "Docker Compose does not get the other copy of volume %s, on node %s."
@@ -193,6 +203,56 @@ public final class ProjectEjection {
     }
   }
 
+  private List<String> networks(boolean external) {
+    Mapping networks = project.whole().child("networks");
+    return ComposeObjectConverter.usedNetworks(project.allServices()).stream()
+        .filter(key -> networks.child(key).on("external") == external)
+        .map(key -> ComposeValues.name(stack, key, networks.child(key)))
+        .toList();
+  }
+
+  /** Docker Compose cannot join an overlay network, or create its own while one has that name. */
+  private void checkNetworks() throws IOException {
+    Map<String, String> overlays = cluster.overlayNetworks();
+    for (String name : networks(true)) {
+      if (overlays.containsKey(name)) {
+        throw refusal(
+            "Docker Compose cannot join the swarm's network %s; remove it from the Compose file, or name a bridge network"
+                .formatted(name));
+      }
+    }
+    for (ServiceSpec other : cluster.allServices()) {
+      for (String name : networks(false)) {
+        if (!StackLabel.of(other.getAnnotations()).equals(stack.name())
+            && other.getTask().getNetworksList().stream()
+                .anyMatch(network -> network.getTarget().equals(overlays.get(name)))) {
+          throw refusal(
+              "service %s uses its network %s; eject that project first, or deploy it without the network"
+                  .formatted(other.getAnnotations().getName(), name));
+        }
+      }
+    }
+  }
+
+  /** Adds a volume, and those that move with it because a replica mounts both. */
+  private void addGroup(String volume, Set<String> group) {
+    if (!group.add(volume)) {
+      return;
+    }
+    for (ServiceSpec service : services) {
+      for (int replica : IntStream.rangeClosed(1, (int) replicas(service)).toArray()) {
+        List<String> mounted =
+            mounts(service).stream()
+                .filter(Storage::isLocal)
+                .map(mount -> AnonymousVolumes.nameFor(service, mount, replica))
+                .toList();
+        if (mounted.contains(volume)) {
+          mounted.forEach(other -> addGroup(other, group));
+        }
+      }
+    }
+  }
+
   private void checkTasks() throws IOException {
     for (Task task : cluster.tasks()) {
       if (task.getDesiredState() == TaskState.COMPLETE
@@ -209,7 +269,7 @@ public final class ProjectEjection {
     List<String> notes = new ArrayList<>(warnings);
     services.forEach(service -> notes.add(nameOf(service) + ": is stopped and removed"));
     returned.forEach(files -> notes.add(files.note()));
-    notes.add("The project's tags on this node are set to the images that its tasks ran.");
+    notes.addAll(images.warnings());
     return notes;
   }
 
@@ -220,7 +280,7 @@ public final class ProjectEjection {
   public List<String> run() throws IOException {
     // This changes nothing, but fails early for a user who may not take the last step.
     cluster.updateProject(update().setDirectory(listing.getProject().getDirectory()).build());
-    EjectedImages images = new EjectedImages(project, services, listing.getProject(), cluster);
+
     stopServices();
     try {
       copyFiles();
@@ -236,7 +296,7 @@ public final class ProjectEjection {
         cluster.docker(List.of("rm", id));
       }
       for (ServiceSpec service : services) {
-        createPlaceholders(service, images);
+        createPlaceholders(service);
       }
       cluster.removeStack();
     }
@@ -246,14 +306,11 @@ public final class ProjectEjection {
         .orElse(InPlaceFiles.at(project.loader().folder(), node))
         .store(listing.getProject(), cluster);
     cluster.updateProject(update().setForgetImages(true).setForgetPaths(true).build());
-    Mapping networks = project.whole().child("networks");
-    ComposeContainers.awaitRemoval(
-        cluster,
-        ComposeObjectConverter.usedNetworks(project.allServices()).stream()
-            .filter(key -> !networks.child(key).on("external"))
-            .map(key -> ComposeValues.name(stack, key, networks.child(key)))
-            .toList());
-    return images.warnings();
+    List<String> retired =
+        TakeoverVolumes.retire(
+            cluster, local.volumes().keySet().stream().map(local::volumeName).toList());
+    ComposeContainers.awaitRemoval(cluster, networks(false));
+    return retired;
   }
 
   private UpdateProjectRequest.Builder update() {
@@ -310,7 +367,7 @@ public final class ProjectEjection {
    * Docker Compose finds an anonymous volume only on the container that it replaces, so each
    * replica leaves one that cannot start.
    */
-  private void createPlaceholders(ServiceSpec service, EjectedImages images) throws IOException {
+  private void createPlaceholders(ServiceSpec service) throws IOException {
     for (int replica = 1; replica <= replicas(service); replica++) {
       Map<String, String> volumes = anonymousVolumes(service, replica);
       if (volumes.isEmpty()) {

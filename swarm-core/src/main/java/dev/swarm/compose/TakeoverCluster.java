@@ -5,16 +5,24 @@ import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.VolumeReference;
+import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 
 /** The additional requests that move a project between Docker Compose and the swarm. */
 public interface TakeoverCluster extends ProjectCluster {
   DeployResponse deploy(DeployRequest request) throws IOException;
 
   DeployStatus status(String deployId) throws IOException;
+
+  /** Returns the IDs of the swarm's overlay networks, by name. */
+  Map<String, String> overlayNetworks() throws IOException;
+
+  /** Returns the services of all stacks. */
+  List<ServiceSpec> allServices() throws IOException;
 
   /** Returns the tasks of the stack's services. */
   List<Task> tasks() throws IOException;

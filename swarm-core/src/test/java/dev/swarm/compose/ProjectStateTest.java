@@ -1,5 +1,6 @@
 package dev.swarm.compose;
 
+import docker.swarmkit.v1.ServiceSpec;
 import static dev.swarm.compose.ProjectMode.IN_PLACE;
 import static dev.swarm.compose.ProjectMode.STORED;
 import static dev.swarm.compose.TakeoverFixture.NEW;
@@ -146,7 +147,22 @@ class ProjectStateTest {
     }
     assertFalse(Files.exists(server.resolve("code/data/stale")));
     assertEquals("local\n", Files.readString(server.resolve("code.before-eject/data/rows")));
+    assertLinesMatch(List.of(">>>>", "give app_dir-code to app_dir-code-replaced-1", "remove app_dir-code", ">>>>"), cluster.changes);
     assertEquals(3, binds(cluster.upAs(STORED, server)).size());
+  }
+
+  @Test
+  void ejectStopsNothingWhileANetworkIsShared() throws IOException {
+    Path server = checkout("server", "", "");
+    cluster.upAs(STORED, server);
+    ServiceSpec.Builder proxy = ServiceSpec.newBuilder();
+    proxy.getTaskBuilder().addNetworksBuilder().setTarget("n1");
+    cluster.otherServices.add(proxy.build());
+    assertTrue(assertThrows(ComposeError.class, () -> eject(server)).toString().contains("uses its network app_default"));
+
+    ComposeFixture.write(server, "== compose.override.yaml\nnetworks: {default: {external: true, name: proxy}}");
+    assertTrue(assertThrows(ComposeError.class, () -> eject(server)).toString().contains("cannot join"));
+    assertEquals(List.of("deploy"), cluster.changes);
   }
 
   private void eject(Path folder) throws IOException {

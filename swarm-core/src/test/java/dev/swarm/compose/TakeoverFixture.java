@@ -61,6 +61,7 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
       """;
 
   final List<String> changes = new ArrayList<>();
+  final List<ServiceSpec> otherServices = new ArrayList<>();
   final Prediction.Builder prediction = Prediction.newBuilder();
 
   /** Matches the changes that fail. */
@@ -209,6 +210,12 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   }
 
   @Override
+  public Map<String, String> overlayNetworks()  { return Map.of("app_default", "n1", "proxy", "n2"); }
+
+@Override
+public List<ServiceSpec> allServices()  { return otherServices; }
+
+@Override
   public List<Task> tasks() {
     return List.of();
   }

@@ -100,7 +100,7 @@ public record HostPathMount(String path, boolean writes, boolean creates) {
     return isInside(other) || other.startsWith(path + "/");
   }
 
-  private boolean isInside(String tree) {
+  public boolean isInside(String tree) {
     return tree.equals("/") || path.equals(tree) || path.startsWith(tree + "/");
   }
 

@@ -119,7 +119,7 @@ public final class HostPathRule {
             () -> admitted(declared(mount)),
             () -> mount.writes() ? suitingGroup(admitted(withData(mount))) : List.of(),
             () -> mount.writes() ? suitingGroup(admitted(withDataAround(mount))) : List.of(),
-            () -> mount.writes() ? ofOtherProjects(mount) : List.of())
+            () -> ofOtherProjects(mount))
         .map(Supplier::get)
         .filter(nodes -> !nodes.isEmpty())
         .findFirst()
@@ -241,14 +241,18 @@ public final class HostPathRule {
     return both.isEmpty() ? nodes : both;
   }
 
-  /** Projects can exchange files through a directory that is still empty. */
+  /** A project can read another's directory, or write one that is still empty. */
   private List<NodeId> ofOtherProjects(HostPathMount mount) {
     List<NodeId> nodes =
         admitted(
             nodes(
                 paths.table().stream()
                     .map(HostPath::state)
-                    .filter(state -> mount.overlaps(state.getPath()))
+                    .filter(
+                        state ->
+                            mount.writes()
+                                ? mount.overlaps(state.getPath())
+                                : mount.isInside(state.getPath()))
                     .flatMap(state -> state.getUsesList().stream())
                     .filter(use -> snapshot.serviceNamed(use.getService()).isPresent())));
     return nodes.size() == 1 && withoutData(mount).allows(nodes.getFirst()) ? nodes : List.of();

@@ -359,6 +359,15 @@ class ProjectHostPathsTest {
   }
 
   @Test
+  void readerOfAnotherProjectAvoidsAStaleCopy() {
+    List.of(a, c).forEach(node -> put(node, PATH, PATH_DATA));
+    up(on(c, WEB));
+    cluster.submit(label(READER, StackLabel.KEY, "backup"));
+    survey();
+    assertRunOn(c, "reader");
+  }
+
+  @Test
   void projectOfALowerLevelKeepsItsNodes() {
     cluster.cluster(FeatureLevel.PROJECT_STATE - 1, 5);
     assertContains("feature level 10", refusal(adopted(WEB)));

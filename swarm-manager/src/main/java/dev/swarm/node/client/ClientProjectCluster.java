@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,6 +117,21 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
   @Override
   public DeployStatus status(String deployId) {
     return new DeployCalls(connection).status(stack, deployId);
+  }
+
+  @Override
+  public Map<String, String> overlayNetworks() {
+    return client.networks().list().stream()
+        .filter(network -> network.getDriverState().getName().equals(Node.OVERLAY))
+        .collect(
+            Collectors.toMap(
+                network -> network.getSpec().getAnnotations().getName(),
+                network -> network.getId()));
+  }
+
+  @Override
+  public List<ServiceSpec> allServices() {
+    return client.services().list().stream().map(Service::getSpec).toList();
   }
 
   @Override

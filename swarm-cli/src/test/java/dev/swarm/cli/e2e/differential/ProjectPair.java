@@ -173,7 +173,7 @@ final class ProjectPair {
     subject = subject.under(Program.DOCKER_COMPOSE);
     subject
         .compose(
-            result.err().contains("pass --build")
+            result.out().contains("pass it --build")
                 ? List.of("up", "-d", "--build")
                 : List.of("up", "-d"))
         .ok();

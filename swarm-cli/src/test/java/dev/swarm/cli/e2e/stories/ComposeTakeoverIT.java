@@ -143,8 +143,48 @@ final class ComposeTakeoverIT {
     assertEquals("70:71 750", shell("stat -c '%u:%g %a' data").line());
     assertTrue(Files.exists(project.resolve("data.before-eject/stale")));
     write("docker-compose", "2");
-    shell("docker-compose down; swarm compose up").ok();
+    shell("docker-compose down; swarm compose down --forget; swarm compose up --in-place").ok();
     assertEquals("1\n2\n", shell("swarm compose exec -T web cat /data/log").ok());
+  }
+
+  @Test
+  void tagsReturnToTheImagesThatRanInTheContainerdStore() throws IOException {
+    node.engine().with("--feature=containerd-snapshotter=true");
+    start();
+    ComposeFixture.write(
+        project,
+        """
+        == compose.yaml
+        x-base: &base {init: true, command: sleep 999, tmpfs: /uploads}
+        services:
+          away: {<<: *base, image: "app:1", deploy: {placement: {constraints: [node.role == worker]}}}
+          built: {<<: *base, image: built, build: ../image, volumes: [./data:/data]}
+        """);
+    buildImage("old");
+    shell("docker tag app:1 built; docker-compose up -d").ok();
+    buildImage("new");
+    expect(1, "cancelled", shell("echo n | swarm compose up --adopt"));
+    assertEquals("old", shell("docker run --rm built cat /version").line());
+
+    shell("swarm compose up --adopt --yes; docker-compose -p blog up -d away").ok();
+    node.swarm(
+            "service",
+            "create",
+            "-d",
+            "--name=proxy",
+            "--replicas=0",
+            "--no-resolve-image",
+            "--network=shop_default",
+            "busybox")
+        .ok();
+    expect(1, "service proxy uses its network", shell("swarm compose eject --yes"));
+    expect(
+        0,
+        "of blog-away-1 would change",
+        shell("swarm service rm proxy; swarm compose eject --yes; docker-compose up -d"));
+    assertEquals(
+        "old\nnew\n",
+        shell("for each in away built; do docker-compose exec -T $each cat /version; done").ok());
   }
 
   /** Also prints the outages. {@code -Dtakeover.megabytes} adds data. */

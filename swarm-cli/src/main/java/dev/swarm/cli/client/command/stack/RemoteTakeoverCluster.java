@@ -4,6 +4,7 @@ import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.http.FileDownloadResponse;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.DeployJsonMappings;
+import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.compose.TakeoverCluster;
 import dev.swarm.core.deploy.DeployRequests;
@@ -14,10 +15,13 @@ import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.VolumeReference;
 import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Sends the requests of an adoption or an ejection to the daemon. */
 final class RemoteTakeoverCluster extends RemoteProjectCluster implements TakeoverCluster {
@@ -44,6 +48,30 @@ final class RemoteTakeoverCluster extends RemoteProjectCluster implements Takeov
   @Override
   public DeployStatus status(String deployId) throws IOException {
     return requests.status(poller, deployId);
+  }
+
+  @Override
+  public Map<String, String> overlayNetworks() throws IOException {
+    return compose
+        .context()
+        .api()
+        .get(RequestTarget.of("networks"))
+        .valueStream()
+        .filter(network -> network.path("Driver").asText().equals("overlay"))
+        .collect(
+            Collectors.toMap(
+                network -> network.path("Name").asText(),
+                network -> network.path("Id").asText(),
+                (first, _) -> first));
+  }
+
+  @Override
+  public List<ServiceSpec> allServices() throws IOException {
+    return ServiceJsonMappings.SERVICE
+        .readResponses(Service.class, compose.context().api().get(RequestTarget.of("services")))
+        .stream()
+        .map(Service::getSpec)
+        .toList();
   }
 
   @Override
