@@ -77,11 +77,13 @@ class RequestCoverageTest {
 
   /** Enables the features that make the method likely, which shortens the search. */
   private static Set<Feature> featuresFor(String method) {
+    if (method.endsWith("/UpdateProject")) {
+      return Set.of(Feature.STACKS, Feature.HOST_PATHS);
+    }
     return switch (method.replaceAll(".*\\.|/.*", "")) {
       case "Alerts" -> Set.of(Feature.ALERTS);
       case "Backups" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.BACKUPS, Feature.RESTORES);
       case "Proxy" -> Set.of(Feature.SERVICES, Feature.NETWORKS, Feature.PROXY);
-      case "Deploys" -> Set.of(Feature.STACKS, Feature.HOST_PATHS);
       case "Maintenance" -> Set.of(Feature.MAINTENANCE);
       case "Volumes" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.VOLUME_COMMANDS);
       case "PushedImages" -> Set.of(Feature.STACKS, Feature.PUSHED_IMAGES);
