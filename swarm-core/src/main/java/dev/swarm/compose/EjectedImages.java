@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Points the tags in the client's engine to the images that a project's tasks ran. */
 final class EjectedImages {
@@ -113,20 +112,20 @@ final class EjectedImages {
       }
       return Inspected.image(cluster, image);
     }
-    // In the containerd store, the manifest's digest is the image's ID.
+    // With the containerd store, "docker images" omits an image that was pulled by its digest.
+    String references =
+        cluster.docker(List.of("images", "--digests", "--format={{.Repository}}@{{.Digest}}"))
+            + "\n"
+            + cluster.docker(List.of("ps", "--all", "--no-trunc", "--format={{.Image}}"));
     Optional<Inspected> found =
-        cluster
-            .docker(
-                List.of(
-                    "images", "--all", "--digests", "--no-trunc", "--format={{.Digest}} {{.ID}}"))
+        references
             .lines()
-            .map(line -> line.split(" ", 2))
             .filter(
-                row ->
-                    Stream.of(row)
-                        .anyMatch(digest -> image.endsWith("@" + PushedImage.publicDigest(digest))))
+                local ->
+                    image.endsWith(
+                        "@" + PushedImage.publicDigest(local.substring(local.indexOf('@') + 1))))
             .findFirst()
-            .flatMap(row -> Inspected.image(cluster, row[1]))
+            .flatMap(local -> Inspected.image(cluster, local))
             .or(() -> adopted ? Inspected.image(cluster, adoptedName(image)) : Optional.empty());
     if (found.isEmpty()) {
       warnings.add(

@@ -30,6 +30,7 @@ public final class ProjectAdoption {
   private static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(5);
 
   private static final String SAVED_TAG = "-before-adoption";
+  private static final String BUILT_TAG = "-for-adoption";
 
   private final ProjectDeploy deploy;
   private final TakeoverCluster cluster;
@@ -45,6 +46,7 @@ public final class ProjectAdoption {
   private final Map<String, String> volumes;
 
   private final Set<String> handedOver = new HashSet<>();
+  private List<String> tags = List.of();
   private boolean submitted;
   private volatile boolean cancelled;
 
@@ -107,7 +109,7 @@ public final class ProjectAdoption {
 
   /** Leaves the built tags as they were, because Docker Compose uses them if the adoption fails. */
   private void prepareImages() throws IOException {
-    List<String> tags =
+    tags =
         deploy.images().services().stream()
             .map(deploy.images()::localName)
             .distinct()
@@ -121,10 +123,15 @@ public final class ProjectAdoption {
       deploy.prepareImages();
     } finally {
       for (String tag : tags) {
-        cluster.docker(List.of("tag", tag + SAVED_TAG, tag));
-        cluster.docker(List.of("rmi", tag + SAVED_TAG));
+        cluster.docker(List.of("tag", tag, tag + BUILT_TAG));
+        renameTag(tag + SAVED_TAG, tag);
       }
     }
+  }
+
+  private void renameTag(String from, String to) throws IOException {
+    cluster.docker(List.of("tag", from, to));
+    cluster.docker(List.of("rmi", from));
   }
 
   /** Makes {@link #run} fail soon. Thread-safe. */
@@ -213,6 +220,9 @@ public final class ProjectAdoption {
   private DeployResponse removeContainers(DeployResponse response) {
     try {
       containers.remove();
+      for (String tag : tags) {
+        renameTag(tag + BUILT_TAG, tag);
+      }
       for (String emptied : volumes.keySet()) {
         cluster.docker(List.of("volume", "rm", emptied));
       }

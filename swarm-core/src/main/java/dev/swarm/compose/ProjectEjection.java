@@ -281,6 +281,7 @@ public final class ProjectEjection {
     // This changes nothing, but fails early for a user who may not take the last step.
     cluster.updateProject(update().setDirectory(listing.getProject().getDirectory()).build());
 
+    images.tag();
     stopServices();
     try {
       copyFiles();
@@ -290,7 +291,6 @@ public final class ProjectEjection {
               .formatted(stack.name(), Reason.of(e)),
           e);
     }
-    images.tag();
     if (!services.isEmpty()) {
       for (String id : placeholders()) {
         cluster.docker(List.of("rm", id));

@@ -1,6 +1,5 @@
 package dev.swarm.compose;
 
-import docker.swarmkit.v1.ServiceSpec;
 import static dev.swarm.compose.ProjectMode.IN_PLACE;
 import static dev.swarm.compose.ProjectMode.STORED;
 import static dev.swarm.compose.TakeoverFixture.NEW;
@@ -14,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.testing.ComposeFixture;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,7 +147,10 @@ class ProjectStateTest {
     }
     assertFalse(Files.exists(server.resolve("code/data/stale")));
     assertEquals("local\n", Files.readString(server.resolve("code.before-eject/data/rows")));
-    assertLinesMatch(List.of(">>>>", "give app_dir-code to app_dir-code-replaced-1", "remove app_dir-code", ">>>>"), cluster.changes);
+    assertLinesMatch(
+        List.of(
+            ">>>>", "give app_dir-code to app_dir-code-replaced-1", "remove app_dir-code", ">>>>"),
+        cluster.changes);
     assertEquals(3, binds(cluster.upAs(STORED, server)).size());
   }
 
@@ -158,10 +161,15 @@ class ProjectStateTest {
     ServiceSpec.Builder proxy = ServiceSpec.newBuilder();
     proxy.getTaskBuilder().addNetworksBuilder().setTarget("n1");
     cluster.otherServices.add(proxy.build());
-    assertTrue(assertThrows(ComposeError.class, () -> eject(server)).toString().contains("uses its network app_default"));
+    assertTrue(
+        assertThrows(ComposeError.class, () -> eject(server))
+            .toString()
+            .contains("uses its network app_default"));
 
-    ComposeFixture.write(server, "== compose.override.yaml\nnetworks: {default: {external: true, name: proxy}}");
-    assertTrue(assertThrows(ComposeError.class, () -> eject(server)).toString().contains("cannot join"));
+    ComposeFixture.write(
+        server, "== compose.override.yaml\nnetworks: {default: {external: true, name: proxy}}");
+    assertTrue(
+        assertThrows(ComposeError.class, () -> eject(server)).toString().contains("cannot join"));
     assertEquals(List.of("deploy"), cluster.changes);
   }
 

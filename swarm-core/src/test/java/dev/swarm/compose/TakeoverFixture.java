@@ -210,12 +210,16 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   }
 
   @Override
-  public Map<String, String> overlayNetworks()  { return Map.of("app_default", "n1", "proxy", "n2"); }
+  public Map<String, String> overlayNetworks() {
+    return Map.of("app_default", "n1", "proxy", "n2");
+  }
 
-@Override
-public List<ServiceSpec> allServices()  { return otherServices; }
+  @Override
+  public List<ServiceSpec> allServices() {
+    return otherServices;
+  }
 
-@Override
+  @Override
   public List<Task> tasks() {
     return List.of();
   }

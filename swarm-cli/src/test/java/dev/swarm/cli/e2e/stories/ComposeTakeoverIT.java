@@ -166,7 +166,9 @@ final class ComposeTakeoverIT {
     expect(1, "cancelled", shell("echo n | swarm compose up --adopt"));
     assertEquals("old", shell("docker run --rm built cat /version").line());
 
-    shell("swarm compose up --adopt --yes; docker-compose -p blog up -d away").ok();
+    shell(
+            "swarm compose up --adopt --yes; docker tag busybox built; docker-compose -p blog up -d away")
+        .ok();
     node.swarm(
             "service",
             "create",
