@@ -1,5 +1,6 @@
 package dev.swarm.compose;
 
+import java.util.ArrayList;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
  * local files move to a directory beside the source, so that the two states never mix.
  */
 final class ReturnedFiles {
+  private static final List<String> TAR = List.of("tar", "--extract", "--file=-", "--ignore-zeros", "--same-owner", "--numeric-owner", "--same-permissions", "--xattrs", "--xattrs-include=*", "--anchored", "--no-wildcards");
+
   private final LocalBinds local;
   private final Path source;
   private final List<Path> parts;
@@ -74,7 +77,7 @@ final class ReturnedFiles {
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     for (Path part : parts) {
       Path extracted = Files.createDirectory(staging().resolve("volume-" + parts.indexOf(part)));
-      extract(cluster, local.volumeName(part), extracted);
+      extract(cluster, part, extracted);
       Path place = staged().resolve(source.relativize(part));
       // A task may have replaced a directory with a link to a path of this machine.
       for (Path parent = place.resolveSibling("");
@@ -95,8 +98,13 @@ final class ReturnedFiles {
     }
   }
 
-  private static void extract(TakeoverCluster cluster, String volume, Path directory)
-      throws IOException {
+  private void extract(TakeoverCluster cluster, Path part, Path directory) throws IOException {
+    String volume = local.volumeName(part);
+    List<String> tar = new ArrayList<>(TAR);
+    tar.add("--directory=" + directory);
+    // The mount points of inner volumes belong to root, and are replaced anyway.
+    parts.stream().filter(inner -> inner.startsWith(part) && !inner.equals(part)).forEach(inner -> tar.add("--exclude=./" + part.relativize(inner)));
+
     // tar accepts an archive that ends early, between two files.
     AtomicReference<String> failure = new AtomicReference<>("");
     try {
@@ -108,16 +116,7 @@ final class ReturnedFiles {
               failure.set(Reason.of(e));
             }
           },
-          "tar",
-          "--extract",
-          "--file=-",
-          "--ignore-zeros",
-          "--same-owner",
-          "--numeric-owner",
-          "--same-permissions",
-          "--xattrs",
-          "--xattrs-include=*",
-          "--directory=" + directory);
+tar.toArray(String[]::new));
     } catch (IOException e) {
       failure.set(Reason.of(e) + "\n" + failure.get());
     }
