@@ -220,7 +220,8 @@ final class ComposeValueSchemas {
           line.position().toString(),
           line.position()
               .describe(
-                  "a stack ignores a word that begins with # and the rest of its line; quote the word, or use 'swarm compose up'"));
+                  "a stack ignores a word that begins with # and the rest of its line; quote the"
+                      + " word, or use 'swarm compose up'"));
     }
     return words;
   }
@@ -235,7 +236,8 @@ final class ComposeValueSchemas {
       warnings.warn(
           line.position()
               .describe(
-                  "the command ends at its first unquoted ; & | < or >, as in Docker Compose; quote the character, or use sh -c"));
+                  "the command ends at its first unquoted ; & | < or >, as in Docker Compose; quote"
+                      + " the character, or use sh -c"));
     }
     return command.words();
   }

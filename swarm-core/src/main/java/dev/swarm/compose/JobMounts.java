@@ -31,7 +31,9 @@ import java.util.stream.Collectors;
 public final class JobMounts {
   /** The remedy if a job cannot run where the client's files are. */
   public static final String ALTERNATIVE =
-      "Run the command on the node that has the service's data, pass the files through standard input or output, or mount a named volume and use 'swarm volume import' or 'swarm volume export'";
+      "Run the command on the node that has the service's data, pass the files through standard"
+          + " input or output, or mount a named volume and use 'swarm volume import' or 'swarm"
+          + " volume export'";
 
   private static final Pattern SYNTAX = Pattern.compile("(?:([^:]+):)?(/[^:]*)(?::([^:]+))?");
   private static final Set<String> OPTIONS =

@@ -86,7 +86,8 @@ public final class ProjectAdoption {
     if (deploy.request().getSpec().getConfigsCount() + deploy.request().getSpec().getSecretsCount()
         > 0) {
       notes.add(
-          "Files that are sent, such as renewed certificates, change in the tasks only with 'up' or 'restart'.");
+          "Files that are sent, such as renewed certificates, change in the tasks only with 'up' or"
+              + " 'restart'.");
     }
     notes.addAll(check.warnings());
     notes.add(

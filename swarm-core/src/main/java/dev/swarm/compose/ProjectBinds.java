@@ -165,7 +165,8 @@ final class ProjectBinds {
         throw mount
             .position()
             .error(
-                "a global service cannot mount a directory that stays on one node; use a named volume, or a path outside the project");
+                "a global service cannot mount a directory that stays on one node; use a named"
+                    + " volume, or a path outside the project");
       }
       Source onNode =
           local.inPlace().orElseThrow().mount(local.shown(source), source, mount.position());

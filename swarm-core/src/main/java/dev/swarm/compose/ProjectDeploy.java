@@ -175,7 +175,8 @@ public final class ProjectDeploy {
         && !volumes.created().isEmpty()
         && volumes.existing().isEmpty()) {
       return List.of(
-          "Tasks write to the volumes, not to this directory. To keep their files here, deploy with --in-place (once the volumes exist, after 'swarm compose eject').");
+          "Tasks write to the volumes, not to this directory. To keep their files here, deploy with"
+              + " --in-place (once the volumes exist, after 'swarm compose eject').");
     }
     return project.inPlace().map(InPlaceFiles::notes).orElse(List.of());
   }

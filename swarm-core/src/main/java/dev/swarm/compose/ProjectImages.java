@@ -264,7 +264,8 @@ final class ProjectImages {
       if (service.has("build") && isKept(name)) {
         cluster.warn(
             name
-                + ": using the image that 'swarm compose build' built with flags; to build the current code without those flags, pass --build");
+                + ": using the image that 'swarm compose build' built with flags; to build the"
+                + " current code without those flags, pass --build");
       } else if (service.has("build")) {
         buildCode(name, platform, output);
       }

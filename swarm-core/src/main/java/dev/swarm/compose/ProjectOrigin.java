@@ -118,7 +118,9 @@ final class ProjectOrigin {
       throw cannotAdopt(
           listing.getWarningsCount() > 0
               ? listing.getWarnings(0)
-              : "Docker Compose has no container of it. If the project has another name there, pass --project-name; to use this directory's files without containers, pass --in-place");
+              : "Docker Compose has no container of it. If the project has another name there, pass"
+                  + " --project-name; to use this directory's files without containers, pass"
+                  + " --in-place");
     }
     for (ComposeContainer container : all) {
       if (!container.getNodeName().equals(node.name())) {
@@ -131,7 +133,8 @@ final class ProjectOrigin {
     // Only an interrupted adoption leaves both services and stopped containers on the same files.
     if (deployed && (inPlace.isEmpty() || all.stream().anyMatch(ComposeContainer::getRunning))) {
       throw cannotAdopt(
-          "the swarm runs it too. To keep Docker Compose's version, run 'swarm compose down' first; to keep the swarm's, run 'docker compose rm --stop'");
+          "the swarm runs it too. To keep Docker Compose's version, run 'swarm compose down' first;"
+              + " to keep the swarm's, run 'docker compose rm --stop'");
     }
     inPlace = inPlace.or(() -> Optional.of(InPlaceFiles.at(project.loader().folder(), node)));
     containers =

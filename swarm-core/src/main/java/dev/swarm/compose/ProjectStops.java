@@ -92,7 +92,8 @@ public final class ProjectStops {
         result.addKeep(name);
         warnings.accept(
             name
-                + " is not created, because a global job would run immediately; run 'swarm compose up'");
+                + " is not created, because a global job would run immediately; run 'swarm compose"
+                + " up'");
       } else {
         StackService.Builder stopped = service.toBuilder().clearAfter().clearStartExited();
         stop(stopped.getSpecBuilder());

@@ -1,6 +1,5 @@
 package dev.swarm.compose;
 
-import java.util.ArrayList;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -9,6 +8,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -19,7 +19,19 @@ import java.util.stream.Stream;
  * local files move to a directory beside the source, so that the two states never mix.
  */
 final class ReturnedFiles {
-  private static final List<String> TAR = List.of("tar", "--extract", "--file=-", "--ignore-zeros", "--same-owner", "--numeric-owner", "--same-permissions", "--xattrs", "--xattrs-include=*", "--anchored", "--no-wildcards");
+  private static final List<String> TAR =
+      List.of(
+          "tar",
+          "--extract",
+          "--file=-",
+          "--ignore-zeros",
+          "--same-owner",
+          "--numeric-owner",
+          "--same-permissions",
+          "--xattrs",
+          "--xattrs-include=*",
+          "--anchored",
+          "--no-wildcards");
 
   private final LocalBinds local;
   private final Path source;
@@ -103,7 +115,9 @@ final class ReturnedFiles {
     List<String> tar = new ArrayList<>(TAR);
     tar.add("--directory=" + directory);
     // The mount points of inner volumes belong to root, and are replaced anyway.
-    parts.stream().filter(inner -> inner.startsWith(part) && !inner.equals(part)).forEach(inner -> tar.add("--exclude=./" + part.relativize(inner)));
+    parts.stream()
+        .filter(inner -> inner.startsWith(part) && !inner.equals(part))
+        .forEach(inner -> tar.add("--exclude=./" + part.relativize(inner)));
 
     // tar accepts an archive that ends early, between two files.
     AtomicReference<String> failure = new AtomicReference<>("");
@@ -116,7 +130,7 @@ final class ReturnedFiles {
               failure.set(Reason.of(e));
             }
           },
-tar.toArray(String[]::new));
+          tar.toArray(String[]::new));
     } catch (IOException e) {
       failure.set(Reason.of(e) + "\n" + failure.get());
     }

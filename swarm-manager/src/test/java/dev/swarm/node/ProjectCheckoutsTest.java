@@ -179,7 +179,8 @@ class ProjectCheckoutsTest {
   @Test
   void applicationsOwnRepositoryIsData() throws IOException {
     String nest =
-        "git rm -qrf --ignore-unmatch --cached data && echo data/ >.gitignore && cd data && git init -q && git add -A";
+        "git rm -qrf --ignore-unmatch --cached data && echo data/ >.gitignore && cd data && git"
+            + " init -q && git add -A";
     run(first, nest);
     up(first);
     Path second = checkout("second", "== key\ntest");

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class ExecWait {
   private static final Pattern MESSAGE =
       Pattern.compile(
-          "(?:cannot exec: )?the new version of service \\S+ is not running yet(?: \\(deploy (.+)\\))?");
+          "(?:cannot exec: )?the new version of service \\S+ is not running yet(?: \\(deploy"
+              + " (.+)\\))?");
 
   private ExecWait() {}
 

@@ -230,7 +230,8 @@ public final class DeployOptions {
     if (!(source instanceof ComposeFile file) || file.projectName().isEmpty()) {
       if (mode == ProjectMode.ADOPT || mode == ProjectMode.IN_PLACE) {
         throw new IllegalArgumentException(
-            "only a Compose project can be adopted or deployed in place; read it with ComposeFile.project");
+            "only a Compose project can be adopted or deployed in place; read it with"
+                + " ComposeFile.project");
       }
       return Optional.empty();
     }

@@ -33,20 +33,24 @@ final class DifferentialRun {
   private static final String WRITE_EVERYWHERE =
       """
       for d in /data /sub /conf /named /host /cache /uploads /project /code/node_modules; do echo $1 >"$d/by task"; done; \
-      [ -e /code/main.py ] && echo $1 >'/code/by task'""";
+      [ -e /code/main.py ] && echo $1 >'/code/by task'\
+      """;
 
   private static final List<String> WRITES =
       List.of(
           WRITE_EVERYWHERE,
-          "for d in /data /named /host /cache /uploads; do [ -d $d ] && mkdir -p $d/a && echo $1 >>$d/a/log; done",
-          "for f in /app.db /code/main.py /sub/a /uploads/version; do [ -f $f ] && echo $1 >>$f; done",
+          "for d in /data /named /host /cache /uploads; do [ -d $d ] && mkdir -p $d/a && echo $1"
+              + " >>$d/a/log; done",
+          "for f in /app.db /code/main.py /sub/a /uploads/version; do [ -f $f ] && echo $1 >>$f;"
+              + " done",
           "rm -f /code/.hidden /uploads/from-image '/named/by task'");
 
   private static final String RESTORE =
       """
       tee /data/piped /named/piped /host/piped /conf/piped /sub/piped /project/piped /code/piped 2>/dev/null | md5sum
       echo "$VERSION $A"
-      exit 7""";
+      exit 7\
+      """;
   private static final int RESTORE_EXIT_CODE = 7;
 
   private final long seed;

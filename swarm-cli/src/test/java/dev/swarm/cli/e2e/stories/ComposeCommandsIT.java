@@ -120,12 +120,12 @@ final class ComposeCommandsIT {
             ComposeFixture.write(
                 manager.disk().resolve("shop"),
                 """
-        == compose.yaml
-        services:
-          db: &db {image: busybox, command: sleep 600}
-          api: {<<: *db, depends_on: [db]}
-          web: {<<: *db, depends_on: [api]}
-        """));
+                == compose.yaml
+                services:
+                  db: &db {image: busybox, command: sleep 600}
+                  api: {<<: *db, depends_on: [db]}
+                  web: {<<: *db, depends_on: [api]}
+                """));
     List<String> remaining = new ArrayList<>();
     for (String program : List.of("docker-compose", DaemonProcess.program() + " compose")) {
       shop.run(program + " create").ok();
@@ -155,7 +155,8 @@ final class ComposeCommandsIT {
               "shop_web",
               "sh",
               "-c",
-              "echo $FLAVOR $SETTING $(cat /code) $(cat /conf /www/page /large/page /data/page /state /run/secrets/key) $(ls /www /large | grep -c obsolete)")
+              "echo $FLAVOR $SETTING $(cat /code) $(cat /conf /www/page /large/page /data/page"
+                  + " /state /run/secrets/key) $(ls /www /large | grep -c obsolete)")
           .ok()
           .strip();
     }

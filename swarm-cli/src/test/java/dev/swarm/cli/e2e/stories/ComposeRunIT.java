@@ -94,9 +94,10 @@ final class ComposeRunIT {
 
   private String inProject(String script) {
     return """
-        cd %s; export SWARM_HOST=%s S=%s
-        export RUN="$S compose run --pull=never --rm" UP="$S compose up --pull=never -q"
-        %s"""
+    cd %s; export SWARM_HOST=%s S=%s
+    export RUN="$S compose run --pull=never --rm" UP="$S compose up --pull=never -q"
+    %s\
+    """
         .formatted(project, manager.daemon().url(), DaemonProcess.program(), script);
   }
 
@@ -137,9 +138,9 @@ final class ComposeRunIT {
         start(
             "$RUN "
                 + service
-                + " sh -c 'busybox dd if=/dev/zero bs=4096 2>/dd &"
-                + " until [ \"$a\" = \"${b:-x}\" ]; do a=$b; sleep 1; kill -USR1 $!; sleep 0.1;"
-                + " b=$(grep out /dd | busybox tail -1); done; echo ${b%+*} >/data/blocks' 2>/dev/null");
+                + " sh -c 'busybox dd if=/dev/zero bs=4096 2>/dd & until [ \"$a\" = \"${b:-x}\" ];"
+                + " do a=$b; sleep 1; kill -USR1 $!; sleep 0.1; b=$(grep out /dd | busybox tail"
+                + " -1); done; echo ${b%+*} >/data/blocks' 2>/dev/null");
     String blocks =
         shell(
                 "$S compose exec "
@@ -225,7 +226,8 @@ final class ComposeRunIT {
   @Test
   void mountedDirectoryGetsTheFilesOrIsRefused() throws IOException {
     shell(
-            "echo dump | $RUN -v ./backup:/backup old sh -c 'cat >/backup/dump; cp /backup/dump /data'")
+            "echo dump | $RUN -v ./backup:/backup old sh -c 'cat >/backup/dump; cp /backup/dump"
+                + " /data'")
         .ok();
     assertEquals("dump\n", Files.readString(project.resolve("backup/dump")));
     assertEquals("dump", shell("$RUN -v old:/other:ro web cat /other/dump").line());
@@ -239,8 +241,9 @@ final class ComposeRunIT {
     assertEquals(
         "shop_site",
         shell(
-                "echo A=page >vars; $S compose run -d --pull=never --name site -p 8099:80 --env-from-file vars --cap-drop net_raw"
-                    + " -l a=b --use-aliases web sh -c 'echo $A >/index.html; exec httpd -f -h /'")
+                "echo A=page >vars; $S compose run -d --pull=never --name site -p 8099:80"
+                    + " --env-from-file vars --cap-drop net_raw -l a=b --use-aliases web sh -c"
+                    + " 'echo $A >/index.html; exec httpd -f -h /'")
             .line());
     Poller.await(
         "the page is served", SwarmDriver.LIMIT, () -> worker.page(manager, 8099).contains("page"));

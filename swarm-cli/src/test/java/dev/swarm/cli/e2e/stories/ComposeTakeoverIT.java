@@ -167,7 +167,8 @@ final class ComposeTakeoverIT {
     assertEquals("old", shell("docker run --rm built cat /version").line());
 
     shell(
-            "swarm compose up --adopt --yes; docker tag busybox built; docker-compose -p blog up -d away")
+            "swarm compose up --adopt --yes; docker tag busybox built; docker-compose -p blog up -d"
+                + " away")
         .ok();
     node.swarm(
             "service",

@@ -299,7 +299,8 @@ final class ComposeUpIT {
 
     lab.journal().step("a new clone deletes nothing");
     shell(
-        "mv data stale; rm -rf .git; git init -q; mkdir data; touch data/.gitkeep; git add -f data");
+        "mv data stale; rm -rf .git; git init -q; mkdir data; touch data/.gitkeep; git add -f"
+            + " data");
     expect(2, "gets 1 changed file", up("deployer", "--dry-run"));
     expect(0, "held back the changes to ./data/PG_VERSION", up("deployer", "--wait"));
 

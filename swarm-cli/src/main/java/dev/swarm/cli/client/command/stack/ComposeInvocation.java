@@ -290,7 +290,8 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
       } catch (DaemonErrorException e) {
         throw e.isUnsupported()
             ? new IOException(
-                "cannot override stop_grace_period: the managers run an older version; upgrade them",
+                "cannot override stop_grace_period: the managers run an older version; upgrade"
+                    + " them",
                 e)
             : e;
       }

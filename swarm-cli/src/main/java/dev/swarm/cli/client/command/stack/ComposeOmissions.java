@@ -40,14 +40,17 @@ final class ComposeOmissions {
           ignored("env-file= file= profile= project-directory= project-name="),
           refused(
               "parallel=",
-              "up to four images are built at a time; for fewer, run 'swarm compose build SERVICE' for each"),
+              "up to four images are built at a time; for fewer, run 'swarm compose build SERVICE'"
+                  + " for each"),
           refused(
               "all-resources",
-              "use the object in a service, or create it with a command such as 'swarm network create'"),
+              "use the object in a service, or create it with a command such as 'swarm network"
+                  + " create'"),
           refused("dry-run", "only 'swarm compose up --dry-run' prints a plan"));
 
   private static final String NO_BUILD =
-      "omit it, because unchanged images come from the build cache, or set \"build: !reset null\" in an override file";
+      "omit it, because unchanged images come from the build cache, or set \"build: !reset null\""
+          + " in an override file";
 
   private ComposeOmissions() {}
 
@@ -60,7 +63,8 @@ final class ComposeOmissions {
           case "commit", "export" ->
               "run the docker command of that name on the task's node, or use 'swarm compose cp'";
           case "events" ->
-              "run 'docker events' against a manager's socket, or use 'swarm stack history PROJECT'";
+              "run 'docker events' against a manager's socket, or use 'swarm stack history"
+                  + " PROJECT'";
           case "images" -> "use 'swarm stack services PROJECT' or 'swarm compose config --images'";
           case "pause" -> "use 'swarm compose stop'";
           case "unpause" -> "use 'swarm compose start'";
@@ -86,10 +90,12 @@ final class ComposeOmissions {
               refused("check print", "run 'docker buildx bake' with this flag"),
               refused(
                   "m/memory= provenance= sbom=",
-                  "run 'docker build' with this flag, and replace \"build:\" with \"pull_policy: never\""),
+                  "run 'docker build' with this flag, and replace \"build:\" with \"pull_policy:"
+                      + " never\""),
               refused(
                   "push",
-                  "'swarm compose up' sends the images to the swarm; for a registry, run 'docker push'"));
+                  "'swarm compose up' sends the images to the swarm; for a registry, run 'docker"
+                      + " push'"));
       case "config" ->
           List.of(
               refused("o/output=", "redirect the output to the file"),
@@ -99,7 +105,8 @@ final class ComposeOmissions {
                   "lock-image-digests resolve-image-digests",
                   "a deploy pins the digests; see them with 'swarm service inspect'"),
               refused(
-                  "environment variables models no-consistency no-env-resolution no-interpolate no-normalize no-path-resolution",
+                  "environment variables models no-consistency no-env-resolution no-interpolate"
+                      + " no-normalize no-path-resolution",
                   "run 'docker compose config' with this flag, which needs no engine"));
       case "cp" ->
           List.of(
@@ -138,7 +145,8 @@ final class ComposeOmissions {
               ignored("ignore-buildable"),
               refused(
                   "ignore-pull-failures",
-                  "a failure does not stop the other lookups; append '|| true' to ignore the exit code"),
+                  "a failure does not stop the other lookups; append '|| true' to ignore the exit"
+                      + " code"),
               refused("include-deps", "name the dependencies too, or name no service"),
               refused(
                   "policy=",
@@ -153,7 +161,8 @@ final class ComposeOmissions {
               refused("l/label=", "set \"labels:\" in an override file"),
               refused(
                   "p/publish= P/service-ports use-aliases",
-                  "a job gets no traffic; set the command in an override file, and run 'swarm compose up SERVICE'"),
+                  "a job gets no traffic; set the command in an override file, and run 'swarm"
+                      + " compose up SERVICE'"),
               refused("remove-orphans", "run 'swarm compose up --remove-orphans'"));
       case "start" ->
           List.of(
@@ -165,7 +174,8 @@ final class ComposeOmissions {
               alias("y/yes", "yes=true"),
               refused(
                   "abort-on-container-exit abort-on-container-failure exit-code-from=",
-                  "run 'swarm compose run --rm SERVICE', which returns the exit code, and then 'swarm compose down'"),
+                  "run 'swarm compose run --rm SERVICE', which returns the exit code, and then"
+                      + " 'swarm compose down'"),
               refused(
                   "always-recreate-deps", "pass --force-recreate, and name the dependencies too"),
               refused(

@@ -43,7 +43,8 @@ public final class ComposeRunCommand {
             Flag.value(
                     "pull",
                     "string",
-                    "When to look up newer images (\"always\", \"missing\", \"never\") (default \"missing\")")
+                    "When to look up newer images (\"always\", \"missing\", \"never\") (default"
+                        + " \"missing\")")
                 .withChoices("always", "missing", "never", "policy"),
             Flag.toggle("quiet", "Print no progress").withLetter('q'),
             Flag.toggle("quiet-build", "Like --quiet"),

@@ -96,7 +96,8 @@ public final class ComposeTakeoverCommands {
             show(
                 context,
                 List.of(
-                    "Now start the project with 'docker compose up -d'. Do not run 'docker compose down' before that: it detaches anonymous volumes."),
+                    "Now start the project with 'docker compose up -d'. Do not run 'docker compose"
+                        + " down' before that: it detaches anonymous volumes."),
                 ejection.run());
           }
           return 0;

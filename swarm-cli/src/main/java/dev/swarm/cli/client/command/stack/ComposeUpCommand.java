@@ -45,7 +45,8 @@ public final class ComposeUpCommand {
         List.of(
             Flag.toggle(
                 "adopt",
-                "Take over the project that Docker Compose runs on this node, with its images and data"),
+                "Take over the project that Docker Compose runs on this node, with its images and"
+                    + " data"),
             Flag.toggle("build", "Also rebuild the images that 'compose build' built with flags"),
             Flag.toggle("dry-run", "Only print the plan, and exit with 2 if there are changes"),
             Flag.toggle("force-recreate", "Replace the tasks of unchanged services too"),
