@@ -7,7 +7,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
 
 final class PublicApiTypes {
   private static final List<Class<?>> ALL =
-      Stream.of("core", "host", "manager", "node", "testkit", "worker")
+      Stream.of("compose", "core", "host", "manager", "node", "testkit", "worker")
           .flatMap(
               name ->
                   ReflectionSupport.streamAllClassesInPackage(
