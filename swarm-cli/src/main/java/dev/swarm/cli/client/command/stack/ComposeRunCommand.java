@@ -91,6 +91,9 @@ public final class ComposeRunCommand {
   private static int run(CommandContext context, ParsedFlags given, List<String> operands)
       throws IOException {
     ParsedFlags flags = normalized(given);
+    if (flags.all("project-name").size() > 1 && flags.text("project-name").matches("[\\d-]+")) {
+      throw UsageError.conflict("-p without a colon names the project; for a port, use --publish");
+    }
     if (flags.on("rm") && flags.on("detach")) {
       throw UsageError.conflict("--rm conflicts with --detach");
     }

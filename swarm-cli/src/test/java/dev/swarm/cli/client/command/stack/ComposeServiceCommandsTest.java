@@ -102,7 +102,7 @@ final class ComposeServiceCommandsTest {
       assertEquals("api\n", ok(cluster, "ps -a --services"));
 
       assertTrue(run(cluster, "", "--dry-run down").err().contains("up --dry-run"));
-      assertTrue(run(cluster, "", "run -p 80 web").err().contains("does not support --publish"));
+      assertTrue(run(cluster, "", "run -p 80 web").err().contains("use --publish"));
       assertTrue(run(cluster, "", "top").err().contains("exec SERVICE ps"));
       assertTrue(ok(cluster, "--ansi never version --short").matches("\\d+\\.\\d+\\.\\d+\n"));
       assertEquals(1, cluster.get("services").size());
