@@ -59,8 +59,8 @@ public final class ComposeCompatibility {
     rules.putIfAbsent(flag, rule);
   }
 
-  private boolean isPublish(Flag flag) {
-    return flag.name().equals("publish") && !isDeclared(flag);
+  private static boolean isPublish(Flag flag) {
+    return flag.name().equals("publish-or-project");
   }
 
   private boolean isDeclared(Flag flag) {
@@ -83,8 +83,8 @@ public final class ComposeCompatibility {
     ComposeOmissions.Rule rule = rules.get(flag);
     if (rule == null) {
       translated.add(flag.display() + "=" + value);
-    } else if (isPublish(flag) && !value.matches("[\\d-]*|.*[:/].*")) {
-      translated.add("--project-name=" + value);
+    } else if (isPublish(flag) && !value.matches("\\d{1,5}")) {
+      translated.add((value.matches(".*[:/].*") ? "--publish=" : "--project-name=") + value);
     } else {
       switch (rule.treatment()) {
         case IGNORED -> {}
@@ -98,7 +98,9 @@ public final class ComposeCompatibility {
                 "'swarm %s' does not support %s: %s"
                     .formatted(
                         command.path(),
-                        isDeclared(flag) ? "-" + flag.letter() : flag.display(),
+                        (isDeclared(flag) || isPublish(flag))
+                            ? "-" + flag.letter()
+                            : flag.display(),
                         rule.instead()));
       }
     }

@@ -117,11 +117,7 @@ final class ComposeOmissions {
           List.of(ignored("quiet-pull"), alias("y/yes", "yes=true"), refused("no-build", NO_BUILD));
       case "down" -> List.of(refused("rmi=", "omit it, and run 'swarm image prune' afterwards"));
       case "exec" ->
-          List.of(
-              refused(
-                  "d/detach",
-                  "use 'swarm compose run --detach', or sh -c 'COMMAND >/dev/null 2>&1 &'"),
-              refused("privileged", "set \"privileged:\" or \"cap_add:\" in the Compose file"));
+          List.of(refused("privileged", "set \"privileged:\" or \"cap_add:\" in the Compose file"));
       case "kill" ->
           List.of(
               refused(
@@ -153,17 +149,7 @@ final class ComposeOmissions {
                   "'pull' always looks up the tags, and 'swarm compose up' pulls missing images"));
       case "run" ->
           List.of(
-              ignored("quiet-build quiet-pull"),
-              refused("q/quiet", "progress goes to standard error; redirect it"),
-              refused(
-                  "cap-add= cap-drop=", "set \"cap_add:\" or \"cap_drop:\" in an override file"),
-              refused("env-from-file=", "pass --env, or set \"env_file:\" in an override file"),
-              refused("l/label=", "set \"labels:\" in an override file"),
-              refused(
-                  "p/publish= P/service-ports use-aliases",
-                  "a job gets no traffic; set the command in an override file, and run 'swarm"
-                      + " compose up SERVICE'"),
-              refused("remove-orphans", "run 'swarm compose up --remove-orphans'"));
+              refused("p/publish-or-project=", "for a number, use --publish or --project-name"));
       case "start" ->
           List.of(
               ignored("wait"),

@@ -68,16 +68,13 @@ public final class ComposeRunCommand {
         .withFlagsFirst();
   }
 
-  /**
-   * Resolves synonyms. {@code -p} is a port if its value has a colon, which no project's name has.
-   */
+  /** Resolves synonyms. */
   private static ParsedFlags normalized(ParsedFlags flags) {
     Map<String, List<String>> given = new LinkedHashMap<>();
     for (String name : flags.names()) {
       for (String value : flags.all(name)) {
         String meant =
             switch (name) {
-              case "project-name" -> value.contains(":") ? "publish" : name;
               case "quiet-build", "quiet-pull" -> "quiet";
               default -> name;
             };
@@ -91,9 +88,6 @@ public final class ComposeRunCommand {
   private static int run(CommandContext context, ParsedFlags given, List<String> operands)
       throws IOException {
     ParsedFlags flags = normalized(given);
-    if (flags.all("project-name").size() > 1 && flags.text("project-name").matches("[\\d-]+")) {
-      throw UsageError.conflict("-p without a colon names the project; for a port, use --publish");
-    }
     if (flags.on("rm") && flags.on("detach")) {
       throw UsageError.conflict("--rm conflicts with --detach");
     }
