@@ -56,6 +56,10 @@ final class FileOwnership {
     if (sent.getGit() == GitStatus.TRACKED) {
       return local.git(path) != GitStatus.IGNORED || (isOwn(sent) && !deletes);
     }
+    // Without git on both sides, nothing marks a file as data, and each release may be a new copy.
+    if (!deletes && sent.getGit() == GitStatus.UNKNOWN && local.git(path) == GitStatus.UNKNOWN) {
+      return true;
+    }
     return isOwn(sent)
         ? !(deletes && cleaned && mayBeIgnored(path))
         : !deletes && local.git(path) == GitStatus.TRACKED && sent.getGit() != GitStatus.IGNORED;

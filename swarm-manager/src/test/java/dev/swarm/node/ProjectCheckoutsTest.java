@@ -166,11 +166,12 @@ class ProjectCheckoutsTest {
   }
 
   @Test
-  void withoutARepositoryEveryFileBelongsToItsCheckout() throws IOException {
+  void withoutARepositoryAnotherCopySendsEditsButNoDeletions() throws IOException {
     run(first, "rm -rf .git");
     up(first);
     run(folder, "cp -a first second && cd second/data && rm key && echo 2 >main.py");
-    assertHeld("./data/key, ./data/main.py", up(folder.resolve("second")));
+    assertHeld("./data/key", up(folder.resolve("second")));
+    assertVolume("{key=live, main.py=2}");
     write(first, "== main.py\n3");
     up(first);
     assertVolume("{key=live, main.py=3}");
