@@ -152,8 +152,8 @@ public final class ProjectAdoption {
       cluster.report("Stopping Docker Compose's containers");
       containers.stop();
       for (Map.Entry<String, String> volume : volumes.entrySet()) {
-        handedOver.add(volume.getKey());
         if (!resumed) {
+          handedOver.add(volume.getKey());
           onNode.handOver(volume.getKey(), volume.getValue());
         }
       }
@@ -224,7 +224,7 @@ public final class ProjectAdoption {
       for (String tag : tags) {
         renameTag(tag + BUILT_TAG, tag);
       }
-      for (String emptied : volumes.keySet()) {
+      for (String emptied : handedOver) {
         cluster.docker(List.of("volume", "rm", emptied));
       }
       LocalBinds local = deploy.binds();
