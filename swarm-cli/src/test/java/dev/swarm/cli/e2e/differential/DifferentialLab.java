@@ -32,9 +32,9 @@ final class DifferentialLab implements AutoCloseable {
   void start() throws IOException {
     for (Host host : List.of(laptop, manager, worker)) {
       mountTmpfs(host, hostPaths());
-      // Syncing the disk, compiling seccomp filters and firewall rules slow each container's start.
+      // Syncing the disk and firewall rules slow each container's start.
       mountTmpfs(host, host.disk().resolve("engine"));
-      host.engine().with("--seccomp-profile=unconfined").with("--ip6tables=false");
+      host.engine().with("--ip6tables=false");
       host.engine().with("--insecure-registry=" + registry.address());
       engines.put(host, new DockerApi(host.engine().url()));
     }

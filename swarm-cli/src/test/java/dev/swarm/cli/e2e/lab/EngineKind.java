@@ -1,5 +1,6 @@
 package dev.swarm.cli.e2e.lab;
 
+import dev.swarm.testing.TestSuite;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,12 @@ public enum EngineKind {
   NEWER {
     @Override
     List<String> command(Host host) {
-      return EngineRootFilesystem.DOCKER.inside(dockerd(host));
+      List<String> words = dockerd(host);
+      if (!TestSuite.FULL) {
+        // runc compiles the filter for every container, exec and health check.
+        words.add("--seccomp-profile=unconfined");
+      }
+      return EngineRootFilesystem.DOCKER.inside(words);
     }
   },
   PODMAN {

@@ -1,5 +1,6 @@
 package dev.swarm.cli.e2e.stories;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Rebalances a service and runs a system service on both Docker Engine versions. */
 @NeedsHosts
+@FullSuiteOnly
 final class RebalanceIT {
   private static final String IDLE = "trap 'exit 0' TERM; sleep 3600 & wait";
 

@@ -1,5 +1,6 @@
 package dev.swarm.cli.e2e.stories;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * then removes the images that no rollback needs.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class StackRevisionsIT {
   private static final String IMAGE = "127.0.0.1:5000/app:";
   private static final String STACK =

@@ -1,5 +1,6 @@
 package dev.swarm.cli.e2e.stories;
 
+import dev.swarm.testing.TestSuite;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -76,10 +77,12 @@ final class VolumeMoveIT {
 
     step("the source loses power during the copy");
     drainAndPowerOff(source, database);
-    step("the destination loses power during the copy");
+    if (TestSuite.FULL) {
+step("the destination loses power during the copy");
     drainAndPowerOff(destination, database);
     step("the leader loses power during the copy");
     drainAndPowerOff(leader(), database);
+}
 
     step("volume move");
     assertContains(shell("swarm volume move pgdata " + destination).ok(), "Moved volume pgdata");
