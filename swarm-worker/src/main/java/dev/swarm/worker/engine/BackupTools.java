@@ -35,6 +35,11 @@ public interface BackupTools {
     /** Throws if a container may have written a volume since the pause began. */
     void verify() throws IOException;
 
+    /** Whether the engine calls one of the containers unhealthy, until its next health check. */
+    default boolean affectsHealth() {
+      return false;
+    }
+
     @Override
     void close();
   }
@@ -44,7 +49,7 @@ public interface BackupTools {
    *
    * @param idleLimit ends the script if it makes no progress for this long
    * @param out receives each line of standard output, and returns whether it shows progress
-   * @param err receives each line of standard error
+   * @param err receives each line of standard error, and may throw to make the run fail
    */
   int run(Script script, Duration idleLimit, Predicate<String> out, Consumer<String> err)
       throws IOException;

@@ -166,10 +166,16 @@ final class BackupJobs {
       BackupJobStatus.Builder result = BackupJobStatus.newBuilder();
       Path directory = Path.of(request.getDirectory());
       switch (request.getKind()) {
-        case CREATE, OPEN -> restic.open(request.getKind() == BackupJob.Kind.CREATE);
+        case CREATE -> restic.create();
+        case OPEN -> restic.open();
+        case TRY_READING -> restic.reach();
+        case TRY_WRITING -> {
+          restic.open();
+          restic.tryWriting();
+        }
         case SAVE_VOLUMES -> {
           try (VolumeSaver saver = new VolumeSaver(volumes, restic, request, clock, threads)) {
-            result.addAllVolumes(saver.save());
+            result.addAllVolumes(saver.save()).setPausedHealthCheck(saver.pausedHealthCheck());
           }
         }
         case RESTORE_VOLUMES, TRY_VOLUMES -> restore(restic, result);

@@ -1,16 +1,14 @@
 package dev.swarm.worker.volume;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.swarm.core.backup.BackupTargets;
 import dev.swarm.core.port.Reason;
-import dev.swarm.core.text.DurationAndSizeFormatter;
-import dev.swarm.core.wire.Excerpt;
 import dev.swarm.v1.BackupCredentials;
 import dev.swarm.v1.BackupRepository;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.worker.engine.BackupTools;
 import dev.swarm.worker.engine.BackupTools.Bind;
+import dev.swarm.worker.volume.ResticOutput.Symptom;
 import dev.swarm.worker.volume.files.TreeCount;
 import dev.swarm.worker.volume.files.TreeSize;
 import java.io.IOException;
@@ -23,19 +21,12 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -47,18 +38,12 @@ import java.util.stream.Stream;
 public record Restic(BackupTools tools, BackupRepository repository, Consumer<String> progress) {
   private static final String STATE_TAG = "state";
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-  private static final int ID_CHARS = 20;
+  static final int ID_CHARS = 20;
+  private static final int FILES_SKIPPED = 3;
   private static final int NO_REPOSITORY = 10;
   private static final int LOCKED = 11;
   private static final int WRONG_PASSWORD = 12;
   private static final int IDS_PER_CALL = 1000;
-  private static final int ERROR_LINES = 3;
-  private static final int ERROR_LINE_BYTES_MAX = 300;
-
-  /** restic leaves a snapshot that it cannot read out of its list, and still exits with 0. */
-  private static final Pattern UNREADABLE =
-      Pattern.compile("Ignoring \"(\\p{XDigit}{%d})".formatted(ID_CHARS));
 
   /** restic would retry an unreachable store for 15 minutes. */
   private static final Duration REACH_LIMIT = Duration.ofSeconds(30);
@@ -95,12 +80,18 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     }
   }
 
+  /** The repository, or its bucket, does not exist. */
+  private static final class MissingException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    MissingException(String url) {
+      super("there is no repository at " + url);
+    }
+  }
+
   /** One run of restic. */
   private final class Run {
-    private final Deque<String> errors = new ConcurrentLinkedDeque<>();
-    private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
-    private volatile JsonNode result = JSON.missingNode();
-    private final AtomicReference<String> lastCounts = new AtomicReference<>("");
+    private final ResticOutput output = new ResticOutput(repository, progress);
     private final int exitCode;
 
     Run(Duration limit, List<Bind> binds, List<String> command) throws IOException {
@@ -125,78 +116,43 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
             tools.run(
                 new BackupTools.Script(repository.getImage(), SCRIPT, arguments, variables, binds),
                 limit,
-                this::output,
-                this::error);
+                output::output,
+                output::error);
       } catch (IOException e) {
-        throw new IOException("cannot use the repository: " + Reason.of(e) + details(), e);
+        throw output.has(Symptom.NO_BUCKET)
+            ? new MissingException(repository.getUrl())
+            : new IOException(BackupTargets.UNUSABLE + Reason.of(e) + output.details(), e);
       }
-    }
-
-    private boolean output(String line) {
-      JsonNode json = parse(line);
-      String type = json.path("message_type").asText();
-      if (type.equals("status")) {
-        progress.accept(
-            "%d%% of %s"
-                .formatted(
-                    (int) (100 * json.path("percent_done").asDouble()),
-                    DurationAndSizeFormatter.bytes(json.path("total_bytes").asLong())));
-      } else if (type.equals("summary") || json.isArray()) {
-        result = json;
-      }
-      String counts =
-          Stream.of("percent_done", "total_files", "files_done", "files_restored")
-              .map(name -> json.path(name).asText())
-              .collect(Collectors.joining(" "));
-      return !counts.equals(lastCounts.getAndSet(counts));
-    }
-
-    private void error(String line) {
-      JsonNode json = parse(line);
-      String text =
-          json.isObject() ? json.path("message").asText(json.at("/error/message").asText()) : line;
-      UNREADABLE.matcher(text).results().forEach(match -> unreadable.add(match.group(1)));
-      for (String secret :
-          List.of(
-              repository.getPassword(),
-              repository.getCredentials().getS3SecretAccessKey(),
-              repository.getCredentials().getS3AccessKeyId())) {
-        text = secret.isEmpty() ? text : text.replace(secret, "***");
-      }
-      if (!text.isBlank()
-          && errors.add(Excerpt.of(text.strip().replaceAll("\\s+", " "), ERROR_LINE_BYTES_MAX))
-          && errors.size() > ERROR_LINES) {
-        errors.removeFirst();
-      }
-    }
-
-    String details() {
-      return errors.isEmpty() ? "" : " (" + String.join("; ", errors) + ")";
     }
 
     /** Returns the summary or the list of a successful run. */
     JsonNode result() throws IOException {
       return switch (exitCode) {
-        case 0 -> result;
-        case NO_REPOSITORY ->
-            throw new IOException("there is no repository at " + repository.getUrl());
+        case 0 -> output.result();
+        case NO_REPOSITORY -> throw new MissingException(repository.getUrl());
         case LOCKED -> throw new LockedException();
         case WRONG_PASSWORD ->
             throw new IOException(
                 "the repository has another password: name its recovery file, or use a new"
                     + " repository");
-        default -> throw new IOException("restic failed with exit code " + exitCode + details());
+        case FILES_SKIPPED -> {
+          if (output.has(Symptom.FILE_VANISHED) && !output.has(Symptom.FILE_UNREADABLE)) {
+            yield output.result();
+          }
+          throw new IOException(
+              "restic failed with exit code 3"
+                  + output
+                      .first(Symptom.FILE_UNREADABLE)
+                      .map(": "::concat)
+                      .orElse(output.details()));
+        }
+        default ->
+            throw new IOException(
+                BackupTargets.UNUSABLE
+                    + "restic failed with exit code "
+                    + exitCode
+                    + output.details());
       };
-    }
-  }
-
-  private static JsonNode parse(String line) {
-    try {
-      return line.startsWith("{") || line.startsWith("[")
-          ? JSON.readTree(line)
-          : JSON.missingNode();
-    } catch (JsonProcessingException e) {
-      return JSON.missingNode();
     }
   }
 
@@ -204,24 +160,36 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     return new Run(STALL_LIMIT, List.of(), List.of(command));
   }
 
-  private Run probe() throws IOException {
-    return new Run(REACH_LIMIT, List.of(), List.of("cat", "config", "--no-lock"));
-  }
-
   /** Fails soon if the store cannot be reached, and pulls restic's image. */
   void reach() throws IOException {
-    var unused = probe().result();
+    var unused = new Run(REACH_LIMIT, List.of(), List.of("cat", "config", "--no-lock")).result();
   }
 
-  /** Removes stale locks, or creates a missing repository if {@code create} is set. */
-  void open(boolean create) throws IOException {
-    Run probe = probe();
-    if (create && probe.exitCode == NO_REPOSITORY) {
+  /** Tries to remove stale locks. Most locks prevent only the upkeep, which then reports them. */
+  void open() throws IOException {
+    reach();
+    var unused = run("unlock");
+  }
+
+  /** Creates the repository and its bucket, unless they exist. */
+  void create() throws IOException {
+    try {
+      open();
+    } catch (MissingException e) {
       var unused = run("init").result();
-    } else {
-      var unused = probe.result();
-      unused = run("unlock").result();
     }
+    tryWriting();
+  }
+
+  /** Takes and removes a lock. restic exits with 0 if the lock stays. */
+  void tryWriting() throws IOException {
+    Run locking = run("cat", "config");
+    if (locking.output.has(Symptom.DELETE_REFUSED)) {
+      throw new IOException(
+          "the store refuses to delete restic's locks: allow the credentials to delete files"
+              + locking.output.details());
+    }
+    var unused = locking.result();
   }
 
   /** Saves a directory that nothing else writes. */
@@ -230,6 +198,21 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     ResticSnapshot saved = save(List.of(new Bind(directory, "/swarm", false)), options);
     requireEqual("saved", saved, expected);
     return saved.toBuilder().setDiskBytes(TreeSize.of(directory).bytes()).build();
+  }
+
+  /** Saves a directory, with a volume that nothing writes in the place of its {@code data}. */
+  ResticSnapshot saveStopped(Path directory, Path data, List<String> options) throws IOException {
+    TreeCount around = TreeCount.of(directory);
+    ResticSnapshot saved = saveLive(directory, data, options);
+    TreeCount inside = TreeCount.of(data);
+    requireEqual(
+        "saved",
+        saved,
+        new TreeCount(
+            around.files() + inside.files(),
+            around.directories() + inside.directories(),
+            around.bytes() + inside.bytes()));
+    return saved;
   }
 
   /** Saves a directory, with a volume that is in use in the place of its {@code data}. */
@@ -301,6 +284,8 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   private void restore(String id, Path directory, List<String> options) throws IOException {
     List<String> command =
         new ArrayList<>(List.of("restore", id, "--target", ".", "--sparse", "--no-lock"));
+    // restic would remove the label from a file that was saved without one, which SELinux denies.
+    Collections.addAll(command, "--exclude-xattr", "security.selinux");
     command.addAll(options);
     var unused =
         new Run(STALL_LIMIT, List.of(new Bind(directory, "/swarm", true)), command).result();
@@ -340,7 +325,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   private Run snapshots() throws IOException {
     Run listing = run("snapshots", "--no-lock", "--host", repository.getSwarmId());
     if (!listing.result().isArray()) {
-      throw new IOException("restic did not list the snapshots" + listing.details());
+      throw new IOException("restic did not list the snapshots" + listing.output.details());
     }
     return listing;
   }
@@ -349,7 +334,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   Map<String, Boolean> list(String tag) throws IOException {
     Run listing = snapshots();
     Map<String, Boolean> listed = new TreeMap<>();
-    listing.unreadable.forEach(id -> listed.put(id, false));
+    listing.output.unreadableSnapshots().forEach(id -> listed.put(id, false));
     listing.result().forEach(one -> listed.put(shortId(one.path("id")), hasTag(one, tag)));
     return listed;
   }
@@ -358,10 +343,15 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   Optional<String> verify(String part) throws IOException {
     Run check =
         new Run(MAINTENANCE_TIMEOUT, List.of(), List.of("check", "--read-data-subset", part));
-    if (check.result.path("num_errors").asInt() > 0) {
+    // restic also counts a lock and a failed download as errors.
+    Optional<String> damage = check.output.first(Symptom.WRONG_DATA);
+    if (damage.isPresent()) {
       return Optional.of(
-          "restic found %d errors%s"
-              .formatted(check.result.path("num_errors").asInt(), check.details()));
+          "restic found %d errors (%s)"
+              .formatted(check.output.result().path("num_errors").asInt(1), damage.get()));
+    }
+    if (check.exitCode == LOCKED) {
+      tryWriting(); // the locks may be those of this swarm's own backups
     }
     if (!check.result().has("num_errors")) {
       throw new IOException("restic reported no result of its check: use version 0.18 or later");

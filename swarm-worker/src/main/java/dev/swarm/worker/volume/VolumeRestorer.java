@@ -32,10 +32,10 @@ final class VolumeRestorer implements AutoCloseable {
     this.restic = restic;
   }
 
-  /** Does a trial restore. A live volume's node need not have room for a second copy. */
+  /** Does a trial restore. Only a paused volume's node must have room for a second copy. */
   void test(List<VolumeRestore> restores) throws IOException {
     for (VolumeRestore restore : restores) {
-      if (restore.getBackup().getMode() == VolumeBackup.Mode.LIVE) {
+      if (restore.getBackup().getMode() != VolumeBackup.Mode.PAUSE) {
         restic.reach();
         restic.progress().accept("reading back " + restore.getName());
         restic.readBack(restore.getBackup().getSnapshot());

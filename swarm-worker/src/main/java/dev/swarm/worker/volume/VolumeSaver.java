@@ -30,7 +30,8 @@ import java.util.stream.Collectors;
 
 /**
  * Backs up a group of volumes as of one instant. It copies them to staging while their tasks run,
- * pauses the writers for the last pass, and only then uses the network. Used once; blocks.
+ * pauses the writers for the last pass, and only then uses the network. A volume whose tasks the
+ * leader has stopped needs no copy. Used once; blocks.
  */
 final class VolumeSaver implements AutoCloseable {
   /** The file beside a volume's data in its snapshot. */
@@ -50,6 +51,7 @@ final class VolumeSaver implements AutoCloseable {
   private final Deque<Runnable> releases = new ArrayDeque<>();
   private final List<TreeCopy> copies = new ArrayList<>();
   private Duration paused = Duration.ZERO;
+  private boolean pausedHealthCheck;
 
   private record Staged(Volume volume, Path data, Mode mode, NodeVolumes.Staging staging) {}
 
@@ -78,19 +80,19 @@ final class VolumeSaver implements AutoCloseable {
         continue;
       }
       Path data = NodeVolumes.directory(volume);
-      bytes += mode == Mode.LIVE ? 0 : TreeSize.of(data).bytes();
+      bytes += mode == Mode.PAUSE ? TreeSize.of(data).bytes() : 0;
       staged.add(
           new Staged(
               volume,
               data,
               mode,
-              reserve(volume.name(), mode == Mode.LIVE ? 0 : bytes + bytes / 10 + SPARE_BYTES)));
+              reserve(volume.name(), mode == Mode.PAUSE ? bytes + bytes / 10 + SPARE_BYTES : 0)));
     }
     if (staged.isEmpty()) {
       return results;
     }
     restic.reach();
-    Instant instant = copy(staged.stream().filter(one -> one.mode() != Mode.LIVE).toList());
+    Instant instant = copy(staged.stream().filter(one -> one.mode() == Mode.PAUSE).toList());
     for (Staged one : staged) {
       String name = one.volume().name();
       Restic uploader =
@@ -106,17 +108,40 @@ final class VolumeSaver implements AutoCloseable {
       ResticSnapshot snapshot =
           live
               ? uploader.saveLive(one.staging().scratch(), one.data(), tags)
-              : uploader.save(one.staging().scratch(), tags);
+              : one.mode() == Mode.STOP
+                  ? saveStopped(one, uploader, tags)
+                  : uploader.save(one.staging().scratch(), tags);
       results.add(
           VolumeBackup.newBuilder()
               .setName(name)
               .setMode(one.mode())
               .setSnapshot(snapshot)
               .setTakenAt(Durations.toWire(live ? clock.now() : instant))
-              .setPaused(Durations.toWire(live ? Duration.ZERO : paused))
+              .setPaused(Durations.toWire(one.mode() == Mode.PAUSE ? paused : Duration.ZERO))
               .build());
     }
     return results;
+  }
+
+  boolean pausedHealthCheck() {
+    return pausedHealthCheck;
+  }
+
+  /** The pause covers the writers that are not tasks, which the leader cannot stop. */
+  private ResticSnapshot saveStopped(Staged one, Restic uploader, List<String> tags)
+      throws IOException {
+    String name = one.volume().name();
+    releases.push(volumes.lock(name));
+    writeProperties(one);
+    Duration limit = Durations.toJava(job.getPauseLimit());
+    try (BackupTools.Pause pause =
+        restic
+            .tools()
+            .pauseWriters(restic.repository().getImage(), Set.of(name), limit, lasted -> {})) {
+      ResticSnapshot saved = uploader.saveStopped(one.staging().scratch(), one.data(), tags);
+      pause.verify();
+      return saved;
+    }
   }
 
   /** Returns empty for a volume that has no data on the node's disk, and should have none. */
@@ -137,7 +162,7 @@ final class VolumeSaver implements AutoCloseable {
       return staging;
     } catch (IOException e) {
       throw new IOException(
-          "cannot stage a copy: %s; free some space, or give the volume the label %s=live"
+          "cannot stage a copy: %s; free some space, or give the volume the label %s=stop, which stops its tasks during the upload (live does not, but corrupts the backup of a database)"
               .formatted(Reason.of(e), VolumeBackupLabel.KEY),
           e);
     }
@@ -198,6 +223,7 @@ final class VolumeSaver implements AutoCloseable {
                   names,
                   Durations.toJava(job.getPauseLimit()),
                   lasted -> paused = lasted)) {
+        pausedHealthCheck = pause.affectsHealth();
         try {
           for (TreeCopy copy : copies) {
             copy.pass(true);

@@ -207,6 +207,19 @@ class BackupJobsTest {
   }
 
   @Test
+  void stoppedVolumeIsReadInPlaceAndCountsOnlyIfNothingWroteIt() throws Exception {
+    BackupJob.Builder save = job(Kind.SAVE_VOLUMES);
+    save.getVolumesBuilder(0).setMode(VolumeBackup.Mode.STOP);
+    assertEquals(VolumeBackup.Mode.STOP, assertEnds(State.DONE, save).getVolumes(0).getMode());
+    assertEquals(
+        List.of("pause", "backup", "verify", "resume"),
+        steps.subList(steps.size() - 4, steps.size()));
+    restart();
+    Files.writeString(root.resolve("data/_data/file"), "longer");
+    assertEnds(State.FAILED, save);
+  }
+
+  @Test
   void brokenPauseUploadsNothing() throws Exception {
     failing = "verify";
     assertEnds(State.FAILED, job(Kind.SAVE_VOLUMES));

@@ -5,35 +5,69 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.backup.BackupTargets;
 import dev.swarm.v1.BackupRepository;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.worker.engine.BackupTools;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** restic exits with 0 after several kinds of failure. */
+/** restic's exit code proves little. The resource {@code restic/record.py} makes the recordings. */
 class ResticTest {
   private static final String ID = "a".repeat(64);
 
   @TempDir Path directory = Path.of("");
+  private final List<String> commands = new ArrayList<>();
+  private final List<String> progress = new ArrayList<>();
 
-  private record Replies(int exitCode, String output, String error) implements BackupTools {
+  /** Answers each run with the next recording. */
+  private record Replies(Iterator<String> recordings, List<String> commands)
+      implements BackupTools {
     @Override
-    public int run(Script script, Duration idleLimit, Predicate<String> out, Consumer<String> err) {
-      assertFalse(script.arguments().toString().contains("the-password"));
-      var unused = out.test(output);
-      err.accept(error);
-      return exitCode;
+    public int run(Script script, Duration idleLimit, Predicate<String> out, Consumer<String> err)
+        throws IOException {
+      String command = String.join(" ", script.arguments());
+      assertFalse(command.contains("the-password"));
+      commands.add(command);
+      List<String> lines = recordings.next().lines().toList();
+      try {
+        for (String line : lines) {
+          if (line.startsWith("$ ")) {
+            assertEquals(line.split(" ", -1)[2], script.arguments().getFirst());
+          } else if (line.startsWith("out ")) {
+            var unused = out.test(line.substring(4));
+          } else if (line.startsWith("err ")) {
+            err.accept(line.substring(4));
+          }
+        }
+      } catch (CancellationException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+      if (lines.getLast().equals("exit 137")) {
+        throw new IOException("no progress");
+      }
+      return Integer.parseInt(lines.getLast().substring(5));
     }
 
     @Override
@@ -46,11 +80,32 @@ class ResticTest {
     public void removeLeftovers() {}
   }
 
-  private static Restic restic(int exitCode, String output, String error) {
+  private Restic restic(Stream<String> recordings) {
     return new Restic(
-        new Replies(exitCode, output, error),
+        new Replies(recordings.iterator(), commands),
         BackupRepository.newBuilder().setPassword("the-password").build(),
-        progress -> {});
+        progress::add);
+  }
+
+  private Restic restic(int exitCode, String output, String error) {
+    return restic(
+        Stream.generate(() -> "out %s\nerr %s\nexit %d".formatted(output, error, exitCode)));
+  }
+
+  private Restic replay(String... names) {
+    return restic(Stream.of(names).map(ResticTest::recording));
+  }
+
+  private static String recording(String name) {
+    try (InputStream in = ResticTest.class.getResourceAsStream("restic/" + name + ".txt")) {
+      return new String(Objects.requireNonNull(in, name).readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private ResticSnapshot saveLive(Restic restic) throws IOException {
+    return restic.saveLive(directory, directory, List.of());
   }
 
   private static String summary(int files, int bytes) {
@@ -101,16 +156,101 @@ class ResticTest {
     assertFails("did not list", () -> restic(0, "[{\"id\":", "").list(""));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "changed-pack, ciphertext verification failed",
+    "changed-index, invalid data",
+    "changed-snapshot, invalid data",
+    "short-pack, unexpected file size",
+    "missing-pack, does not exist",
+    "missing-index, not found"
+  })
+  void wrongDataIsDamage(String name, String cause) throws IOException {
+    String damage = replay("check-" + name).verify("1/1").orElseThrow();
+    assertTrue(damage.contains(cause), damage);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "read-only, Access Denied",
+    "denied-pack, Access Denied",
+    "denied-index, Access Denied",
+    "busy, reduce your request rate",
+    "broken-download, unexpected EOF"
+  })
+  void failureOfTheStoreIsNoDamage(String name, String cause) {
+    String message =
+        assertThrows(IOException.class, () -> replay("check-" + name).verify("1/1")).toString();
+    assertTrue(message.contains(cause) && !message.contains("damaged"), message);
+  }
+
   @Test
-  void checkTellsDamageFromOtherFailures() throws IOException {
-    assertTrue(
-        restic(1, "{\"message_type\":\"summary\",\"num_errors\":2}", "")
-            .verify("1/1")
-            .orElseThrow()
-            .contains("2 errors"));
-    assertFails("exit code 1", () -> restic(1, "", "no route to host").verify("1/1"));
+  void lockIsNoDamageAndOnlyASummaryProvesHealth() throws IOException {
+    assertThrows(Restic.LockedException.class, () -> replay("check-locked", "lock").verify("1/1"));
+    assertEquals(Optional.empty(), replay("check").verify("1/1"));
     assertFails("0.18", () -> restic(0, "no errors were found", "").verify("1/1"));
-    assertThrows(Restic.LockedException.class, () -> restic(11, "", "").verify("1/1"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "revoked-key, Access Key Id",
+    "denied, Access Denied",
+    "unreachable, connection refused"
+  })
+  void storeThatCannotBeReadGetsNoNewRepository(String name, String cause) {
+    assertFails(cause, () -> replay("probe-" + name).create());
+    assertFails(BackupTargets.UNUSABLE, () -> replay("probe-" + name).reach());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"probe-no-bucket", "probe-no-repository"})
+  void onlyEnableCreatesWhatIsMissing(String probe) throws IOException {
+    replay(probe, "init", "lock").create();
+    assertEquals(3, commands.size());
+    assertFails("no repository", () -> replay(probe).open());
+  }
+
+  @Test
+  void enableNeedsThePasswordAndAKeyThatMayWriteAndDelete() {
+    assertFails("another password", () -> replay("probe-wrong-password").create());
+    assertFails("Access Denied", () -> replay("probe", "unlock", "lock-read-only").create());
+    assertFails(
+        "to delete", () -> replay("probe-no-repository", "init", "lock-no-delete").create());
+  }
+
+  @Test
+  void keyThatMayNoLongerDeleteFailsOnlyTheUpkeep() throws IOException {
+    Restic restic =
+        replay("probe", "unlock-no-delete", "backup-no-delete", "check-locked", "lock-no-delete");
+    restic.open();
+    assertEquals(1, saveLive(restic).getFiles());
+    assertFails("refuses to delete", () -> restic.verify("1/1"));
+  }
+
+  @Test
+  void liveBackupMayLackAVanishedFileButNoUnreadableOne() throws IOException {
+    String vanished = recording("backup-vanished");
+    assertTrue(vanished.endsWith("exit 3\n"));
+    assertFalse(saveLive(restic(Stream.of(vanished))).getId().isEmpty());
+    assertFails(
+        "permission denied",
+        () -> saveLive(restic(Stream.of(recording("backup-unreadable") + vanished))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"backup-full, the store is full", "backup-busy, reduce your request rate"})
+  void refusedUploadIsNotShownAsProgress(String name, String cause) {
+    assertFails(cause, () -> saveLive(replay(name)));
+    assertTrue(progress.getLast().contains("error of the store"), progress::toString);
+  }
+
+  @Test
+  void restoreFailsOnWrongDataAndLeavesSelinuxLabelsAlone() {
+    assertFails(
+        "ciphertext",
+        () ->
+            replay("restore-changed-pack").restore(ResticSnapshot.getDefaultInstance(), directory));
+    assertTrue(commands.getFirst().contains("--exclude-xattr security.selinux"));
   }
 
   @Test

@@ -95,7 +95,7 @@ public final class DockerBackupTools implements BackupTools {
       AtomicLong advanced = new AtomicLong(clock.nanoTime());
       await(
           helper.start(
-              input(script),
+              input(withProxy(script, System.getenv())),
               line -> {
                 if (out.test(line)) {
                   advanced.set(clock.nanoTime());
@@ -106,6 +106,14 @@ public final class DockerBackupTools implements BackupTools {
           advanced::get);
       return api.post(helper.path + "/wait").path("StatusCode").asInt(-1);
     }
+  }
+
+  /** The variables count as secrets, because a proxy's URL may have a password. */
+  static Script withProxy(Script script, Map<String, String> environment) {
+    Map<String, String> secrets = new TreeMap<>(environment);
+    secrets.keySet().removeIf(name -> !name.matches("(?i)(https?|no)_proxy"));
+    secrets.putAll(script.secrets());
+    return new Script(script.image(), script.text(), script.arguments(), secrets, script.binds());
   }
 
   /** Waits until {@code limit} has passed since the time that {@code since} last returned. */
@@ -178,6 +186,10 @@ public final class DockerBackupTools implements BackupTools {
     // A container that the operator has paused stays paused.
     List<String> ids =
         writers.keySet().stream().filter(id -> !writers.getOrDefault(id, true)).toList();
+    boolean checked =
+        ids.stream()
+            .flatMap(id -> api.find("/containers/" + id + "/json").stream())
+            .anyMatch(container -> container.at("/State/Health").isObject());
     Optional<Helper> watchdog =
         ids.isEmpty() ? Optional.empty() : Optional.of(watchdog(image, ids, limit));
     long began = clock.nanoTime();
@@ -191,6 +203,11 @@ public final class DockerBackupTools implements BackupTools {
                   "a writer started, stopped or resumed during the last pass; if the pass takes over %d s, raise --pause-limit"
                       .formatted(limit.toSeconds()));
             }
+          }
+
+          @Override
+          public boolean affectsHealth() {
+            return checked;
           }
 
           @Override

@@ -134,4 +134,16 @@ class DockerBackupToolsTest {
       shell.destroy();
     }
   }
+
+  @Test
+  void scriptGetsTheDaemonsProxyButNoOtherVariable() {
+    Script script = new Script("restic", "", List.of(), Map.of("KEY", "key"), List.of());
+    assertEquals(
+        Map.of("KEY", "key", "HTTPS_PROXY", "proxy:3128", "no_proxy", "store"),
+        DockerBackupTools.withProxy(
+                script,
+                Map.of(
+                    "HTTPS_PROXY", "proxy:3128", "no_proxy", "store", "AWS_SESSION_TOKEN", "token"))
+            .secrets());
+  }
 }
