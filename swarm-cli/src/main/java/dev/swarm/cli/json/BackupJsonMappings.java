@@ -21,6 +21,7 @@ public final class BackupJsonMappings {
           .field("EndedAt", "ended_at")
           .field("Message", "message")
           .field("Notes", "notes")
+          .field("Incomplete", "incomplete")
           .build();
 
   private static final ProtobufJsonMapping VOLUME =

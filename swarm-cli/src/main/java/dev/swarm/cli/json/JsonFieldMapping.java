@@ -113,7 +113,7 @@ final class JsonFieldMapping implements ProtobufJsonMapping.FieldRule {
   private void writeIfPresent(Message from, ObjectNode out) {
     if (!hasPresence || from.hasField(proto)) {
       Object value = from.getField(proto);
-      if (!(isRepeated ? ((List<?>) value).isEmpty() : type.isEmpty(value))) {
+      if (!(isRepeated ? ((List<?>) value).isEmpty() : type.isEmpty(value)) || isOptionalCount()) {
         out.set(json, written(value));
         return;
       }
@@ -123,6 +123,13 @@ final class JsonFieldMapping implements ProtobufJsonMapping.FieldRule {
     } else if (absence == EmptyValuePolicy.EMPTY_OBJECT) {
       out.set(json, ProtobufJsonMapping.emptyObject());
     }
+  }
+
+  /** Whether 0 differs from an absent value. */
+  private boolean isOptionalCount() {
+    return hasPresence
+        && proto.getType() == FieldDescriptor.Type.UINT32
+        && proto.getRealContainingOneof() == null;
   }
 
   private JsonNode written(Object value) {

@@ -41,6 +41,17 @@ record BackupCommands(SimClient client) {
                 .call(BackupsGrpc.getEnableBackupsMethod(), request.build())
                 .thenApply(EnableBackupsResponse::getOperation));
       }
+      case "swarm backup update" -> {
+        EnableBackupsRequest.Builder request = EnableBackupsRequest.newBuilder();
+        request
+            .getSettingsBuilder()
+            .setSchedule(line.value("schedule").orElse(""))
+            .setImage(line.value("image").orElse(""));
+        yield await(
+            client
+                .call(BackupsGrpc.getEnableBackupsMethod(), request.build())
+                .thenApply(EnableBackupsResponse::getOperation));
+      }
       case "swarm backup run" ->
           await(
               client.call(BackupsGrpc.getRunBackupMethod(), RunBackupRequest.getDefaultInstance()));

@@ -34,6 +34,11 @@ record BackupGenerator(Choices choose) {
           + choose.maybe(50, "&")
           + "\n";
     }
+    if (choose.random().oneIn(10)) {
+      return "swarm backup update "
+          + choose.of("--schedule='*/3 * * * *'", "--image=restic:1", "--image=restic:2 &")
+          + "\n";
+    }
     Optional<String> saved =
         choose.among(
             BackupReport.status(state, "").getVolumesList().stream()

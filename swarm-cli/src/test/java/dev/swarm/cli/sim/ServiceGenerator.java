@@ -281,7 +281,7 @@ final class ServiceGenerator {
             "",
             own,
             own,
-            own,
+            own + (choose.has(Feature.BACKUPS) ? ",volume-label=dev.swarm.volume.backup=stop" : ""),
             own + " --" + flag + "=target=/second,source=common",
             "source=common",
             "source=common,readonly",

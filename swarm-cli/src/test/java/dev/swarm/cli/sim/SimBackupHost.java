@@ -170,7 +170,7 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
   }
 
   private void noteFailure(BackupJob job) {
-    if (job.getRestoresCount() == 0) {
+    if (job.getKind() != BackupJob.Kind.RESTORE_VOLUMES) {
       List<String> volumes = job.getVolumesList().stream().map(VolumeBackup::getName).toList();
       simulation.history().backupFailed(new BackupFailure(volumes, simulation.elapsed()));
     }
@@ -186,6 +186,10 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
       case SAVE_VOLUMES -> {
         for (VolumeBackup volume : job.getVolumesList()) {
           Set<Container.Write> writes = host.engine().data().get(volume.getName());
+          if (volume.getMode() == VolumeBackup.Mode.STOP
+              && host.engine().isInUse(volume.getName())) {
+            return failed("a writer is running");
+          }
           if (writes == null && volume.getDataId() != 0) {
             return failed("the data is gone");
           }

@@ -17,6 +17,7 @@ import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Kind;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupSettings;
 import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.BackupTarget;
 import dev.swarm.v1.BackupWork;
@@ -56,25 +57,45 @@ public record BackupControl(String requestId) {
   }
 
   /**
-   * Starts the first backup with new settings.
+   * Starts the first backup with new settings, or an update if they name no repository.
    *
    * @param fresh has the keys and the series for a new repository
    */
   public Decision<EnableBackupsResponse> enable(EnableBackupsRequest request, BackupTarget fresh) {
+    Decision<EnableBackupsResponse> first =
+        start(
+            Kind.ENABLE,
+            (draft, context, operation, plan) -> {
+              Refuse.ifPresent(
+                  OrchestrationPause.of(draft)
+                      .map(pause -> Refuse.precondition(pause.refusal("enable backups"))));
+              plan.setCandidate(BackupTargets.resolve(draft, request, fresh));
+            },
+            BackupControl::withRecoveryFile);
+    return request.getSettings().getRepository().isEmpty() ? update(request) : first;
+  }
+
+  /** Only new credentials or a new image need the store, which may be unreachable or full. */
+  private Decision<EnableBackupsResponse> update(EnableBackupsRequest request) {
     return start(
-        Kind.ENABLE,
+        Kind.UPDATE,
         (draft, context, operation, plan) -> {
-          Refuse.ifPresent(
-              OrchestrationPause.of(draft)
-                  .map(pause -> Refuse.precondition(pause.refusal("enable backups"))));
-          plan.setCandidate(BackupTargets.resolve(draft, request, fresh));
+          BackupSettings old = plan.getTarget().getSettings();
+          BackupSettings settings = BackupTargets.updated(draft, request);
+          operation.getWorkBuilder().setSettings(settings);
+          if (settings.getCredentials().equals(old.getCredentials())
+              && settings.getImage().equals(old.getImage())) {
+            BackupSteps.update(draft, operation, plan, context.now());
+          }
         },
-        (state, operation) ->
-            EnableBackupsResponse.newBuilder()
-                .setOperation(BackupReport.shown(operation))
-                .setRecoveryFile(
-                    BackupTargets.recoveryFile(state, BackupSteps.target(state, operation)))
-                .build());
+        BackupControl::withRecoveryFile);
+  }
+
+  private static EnableBackupsResponse withRecoveryFile(Snapshot state, BackupOperation operation) {
+    return EnableBackupsResponse.newBuilder()
+        .setOperation(BackupReport.shown(operation))
+        .setRecoveryFile(BackupTargets.recoveryFile(state, BackupSteps.target(state, operation)))
+        .build();
   }
 
   public Decision<BackupOperation> run(RunBackupRequest request) {
@@ -134,8 +155,23 @@ public record BackupControl(String requestId) {
     Instant last = Durations.toJava(plan.getAttemptedAt());
     Instant scheduled = BackupTargets.next(plan.getTarget().getSettings(), last);
     Instant retry = last.plus(RETRY_AFTER);
-    boolean retries = plan.getFailures() > 0 && plan.getFailures() <= RETRIES_MAX;
+    boolean retries =
+        plan.getFailures() > 0 && plan.getFailures() <= RETRIES_MAX && !hasStoppedTasks(state);
     return Optional.of(retries && retry.isBefore(scheduled) ? retry : scheduled);
+  }
+
+  /** One volume's failure must not stop another volume's tasks three times in a night. */
+  private static boolean hasStoppedTasks(Snapshot state) {
+    Optional<String> last =
+        BackupCatalog.operations(state)
+            .filter(one -> one.getKind() == Kind.BACKUP || one.getKind() == Kind.ENABLE)
+            .findFirst()
+            .map(BackupOperation::getId);
+    return BackupCatalog.latest(state).stream()
+        .filter(backup -> last.equals(Optional.of(backup.getId())))
+        .flatMap(backup -> backup.getVolumesList().stream())
+        .anyMatch(
+            volume -> volume.getMode() == VolumeBackup.Mode.STOP && volume.getError().isEmpty());
   }
 
   public static Decision<BackupOperation> runIfDue() {
@@ -246,7 +282,7 @@ public record BackupControl(String requestId) {
             Checks.range(
                 requestId.length(), 0, REQUEST_ID_CHARS_MAX, "the length of the request ID"));
         Refuse.ifPresent(obstacle(draft, kind).map(Refuse::precondition));
-        starter.describe(draft, context, operation, plan);
+        starter.describe(withoutStops(draft), context, operation, plan);
       } catch (RejectedException e) {
         return Verdict.reject(e.rejection());
       }
@@ -275,11 +311,24 @@ public record BackupControl(String requestId) {
     };
   }
 
+  /** A restore cancels a running backup, so the tasks that the backup holds are no obstacle. */
+  private static Snapshot withoutStops(Snapshot draft) {
+    return BackupCatalog.running(draft)
+        .filter(one -> one.getKind() == Kind.BACKUP)
+        .map(one -> BackupCatalog.after(draft, VolumeRestores.release(draft, one.getId())))
+        .orElse(draft);
+  }
+
   private static Optional<String> obstacle(Snapshot draft, Kind kind) {
     if (draft.featureLevel() < FeatureLevel.BACKUPS) {
       return Optional.of(
           "backups in a repository need feature level %d, but the swarm is at level %d: upgrade all managers"
               .formatted(FeatureLevel.BACKUPS, draft.featureLevel()));
+    }
+    if (kind == Kind.UPDATE && draft.featureLevel() < FeatureLevel.PROJECT_STATE) {
+      return Optional.of(
+          "an update of the backup settings needs feature level %d: upgrade all managers, or name the repository"
+              .formatted(FeatureLevel.PROJECT_STATE));
     }
     if (SwarmRecovery.isUnfinished(draft) != (kind == Kind.RESTORE_SWARM)) {
       return Optional.of(
@@ -287,7 +336,7 @@ public record BackupControl(String requestId) {
               ? "the swarm is not being restored from a repository"
               : "the swarm is being restored: repeat 'swarm restore --from' first");
     }
-    if (kind != Kind.ENABLE && !BackupCatalog.plan(draft).getEnabled()) {
+    if (kind != Kind.ENABLE && kind != Kind.UPDATE && !BackupCatalog.plan(draft).getEnabled()) {
       return Optional.of("backups are not enabled: run 'swarm backup enable' first");
     }
     return BackupCatalog.running(draft)

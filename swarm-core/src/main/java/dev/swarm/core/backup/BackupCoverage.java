@@ -36,6 +36,8 @@ public final class BackupCoverage {
   /** Keeps a backup's record within a Raft entry. */
   private static final int VOLUMES_MAX = 1000;
 
+  private static final List<Mode> SAFEST_FIRST =
+      List.of(Mode.STOP, Mode.PAUSE, Mode.LIVE, Mode.OFF);
   private static final int ERROR_BYTES_MAX = 400;
   private static final Pattern SNAPSHOT_ID = Pattern.compile("[0-9a-f]{20}");
 
@@ -82,7 +84,7 @@ public final class BackupCoverage {
             .toList();
     return mounts.stream()
         .flatMap(mount -> VolumeBackupLabel.of(mount.getVolumeOptions().getLabelsMap()).stream())
-        .min(Comparator.naturalOrder())
+        .min(Comparator.comparingInt(SAFEST_FIRST::indexOf))
         .orElse(mounts.isEmpty() ? Mode.BY_LABEL : Mode.PAUSE);
   }
 
@@ -196,7 +198,8 @@ public final class BackupCoverage {
         long millis = Durations.toJava(reported.getTakenAt()).toEpochMilli();
         results.add(
             volume.toBuilder()
-                .setMode(reported.getMode() == Mode.LIVE ? Mode.LIVE : Mode.PAUSE)
+                .setMode(
+                    SAFEST_FIRST.contains(reported.getMode()) ? reported.getMode() : Mode.PAUSE)
                 .setSnapshot(
                     reported.getSnapshot().toBuilder()
                         .setUnknownFields(UnknownFieldSet.getDefaultInstance()))

@@ -24,7 +24,10 @@ public final class BackupReport {
   private BackupReport() {}
 
   public static BackupOperation shown(BackupOperation operation) {
-    return operation.toBuilder().clearWork().build();
+    return operation.toBuilder()
+        .setIncomplete(!operation.getWork().getGaps().isEmpty())
+        .clearWork()
+        .build();
   }
 
   /** If {@code volume} is not empty, lists all its backups instead of each volume's last one. */

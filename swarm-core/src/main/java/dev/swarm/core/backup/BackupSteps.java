@@ -2,7 +2,7 @@ package dev.swarm.core.backup;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.BackupObject;
-import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
@@ -23,6 +23,7 @@ import dev.swarm.v1.BackupWork;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeBackup.Mode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,8 +46,9 @@ public record BackupSteps(String id, Phase phase) {
 
   /** A new repository replaces the catalog, so the restores must come first. */
   private static final String LOST_NODE_REMEDY =
-      "; if a node is lost, first restore its volumes with 'swarm volume restore', and remove it"
-          + " with 'swarm node rm'";
+      "; only the present repository has a backup of that data, so fix the cause, or restore a lost"
+          + " node's volumes with 'swarm volume restore', or give up the repository with 'swarm"
+          + " backup disable'";
 
   /** Returns a step's other changes. It may change the operation, which is stored afterwards. */
   interface Step {
@@ -72,6 +74,9 @@ public record BackupSteps(String id, Phase phase) {
 
   public static BackupTarget target(Snapshot state, BackupOperation operation) {
     BackupPlan plan = BackupCatalog.plan(state);
+    if (operation.getWork().hasSettings()) {
+      return plan.getTarget().toBuilder().setSettings(operation.getWork().getSettings()).build();
+    }
     return operation.getKind() == Kind.ENABLE && plan.hasCandidate()
         ? plan.getCandidate()
         : plan.getTarget();
@@ -109,7 +114,47 @@ public record BackupSteps(String id, Phase phase) {
         });
   }
 
-  /** Gives each failed volume its last snapshot. A first backup must not have such a volume. */
+  /** Stores an update's settings, with which the leader has opened the repository. */
+  public Decision<Snapshot> updated() {
+    return step(
+        (draft, context, operation) -> {
+          BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
+          update(draft, operation, plan, context.now());
+          return List.of(BackupCatalog.put(plan));
+        });
+  }
+
+  /** Moves an update's settings to the plan, and ends the update. */
+  static void update(
+      Snapshot draft, BackupOperation.Builder operation, BackupPlan.Builder plan, Instant now) {
+    BackupSettings old = plan.getTarget().getSettings();
+    BackupSettings settings = operation.getWork().getSettings();
+    if (!settings.getSchedule().equals(old.getSchedule())
+        || !settings.getTimeZone().equals(old.getTimeZone())) {
+      // The new schedule's past times are not missed backups.
+      plan.setAttemptedAt(Durations.toWire(now));
+    }
+    plan.getTargetBuilder().setSettings(settings);
+    var unused = end(draft, operation, Phase.DONE, "The backup settings are updated.", now);
+  }
+
+  public Decision<Snapshot> pausedHealthCheck(List<VolumeBackup> group) {
+    List<String> paused =
+        group.stream()
+            .filter(one -> one.getMode() == Mode.PAUSE)
+            .map(VolumeBackup::getName)
+            .toList();
+    return step(
+        (draft, context, operation) -> {
+          note(
+              operation,
+              "Warning: each backup of volume %s pauses a container with a health check. Docker Engine then calls the container unhealthy until its next check, so a proxy such as Traefik's Docker provider sends it no requests. If you use one, shorten the check's interval."
+                  .formatted(String.join(", ", paused)));
+          return List.of();
+        });
+  }
+
+  /** Gives each failed volume its last snapshot in the operation's repository. */
   public Decision<Snapshot> volumesSaved(List<VolumeBackup> results) {
     return step(
         (draft, context, operation) -> {
@@ -122,21 +167,23 @@ public record BackupSteps(String id, Phase phase) {
                               .formatted(volume.getName(), volume.getNodeName(), volume.getError()))
                   .toList();
           String gaps = summary(failures);
-          if (operation.getKind() == Kind.ENABLE && !failures.isEmpty()) {
-            boolean down =
-                results.stream()
-                    .flatMap(volume -> draft.nodes().find(new NodeId(volume.getNodeId())).stream())
-                    .anyMatch(node -> !node.isReady());
-            String remedy = down && BackupCatalog.plan(draft).getEnabled() ? LOST_NODE_REMEDY : "";
-            return failure(draft, operation, gaps + remedy, context.now());
-          }
+          BackupPlan plan = BackupCatalog.plan(draft);
           Map<String, List<VolumeBackup>> older = BackupCatalog.snapshots(draft);
+          boolean sameRepository =
+              BackupTargets.isFor(plan.getTarget(), target(draft, operation.build()).getSettings());
+          if (!sameRepository
+              && plan.getEnabled()
+              && results.stream()
+                  .filter(volume -> !volume.getError().isEmpty())
+                  .anyMatch(volume -> BackupCatalog.lastOf(volume, older).isPresent())) {
+            return failure(draft, operation, gaps + LOST_NODE_REMEDY, context.now());
+          }
           BackupWork.Builder work =
               operation.setPhase(Phase.SAVING_STATE).getWorkBuilder().setGaps(gaps);
           for (VolumeBackup volume : results) {
             work.addSaved(
                 BackupCatalog.lastOf(volume, older)
-                    .filter(last -> !volume.getError().isEmpty())
+                    .filter(last -> sameRepository && !volume.getError().isEmpty())
                     .map(
                         last ->
                             volume.toBuilder()
@@ -146,7 +193,13 @@ public record BackupSteps(String id, Phase phase) {
                                 .build())
                     .orElse(volume));
           }
-          return List.of();
+          if (draft.featureLevel() < FeatureLevel.PROJECT_STATE) {
+            work.getSavedBuilderList().stream()
+                .filter(volume -> volume.getMode() == Mode.STOP)
+                .forEach(volume -> volume.setMode(Mode.PAUSE));
+          }
+          // An earlier leader may have stopped the tasks of a group that has changed since.
+          return VolumeRestores.release(draft, id);
         });
   }
 
@@ -200,13 +253,16 @@ public record BackupSteps(String id, Phase phase) {
                       "The backup lacks image %s, which no reachable manager has."
                           .formatted(image)));
           if (operation.getKind() == Kind.ENABLE) {
+            String gaps = operation.getWork().getGaps();
             return concat(
                 changes,
                 end(
                     draft,
                     operation,
                     Phase.DONE,
-                    "Backups are enabled: the first backup and its trial restore succeeded.",
+                    gaps.isEmpty()
+                        ? "Backups are enabled: the first backup and its trial restore succeeded."
+                        : "backups are enabled, but the first backup is incomplete: " + gaps,
                     context.now()));
           }
           BackupWork.Builder work =
@@ -232,7 +288,8 @@ public record BackupSteps(String id, Phase phase) {
         BackupCatalog.backups(draft).forEach(old -> changes.add(BackupCatalog.remove(old)));
         plan.clearDamage().clearExpiredSnapshots();
       }
-      plan.setEnabled(true).setTarget(target).clearCandidate().clearFailures();
+      plan.setEnabled(true).setTarget(target).clearCandidate();
+      plan.setFailures(operation.getWork().getGaps().isEmpty() ? 0 : 1);
     }
     changes.add(BackupCatalog.put(plan.setFailure(failure).setAttemptedAt(Durations.toWire(at))));
     changes.add(
@@ -349,6 +406,7 @@ public record BackupSteps(String id, Phase phase) {
             plan.setCandidate(withoutSettings(plan.getCandidate()));
             yield "the backup settings are unchanged: " + why;
           }
+          case UPDATE -> "the backup settings are unchanged: " + why;
           case RESTORE_VOLUME, UNRECOGNIZED ->
               "the restore failed: " + why + VolumeRestores.remedy(draft, operation.getWork());
           case RESTORE_SWARM ->
@@ -377,6 +435,7 @@ public record BackupSteps(String id, Phase phase) {
         .setMessage(message)
         .setEndedAt(Durations.toWire(now))
         .getWorkBuilder()
+        .clearSettings()
         .clearSaved();
     return concat(
         VolumeRestores.release(draft, operation.getId()), List.of(BackupCatalog.put(operation)));

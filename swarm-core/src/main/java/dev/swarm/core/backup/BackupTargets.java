@@ -42,6 +42,13 @@ public final class BackupTargets {
   /** The size limit of a recovery file, and twice that of the settings. */
   public static final int FILE_BYTES_MAX = 64 << 10;
 
+  /** Starts the message of each error that other credentials could avoid. */
+  public static final String UNUSABLE = "cannot use the repository: ";
+
+  private static final String REPOSITORY_FORMS =
+      "the repository must be like s3:https://HOST/BUCKET, sftp:USER@HOST:PATH or"
+          + " sftp://USER@HOST:PORT/PATH, without a password";
+
   private static final int KEPT_MAX = 120;
   private static final int PAUSE_SECONDS_MAX = 3600;
 
@@ -79,14 +86,7 @@ public final class BackupTargets {
       target.mergeFrom(plan.getCandidate().toBuilder().clearSettings().build());
     }
     if (!request.getRecoveryFile().isEmpty()) {
-      RecoveryKeys keys = parse(request.getRecoveryFile());
-      if (!keys.getRepository().getUrl().equals(given.getRepository())
-          || !keys.getRepository().getSwarmId().equals(swarmId(state))) {
-        throw new RejectedException(
-            Refuse.invalid(
-                "the recovery file belongs to another repository or swarm: keep it, and name a new"
-                    + " file"));
-      }
+      RecoveryKeys keys = ownKeys(state, request.getRecoveryFile(), given.getRepository());
       target.mergeFrom(of(keys));
       inherited = !BackupCatalog.owns(state, of(keys));
     }
@@ -94,13 +94,47 @@ public final class BackupTargets {
       target.mergeFrom(plan.getTarget());
       inherited |= !BackupCatalog.owns(state, plan.getTarget());
     }
-    target.getSettingsBuilder().mergeFrom(given);
-    if (given.hasPauseLimit()) {
-      target.getSettingsBuilder().setPauseLimit(given.getPauseLimit());
-    }
-    Refuse.ifPresent(check(target.getSettings()));
+    target.setSettings(merged(target.getSettings(), given));
     refuseIfInherited(inherited);
     return target.setGeneration(Generations.of(state)).setForkId(plan.getForkId()).build();
+  }
+
+  /** Returns the present settings with a request's changes, also for a read-only repository. */
+  static BackupSettings updated(Snapshot state, EnableBackupsRequest request)
+      throws RejectedException {
+    BackupPlan plan = BackupCatalog.plan(state);
+    Refuse.ifPresent(
+        Checks.refuseIf(
+            !plan.getEnabled(),
+            "backups are not enabled: run 'swarm backup enable REPOSITORY'; " + REPOSITORY_FORMS));
+    BackupSettings old = plan.getTarget().getSettings();
+    if (!request.getRecoveryFile().isEmpty()) {
+      var unused = ownKeys(state, request.getRecoveryFile(), old.getRepository());
+    }
+    return merged(old, request.getSettings());
+  }
+
+  private static BackupSettings merged(BackupSettings old, BackupSettings given)
+      throws RejectedException {
+    BackupSettings.Builder settings = old.toBuilder().mergeFrom(given);
+    if (given.hasPauseLimit()) {
+      settings.setPauseLimit(given.getPauseLimit());
+    }
+    Refuse.ifPresent(check(settings.build()));
+    return settings.build();
+  }
+
+  /** Reads a recovery file that the client is about to overwrite. */
+  private static RecoveryKeys ownKeys(Snapshot state, String file, String url)
+      throws RejectedException {
+    RecoveryKeys keys = parse(file);
+    Refuse.ifPresent(
+        Checks.refuseIf(
+            !keys.getRepository().getUrl().equals(url)
+                || !keys.getRepository().getSwarmId().equals(swarmId(state)),
+            "the recovery file belongs to another repository or swarm: keep it, and name a new"
+                + " file"));
+    return keys;
   }
 
   static void refuseIfInherited(boolean inherited) throws RejectedException {
@@ -158,10 +192,7 @@ public final class BackupTargets {
   /** Without S3 keys, restic would ask a cloud's metadata service for some. */
   private static Optional<Rejection> checkRepository(String url, BackupCredentials credentials) {
     if (!REPOSITORY.matcher(url).matches()) {
-      return Optional.of(
-          Refuse.invalid(
-              "the repository must be like s3:https://HOST/BUCKET, sftp:USER@HOST:PATH or"
-                  + " sftp://USER@HOST:PORT/PATH, without a password"));
+      return Optional.of(Refuse.invalid(REPOSITORY_FORMS));
     }
     return url.startsWith("s3:")
         ? Checks.refuseIf(
@@ -216,6 +247,18 @@ public final class BackupTargets {
                     .setStateKey(target.getStateKey())
                     .setGeneration(target.getGeneration())
                     .setForkId(target.getForkId()));
+  }
+
+  /** Returns a recovery file with other S3 keys; empty if they are no alternative to its own. */
+  public static Optional<String> withS3Keys(String file, BackupCredentials given)
+      throws RejectedException {
+    RecoveryKeys old = parse(file);
+    RecoveryKeys.Builder keys = old.toBuilder();
+    keys.getRepositoryBuilder().getCredentialsBuilder().mergeFrom(given);
+    return checkRepository(old.getRepository().getUrl(), given).isPresent()
+            || keys.build().equals(old)
+        ? Optional.empty()
+        : Optional.of(HEADER + TextFormat.printer().printToString(keys));
   }
 
   /** Reads a recovery file. No error quotes the file. */

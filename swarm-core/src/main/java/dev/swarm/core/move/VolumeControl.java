@@ -79,7 +79,7 @@ public record VolumeControl(String name, NodeId node) {
         .map(
             one ->
                 "volume %s is being %s; wait for that, or cancel it"
-                    .formatted(name, one.isExport() ? "exported or restored" : "moved"));
+                    .formatted(name, one.isExport() ? "exported, backed up or restored" : "moved"));
   }
 
   /**

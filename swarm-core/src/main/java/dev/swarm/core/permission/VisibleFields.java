@@ -154,7 +154,7 @@ final class VisibleFields {
           VolumeBackup: name node_id node_name mode snapshot taken_at paused error
             lacks_earlier_data;
           ResticSnapshot: id files directories size_bytes disk_bytes added_bytes;
-          BackupOperation: id kind phase started_at ended_at message notes;
+          BackupOperation: id kind phase started_at ended_at message notes incomplete;
           ProxyStatus: settings service_id updating error domains;
           ProxySettings: acme_directory image;
           DomainStatus: name backends state error expires_at next_order_at certificate_secret;

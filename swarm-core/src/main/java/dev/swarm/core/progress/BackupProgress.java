@@ -11,7 +11,7 @@ public final class BackupProgress {
     return Progress.newBuilder()
         .setState(
             switch (operation.getPhase()) {
-              case DONE -> Progress.State.DONE;
+              case DONE -> operation.getIncomplete() ? Progress.State.FAILED : Progress.State.DONE;
               case FAILED -> Progress.State.FAILED;
               default -> Progress.State.WAITING;
             })

@@ -8,8 +8,12 @@ import java.util.Optional;
 public final class VolumeBackupLabel {
   public static final String KEY = "dev.swarm.volume.backup";
   public static final String OFF = "off";
+  public static final String STOP_NEEDS_UPGRADE =
+      "the label "
+          + KEY
+          + "=stop needs feature level 10: upgrade all managers and the volume's node";
   private static final Map<String, Mode> MODES =
-      Map.of("pause", Mode.PAUSE, "live", Mode.LIVE, OFF, Mode.OFF);
+      Map.of("stop", Mode.STOP, "pause", Mode.PAUSE, "live", Mode.LIVE, OFF, Mode.OFF);
 
   private VolumeBackupLabel() {}
 

@@ -31,7 +31,8 @@ final class VolumeHolds {
 
   private static Optional<String> of(Snapshot snapshot, Task task, String name, Node node) {
     if (Volumes.isFrozen(snapshot, name, node.id())) {
-      return Optional.of("whose volume %s is being moved, exported or restored".formatted(name));
+      return Optional.of(
+          "whose volume %s is being moved, exported, backed up or restored".formatted(name));
     }
     Optional<String> unfinished = UnfinishedInstalls.obstacle(snapshot, name, node.id());
     if (unfinished.isPresent()) {

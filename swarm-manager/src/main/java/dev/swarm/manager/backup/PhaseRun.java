@@ -20,17 +20,16 @@ import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.ResticSnapshot;
-import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeRestore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -102,17 +101,8 @@ final class PhaseRun {
       return failed("the swarm was restored");
     }
     return switch (steps.phase()) {
-      case OPENING ->
-          here(job(isFirst() ? Kind.CREATE : Kind.OPEN))
-              .thenCompose(done -> record(steps.advance(Phase.SAVING_VOLUMES)));
-      case SAVING_VOLUMES ->
-          jobs.each(
-                  BackupCoverage.groups(start),
-                  group -> group.getFirst().getNodeId(),
-                  this::saveGroup)
-              .thenCompose(
-                  groups ->
-                      record(steps.volumesSaved(groups.stream().flatMap(List::stream).toList())));
+      case OPENING -> open();
+      case SAVING_VOLUMES -> saveVolumes();
       case SAVING_STATE -> saveState();
       case VERIFYING ->
           here(job(Kind.VERIFY).setPart(BackupSteps.partToVerify(start, operation)))
@@ -156,33 +146,36 @@ final class PhaseRun {
     return requests.submit(step);
   }
 
-  private static <R> CompletionStage<R> failed(String why) {
+  static <R> CompletionStage<R> failed(String why) {
     return CompletableFuture.failedStage(new IOException(why));
   }
 
-  private CompletionStage<List<VolumeBackup>> saveGroup(List<VolumeBackup> group) {
-    VolumeBackup first = group.getFirst();
-    if (!first.getError().isEmpty()) {
-      return CompletableFuture.completedStage(group);
+  private CompletionStage<?> open() {
+    if (operation.getKind() == BackupOperation.Kind.UPDATE) {
+      return here(job(BackupCatalog.isReadOnly(start) ? Kind.TRY_READING : Kind.TRY_WRITING))
+          .thenCompose(done -> record(steps.updated()));
     }
-    String names = group.stream().map(VolumeBackup::getName).collect(Collectors.joining("/"));
-    return jobs.run(
-            new NodeId(first.getNodeId()),
-            job(Kind.SAVE_VOLUMES).setName("save/" + names).addAllVolumes(group).build())
-        .handle(
-            (status, failure) ->
-                failure != null
-                    ? BackupCoverage.failed(group, Reason.of(failure))
-                    : BackupCoverage.results(
-                        group, status, Durations.toJava(operation.getStartedAt()), clock.now()));
+    return here(job(isFirst() ? Kind.CREATE : Kind.OPEN))
+        .thenCompose(done -> record(steps.advance(Phase.SAVING_VOLUMES)));
+  }
+
+  /** Starts with the groups whose tasks an earlier leader has stopped. */
+  private CompletionStage<?> saveVolumes() {
+    List<GroupBackup> groups =
+        BackupCoverage.groups(start).stream()
+            .map(group -> new GroupBackup(operation, group, requests, jobs, clock))
+            .sorted(Comparator.comparing(group -> !group.holdsTasks(start)))
+            .toList();
+    return jobs.each(groups, GroupBackup::nodeId, GroupBackup::run)
+        .thenCompose(
+            results -> record(steps.volumesSaved(results.stream().flatMap(List::stream).toList())));
   }
 
   /** The state comes last, because it lists the snapshots that count. */
   private CompletionStage<?> saveState() {
     Instant at = clock.now();
-    return (isFirst() ? tryVolumes() : CompletableFuture.completedStage(at))
-        // Waits for a new leader's first decision, which ends the backup in a forced new cluster.
-        .thenCompose(done -> record(steps.advance(Phase.SAVING_STATE)))
+    // Waits for a new leader's first decision, which ends the backup in a forced new cluster.
+    return record(steps.advance(Phase.SAVING_STATE))
         .thenCompose(state -> host.write(steps.stateToSave(state, at), stateKey()))
         .thenCompose(
             files ->
@@ -204,20 +197,6 @@ final class PhaseRun {
                             isFirst()
                                 ? restoreState(saved).thenApply(done -> saved)
                                 : CompletableFuture.completedStage(saved)));
-  }
-
-  private CompletionStage<?> tryVolumes() {
-    return jobs.each(
-        operation.getWork().getSavedList().stream().filter(VolumeBackup::hasSnapshot).toList(),
-        VolumeBackup::getNodeId,
-        volume ->
-            jobs.run(
-                new NodeId(volume.getNodeId()),
-                job(Kind.TRY_VOLUMES)
-                    .setName("try/" + volume.getName())
-                    .addRestores(
-                        VolumeRestore.newBuilder().setName(volume.getName()).setBackup(volume))
-                    .build()));
   }
 
   private CompletionStage<?> restoreState(ResticSnapshot saved) {

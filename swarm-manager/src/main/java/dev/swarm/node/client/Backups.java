@@ -6,6 +6,7 @@ import dev.swarm.core.progress.BackupProgress;
 import dev.swarm.manager.tls.RequestIds;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperationId;
+import dev.swarm.v1.BackupSettings;
 import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.BackupsGrpc;
 import dev.swarm.v1.ContinueRestoreRequest;
@@ -43,10 +44,27 @@ public final class Backups {
     this.connection = connection;
   }
 
-  /** Starts a first backup and a trial restore. The settings take effect if both succeed. */
+  /**
+   * Starts a first backup and a trial restore. The settings take effect once the state is saved and
+   * read back, even if {@link #await} throws because a volume has failed.
+   */
   public EnableBackupsResponse enable(EnableBackupsRequest request) {
     Arguments.notNull("request", request);
     return start(stub -> stub.enableBackups(request));
+  }
+
+  /**
+   * Starts to change the settings that are set in {@code changes}, and keeps the others. Takes no
+   * backup. After a change of the credentials or the image, store the new recovery file.
+   *
+   * @throws IllegalArgumentException if {@code changes} names a repository
+   */
+  public EnableBackupsResponse update(BackupSettings changes) {
+    Arguments.notNull("changes", changes);
+    if (!changes.getRepository().isEmpty()) {
+      throw new IllegalArgumentException("an update cannot change the repository: call enable");
+    }
+    return enable(EnableBackupsRequest.newBuilder().setSettings(changes).build());
   }
 
   /** Stops taking backups, and forgets the credentials. The repository stays. */

@@ -129,6 +129,7 @@ final class CommandCatalog {
           "doctor",
           "backup",
           "backup enable",
+          "backup update",
           "backup run",
           "backup ls",
           "backup disable",
@@ -322,6 +323,7 @@ final class CommandCatalog {
           case "proxy certificate" -> ProxyCommands.certificate();
           case "proxy disable" -> ProxyCommands.disable();
           case "backup enable" -> BackupEnableCommand.command();
+          case "backup update" -> BackupEnableCommand.update();
           case "backup run" -> RepositoryBackupCommands.run();
           case "backup ls" -> RepositoryBackupCommands.ls();
           case "backup disable" -> RepositoryBackupCommands.disable();

@@ -107,6 +107,9 @@ public final class BackupFormatter {
     if (volume.path("LacksEarlierData").asBoolean()) {
       return "without its earlier data";
     }
+    if (volume.path("Mode").asText().equals("stop")) {
+      return "tasks stopped";
+    }
     long pausedMillis = Duration.ofNanos(volume.path("Paused").asLong()).toMillis();
     return volume.path("Mode").asText().equals("live")
         ? "live"

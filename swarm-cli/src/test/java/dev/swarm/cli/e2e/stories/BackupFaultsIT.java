@@ -65,12 +65,12 @@ final class BackupFaultsIT {
 
     lab.journal().step("a failed first backup changes nothing");
     RealImages.restic(List.of(manager, worker));
-    worker.docker("tag", "restic/restic:0.18.1", "kept").ok();
-    worker.docker("tag", "busybox", "restic/restic:0.18.1").ok();
-    store.enableS3(manager).assertRejected("unchanged", "volume data");
+    manager.docker("tag", "restic/restic:0.18.1", "kept").ok();
+    manager.docker("tag", "busybox", "restic/restic:0.18.1").ok();
+    store.enableS3(manager).assertRejected("unchanged", "restic failed");
     assertFalse(Files.exists(store.recoveryFile()));
     assertTrue(manager.swarm("backup", "ls").ok().contains("not enabled"));
-    worker.docker("tag", "kept", "restic/restic:0.18.1").ok();
+    manager.docker("tag", "kept", "restic/restic:0.18.1").ok();
     store.enableS3(manager, "--pause-limit=15s").ok();
 
     lab.journal().step("the writers' daemon is killed during the pause");

@@ -55,7 +55,8 @@ public record ScriptLine(List<String> words) {
     }
     boolean ofRepository =
         required.size() > 2
-            && (required.get(1) + " " + required.get(2)).matches("backup (enable|run|disable)");
+            && (required.get(1) + " " + required.get(2))
+                .matches("backup (enable|update|run|disable)");
     return ofRepository || GROUPS.contains(required.get(1)) ? 3 : 2;
   }
 

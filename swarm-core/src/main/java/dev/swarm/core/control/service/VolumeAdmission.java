@@ -23,6 +23,7 @@ import dev.swarm.core.store.VolumeUsers.User;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.VolumeRule.Home;
 import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.VolumeBackup;
 import docker.swarmkit.v1.Mount;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -91,8 +92,13 @@ final class VolumeAdmission {
           && !old.contains(mount)) {
         return Optional.of(
             Refuse.invalid(
-                "the label %s of volume %s must be pause, live or off"
+                "the label %s of volume %s must be pause, stop, live or off"
                     .formatted(VolumeBackupLabel.KEY, mount.getSource())));
+      }
+      if (VolumeBackupLabel.of(labels).equals(Optional.of(VolumeBackup.Mode.STOP))
+          && change.state().featureLevel() < FeatureLevel.PROJECT_STATE
+          && !old.contains(mount)) {
+        return Optional.of(Refuse.precondition(VolumeBackupLabel.STOP_NEEDS_UPGRADE));
       }
       if (!labels.containsKey(VolumeKind.LABEL)
           || VolumeKind.PER_NODE.isChosenBy(mount)

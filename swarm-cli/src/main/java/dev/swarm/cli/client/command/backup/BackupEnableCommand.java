@@ -7,6 +7,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.json.BackupJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.DurationParser;
@@ -24,10 +25,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
-/** Implements {@code swarm backup enable}. */
+/** Implements {@code swarm backup enable} and {@code swarm backup update}. */
 public final class BackupEnableCommand {
   private static final int FILE_BYTES_MAX = 64 << 10;
 
@@ -40,44 +43,121 @@ public final class BackupEnableCommand {
         1,
         1,
         "Back up the state, pushed images and volumes on a schedule, to S3 or SFTP",
-        List.of(
-            Flag.value("ca-file", "file", "CA certificates of an S3 server with a private CA")
-                .notEmpty(),
-            Flag.value("image", "string", "Image of restic (default \"restic/restic:0.18.1\")")
-                .notEmpty(),
-            Flag.value("keep-daily", "number", "Daily backups to keep (default 7)"),
-            Flag.value("keep-monthly", "number", "Monthly backups to keep (default 6)"),
-            Flag.value("keep-weekly", "number", "Weekly backups to keep (default 4)"),
-            Flag.value(
-                    "known-hosts", "file", "The SFTP server's host key, as ssh-keyscan prints it")
-                .notEmpty(),
-            Flag.value(
-                "pause-limit", "duration", "Longest pause of a volume's writers (default 30s)"),
-            Flag.value(
-                    "recovery-file",
-                    "file",
-                    "File for the credentials and keys that a restore needs (required)")
-                .notEmpty(),
-            Flag.value("schedule", "string", "Crontab expression (default \"30 3 * * *\")")
-                .notEmpty(),
-            Flag.value("ssh-key", "file", "Private key for SFTP, without a passphrase").notEmpty(),
-            Flag.value("time-zone", "string", "Time zone of the schedule (default \"UTC\")")
-                .notEmpty()),
-        BackupEnableCommand::run);
+        flags(" (%s)"::formatted).toList(),
+        BackupEnableCommand::runEnable);
   }
 
-  private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
+  public static Command update() {
+    Flag keys =
+        Flag.toggle("s3-keys", "Use the keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+    return Command.of(
+        "backup update",
+        "",
+        0,
+        0,
+        "Change some backup settings or credentials, and keep the others",
+        Stream.concat(flags(_ -> ""), Stream.of(keys))
+            .sorted(Comparator.comparing(Flag::name))
+            .toList(),
+        (context, flags, _) -> runUpdate(context, flags));
+  }
+
+  /** {@code remark} formats what holds only for {@code enable}. */
+  private static Stream<Flag> flags(UnaryOperator<String> remark) {
+    return Stream.of(
+        Flag.value("ca-file", "file", "CA certificates of an S3 server with a private CA")
+            .notEmpty(),
+        Flag.value(
+                "image",
+                "string",
+                "Image of restic" + remark.apply("default \"restic/restic:0.18.1\""))
+            .notEmpty(),
+        Flag.value("keep-daily", "number", "Daily backups to keep" + remark.apply("default 7")),
+        Flag.value("keep-monthly", "number", "Monthly backups to keep" + remark.apply("default 6")),
+        Flag.value("keep-weekly", "number", "Weekly backups to keep" + remark.apply("default 4")),
+        Flag.value("known-hosts", "file", "The SFTP server's host key, as ssh-keyscan prints it")
+            .notEmpty(),
+        Flag.value(
+            "pause-limit",
+            "duration",
+            "Longest pause of a volume's writers" + remark.apply("default 30s")),
+        Flag.value(
+                "recovery-file",
+                "file",
+                "File for the credentials and keys that a restore needs" + remark.apply("required"))
+            .notEmpty(),
+        Flag.value(
+                "schedule", "string", "Crontab expression" + remark.apply("default \"30 3 * * *\""))
+            .notEmpty(),
+        Flag.value("ssh-key", "file", "Private key for SFTP, without a passphrase").notEmpty(),
+        Flag.value(
+                "time-zone",
+                "string",
+                "Time zone of the schedule" + remark.apply("default \"UTC\""))
+            .notEmpty());
+  }
+
+  private static int runEnable(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
     if (!flags.has("recovery-file")) {
       throw UsageError.conflict("'swarm backup enable' requires --recovery-file");
     }
-    Path file = Path.of(flags.text("recovery-file"));
+    BackupSettings.Builder settings = settings(flags).setRepository(operands.getFirst());
+    if (settings.getRepository().isEmpty()) {
+      throw UsageError.conflict("'swarm backup enable' requires a repository");
+    }
+    if (settings.getRepository().startsWith("s3:")) {
+      settings.mergeCredentials(S3Variables.read(context));
+    }
+    return store(context, settings, Path.of(flags.text("recovery-file")));
+  }
+
+  private static int runUpdate(CommandContext context, ParsedFlags flags) throws IOException {
+    BackupSettings.Builder settings = settings(flags);
+    if (flags.on("s3-keys")) {
+      BackupCredentials keys = S3Variables.read(context);
+      if (keys.getS3AccessKeyId().isEmpty() || keys.getS3SecretAccessKey().isEmpty()) {
+        throw UsageError.conflict("--s3-keys needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+      }
+      settings.mergeCredentials(keys);
+    } else if (flags(_ -> "").map(Flag::name).noneMatch(flags::has)) {
+      throw UsageError.conflict("'swarm backup update' requires a setting to change");
+    }
+    if (!flags.has("recovery-file")
+        && (flags.has("image")
+            || !settings.getCredentials().equals(BackupCredentials.getDefaultInstance()))) {
+      throw UsageError.conflict(
+          "a restore needs the new credentials or image too: specify --recovery-file");
+    }
+    context.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "update the backup settings");
+    if (flags.has("recovery-file")) {
+      return store(context, settings, Path.of(flags.text("recovery-file")));
+    }
+    context.line(new OperationFollower(context).await(start(context, settings, "").getOperation()));
+    return 0;
+  }
+
+  private static EnableBackupsResponse start(
+      CommandContext context, BackupSettings.Builder settings, String recoveryFile)
+      throws IOException {
     EnableBackupsRequest request =
         EnableBackupsRequest.newBuilder()
-            .setSettings(
-                settings(operands.getFirst(), flags, context.clientEnvironment().environment()))
-            .setRecoveryFile(Files.exists(file) ? read(file) : "")
+            .setSettings(settings)
+            .setRecoveryFile(recoveryFile)
             .build();
+    return BackupJsonMappings.ENABLED.readResponse(
+        EnableBackupsResponse.class,
+        context
+            .api()
+            .post(
+                RepositoryBackupCommands.target(context, "enable"),
+                BackupJsonMappings.ENABLE.write(request)));
+  }
+
+  /** Sends the settings, and writes the recovery file if they take effect. */
+  private static int store(CommandContext context, BackupSettings.Builder settings, Path file)
+      throws IOException {
+    String present = Files.exists(file) ? read(file) : "";
     // An interrupted command leaves the keys in this file.
     Path unfinished = file.resolveSibling(file.getFileName() + DurableFiles.UNFINISHED);
     String earlier = Files.exists(unfinished) ? read(unfinished) : "";
@@ -85,18 +165,14 @@ public final class BackupEnableCommand {
     OperationFollower follower = new OperationFollower(context);
     BackupOperation last;
     try {
-      EnableBackupsResponse started =
-          BackupJsonMappings.ENABLED.readResponse(
-              EnableBackupsResponse.class,
-              context
-                  .api()
-                  .post(
-                      RepositoryBackupCommands.target(context, "enable"),
-                      BackupJsonMappings.ENABLE.write(request)));
+      EnableBackupsResponse started = start(context, settings, present);
       write(unfinished, started.getRecoveryFile());
       last = follower.follow(started.getOperation());
       if (last.getPhase() == BackupOperation.Phase.DONE) {
         DurableFiles.publish(unfinished, file);
+        context.line(
+            "Copy %s to a safe place outside the swarm. A restore needs it, and it gives full control of the swarm."
+                .formatted(file));
       } else {
         write(unfinished, earlier);
       }
@@ -106,9 +182,6 @@ public final class BackupEnableCommand {
       }
     }
     context.line(follower.await(last));
-    context.line(
-        "Copy %s to a safe place outside the swarm. A restore needs it, and it gives full control of the swarm."
-            .formatted(file));
     return 0;
   }
 
@@ -131,11 +204,9 @@ public final class BackupEnableCommand {
     return flags.has(name) ? read(Path.of(flags.text(name))) : "";
   }
 
-  private static BackupSettings.Builder settings(
-      String repository, ParsedFlags flags, Map<String, String> environment) throws IOException {
+  private static BackupSettings.Builder settings(ParsedFlags flags) throws IOException {
     BackupSettings.Builder settings =
         BackupSettings.newBuilder()
-            .setRepository(repository)
             .setSchedule(flags.text("schedule"))
             .setTimeZone(flags.text("time-zone"))
             .setImage(flags.text("image"));
@@ -145,18 +216,11 @@ public final class BackupEnableCommand {
     flags
         .value("pause-limit", DurationParser::parseNanos)
         .ifPresent(nanos -> settings.setPauseLimit(Durations.toWire(Duration.ofNanos(nanos))));
-    BackupCredentials.Builder credentials =
-        settings
-            .getCredentialsBuilder()
-            .setCaCertificates(read(flags, "ca-file"))
-            .setSshKey(read(flags, "ssh-key"))
-            .setSshKnownHosts(read(flags, "known-hosts"));
-    if (repository.startsWith("s3:")) {
-      credentials
-          .setS3AccessKeyId(environment.getOrDefault("AWS_ACCESS_KEY_ID", ""))
-          .setS3SecretAccessKey(environment.getOrDefault("AWS_SECRET_ACCESS_KEY", ""))
-          .setS3Region(environment.getOrDefault("AWS_DEFAULT_REGION", ""));
-    }
+    settings
+        .getCredentialsBuilder()
+        .setCaCertificates(read(flags, "ca-file"))
+        .setSshKey(read(flags, "ssh-key"))
+        .setSshKnownHosts(read(flags, "known-hosts"));
     return settings;
   }
 

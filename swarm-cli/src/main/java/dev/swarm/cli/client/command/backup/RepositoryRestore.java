@@ -26,20 +26,9 @@ final class RepositoryRestore {
     flags
         .values("map", RepositoryRestore::pair)
         .forEach(pair -> nodes.putNodeMap(pair.key(), pair.value()));
-    RestoreFrom request =
-        new RestoreFrom(
-            BackupEnableCommand.read(Path.of(flags.text("from"))),
-            RepositoryBackupCommands.at(context, flags),
-            SwarmSpecFlags.listenAddress(flags),
-            flags.text("advertise-addr"),
-            flags.text("data-path-addr"));
-    context.line("Reading the swarm's state from the repository.");
     String id =
-        context
-            .api()
-            .postWithoutTimeout(
-                RequestTarget.of("swarm", "restore", "from"), RecordJson.write(request))
-            .asText();
+        S3Variables.withFallback(
+            context, Path.of(flags.text("from")), file -> restoreState(context, flags, file));
     OperationFollower follower = new OperationFollower(context);
     BackupOperation started =
         OperationFollower.parse(
@@ -58,6 +47,22 @@ final class RepositoryRestore {
     context.line(follower.await(started));
     context.print(RestoreCommand.users(context, "These users can connect again,"));
     return 0;
+  }
+
+  private static String restoreState(CommandContext context, ParsedFlags flags, String file)
+      throws IOException {
+    RestoreFrom request =
+        new RestoreFrom(
+            file,
+            RepositoryBackupCommands.at(context, flags),
+            SwarmSpecFlags.listenAddress(flags),
+            flags.text("advertise-addr"),
+            flags.text("data-path-addr"));
+    context.line("Reading the swarm's state from the repository.");
+    return context
+        .api()
+        .postWithoutTimeout(RequestTarget.of("swarm", "restore", "from"), RecordJson.write(request))
+        .asText();
   }
 
   private static TextSplitter.Pair pair(String text) {

@@ -1,0 +1,64 @@
+package dev.swarm.cli.client.command.backup;
+
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.port.Reason;
+import dev.swarm.v1.BackupCredentials;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads S3 credentials from the {@code AWS_*} variables. */
+final class S3Variables {
+  private S3Variables() {}
+
+  /** A request that carries the text of a recovery file. */
+  interface Request<R> {
+    R send(String recoveryFile) throws IOException;
+  }
+
+  static BackupCredentials read(CommandContext context) throws IOException {
+    Map<String, String> variables = context.clientEnvironment().environment();
+    if (!variables.getOrDefault("AWS_SESSION_TOKEN", "").isEmpty()) {
+      throw new IOException(
+          "cannot use the AWS_* variables: credentials with AWS_SESSION_TOKEN expire, but the swarm"
+              + " keeps using them; unset it, and use a permanent access key");
+    }
+    String id = variables.getOrDefault("AWS_ACCESS_KEY_ID", "");
+    String secret = variables.getOrDefault("AWS_SECRET_ACCESS_KEY", "");
+    return BackupCredentials.newBuilder()
+        .setS3AccessKeyId(id)
+        .setS3SecretAccessKey(secret)
+        .setS3Region(variables.getOrDefault("AWS_DEFAULT_REGION", ""))
+        .build();
+  }
+
+  /**
+   * Sends a request with a recovery file. The variables may be for another store, so they replace
+   * the file's keys only after those have failed.
+   */
+  static <R> R withFallback(CommandContext context, Path file, Request<R> request)
+      throws IOException {
+    String text = BackupEnableCommand.read(file);
+    try {
+      return request.send(text);
+    } catch (IOException failure) {
+      if (!Reason.of(failure).contains(BackupTargets.UNUSABLE)) {
+        throw failure;
+      }
+      Optional<String> replaced;
+      try {
+        replaced = BackupTargets.withS3Keys(text, read(context));
+      } catch (IOException | RejectedException e) {
+        throw new IOException(Reason.of(failure) + "; " + Reason.of(e), e);
+      }
+      if (replaced.isEmpty()) {
+        throw failure;
+      }
+      context.warn(Reason.of(failure) + "; trying the keys in the AWS_* variables");
+      return request.send(replaced.get());
+    }
+  }
+}

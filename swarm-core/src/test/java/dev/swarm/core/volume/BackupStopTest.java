@@ -1,0 +1,88 @@
+package dev.swarm.core.volume;
+
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.backup.BackupControl;
+import dev.swarm.core.backup.BackupCoverage;
+import dev.swarm.core.backup.BackupStop;
+import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.v1.BackupOperation.Phase;
+import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.v1.VolumeBackup;
+import docker.swarmkit.v1.CreateServiceRequest;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BackupStopTest extends BackupScenario {
+  @BeforeEach
+  void labelVolume() {
+    cluster.submit(labelled(DB, "stop"));
+    cluster.run();
+    enable();
+  }
+
+  private BackupStop stop() {
+    accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
+    accept(steps().advance(Phase.SAVING_VOLUMES));
+    BackupStop stop = new BackupStop(steps(), BackupCoverage.groups(cluster.snapshot()).getFirst());
+    accept(stop.begin());
+    return stop;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"saved", "regrouped", "failed", "disabled", "restore"})
+  void tasksStartAgainHoweverTheUploadEnds(String ending) {
+    BackupStop stop = stop();
+    assertWaits("db", "backed up");
+    switch (ending) {
+      case "saved" -> accept(stop.end());
+      case "regrouped" -> accept(steps().volumesSaved(List.of()));
+      case "failed" -> accept(steps().fail("the store is full"));
+      case "disabled" -> accept(BackupControl.disable());
+      default ->
+          accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName("data").build()));
+    }
+    assertRunOn(a, "db");
+  }
+
+  @Test
+  void stopOverridesTheLabelOfAnotherMount() {
+    cluster.submit(labelled(reading(replicated("reader", 1), "data"), "off"));
+    assertTrue(stop().isNeeded());
+  }
+
+  @Test
+  void olderNodeKeepsItsTasks() {
+    featureLevel(a, FeatureLevel.BACKUPS);
+    assertContains("upgrade", stop().obstacle(cluster.snapshot()).orElseThrow());
+    assertRunOn(a, "db");
+  }
+
+  @Test
+  void swarmBelowTheFeatureLevelRejectsTheLabelAndStoresNoNewMode() {
+    cluster.cluster(FeatureLevel.BACKUPS, 5);
+    var spec = labelled(writing(replicated("second", 1), "more"), "stop");
+    assertContains(
+        "feature level 10",
+        refusal(ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build())));
+    backUp();
+    assertEquals(VolumeBackup.Mode.PAUSE, status().getVolumes(0).getMode());
+  }
+
+  @Test
+  void incompleteBackupThatStoppedTasksIsNotRetried() {
+    lostImages = List.of("shop-web");
+    assertEquals(Phase.FAILED, backUp().getPhase());
+    assertEquals(
+        BackupTargets.next(status().getSettings(), cluster.now()),
+        BackupControl.due(cluster.snapshot()).orElseThrow());
+  }
+}
