@@ -37,6 +37,8 @@ public final class BackupJsonMappings {
           .field("Paused", "paused")
           .field("Error", "error")
           .field("LacksEarlierData", "lacks_earlier_data")
+          .field("Stacks", "stacks")
+          .field("EarlierRepository", "earlier_repository")
           .build();
 
   public static final ProtobufJsonMapping STATUS =
@@ -53,6 +55,8 @@ public final class BackupJsonMappings {
           .field("Node", "node")
           .field("NewName", "new_name")
           .field("FromNode", "from_node")
+          .field("Names", "names")
+          .field("Stack", "stack")
           .build();
   public static final ProtobufJsonMapping CONTINUE_RESTORE =
       ProtobufJsonMapping.conventional(ContinueRestoreRequest.getDefaultInstance());

@@ -92,7 +92,7 @@ public record BackupControl(String requestId) {
                   name ->
                       saved.containsKey(name)
                           ? Checks.OK
-                          : Optional.of(VolumeRestores.noBackup(name))));
+                          : Optional.of(BackupChooser.noBackup(name))));
           List.copyOf(plan.getForgottenVolumesMap().keySet()).stream()
               .filter(name -> !saved.containsKey(name))
               .forEach(plan::removeForgottenVolumes);
@@ -110,7 +110,7 @@ public record BackupControl(String requestId) {
     return start(
         Kind.RESTORE_VOLUME,
         (draft, context, operation, plan) ->
-            new VolumeRestores(draft, context).plan(request, operation));
+            new RestorePlanner(draft, context).plan(request, operation));
   }
 
   /** Answers with the restore that has just finished, if its client was interrupted. */

@@ -109,6 +109,7 @@ public final class BackupCoverage {
         .setDataId(copy.mark().getDataId())
         .setMode(mode(state, copy))
         .setLacksEarlierData(copy.isUnresolved())
+        .addAllStacks(StackVolumes.stacksOf(state, copy.name()))
         .build();
   }
 

@@ -190,7 +190,7 @@ public final class SwarmRecovery {
             return BackupSteps.failure(draft, operation, "a new node was removed", context.now());
           }
           List<Change> changes = new ArrayList<>();
-          VolumeRestores restores = new VolumeRestores(draft, context);
+          RestorePlanner restores = new RestorePlanner(draft, context);
           for (NodeVolume copy : BackupCoverage.withData(draft)) {
             if (copy.node().equals(old.id())) {
               changes.addAll(handOver(draft, restores, copy, next, operation));
@@ -204,7 +204,7 @@ public final class SwarmRecovery {
 
   private static List<Change> handOver(
       Snapshot draft,
-      VolumeRestores restores,
+      RestorePlanner restores,
       NodeVolume copy,
       Node next,
       BackupOperation.Builder operation) {

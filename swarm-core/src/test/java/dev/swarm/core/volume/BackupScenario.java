@@ -46,6 +46,9 @@ abstract class BackupScenario extends VolumeScenario {
   /** The snapshots, and whether each has the swarm's tag. */
   final Map<String, Boolean> repository = new TreeMap<>();
 
+  /** Has the counts of the next snapshots. */
+  final ResticSnapshot.Builder contents = ResticSnapshot.newBuilder();
+
   List<String> lostImages = List.of();
   String recoveryFile = "";
   Snapshot savedState = Snapshot.EMPTY;
@@ -105,7 +108,7 @@ abstract class BackupScenario extends VolumeScenario {
   private ResticSnapshot snapshot() {
     String id = "%020x".formatted(++snapshots);
     repository.put(id, true);
-    return ResticSnapshot.newBuilder().setId(id).build();
+    return contents.setId(id).build();
   }
 
   /** Takes the running operation from its start until the backup is recorded. */

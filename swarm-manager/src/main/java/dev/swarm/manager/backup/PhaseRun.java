@@ -23,13 +23,10 @@ import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeRestore;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,8 +35,6 @@ import java.util.stream.Stream;
  * phase, and finds the nodes' jobs again by their names.
  */
 final class PhaseRun {
-  private static final Duration LEASE_RENEWAL = Duration.ofSeconds(5);
-
   private final BackupOperation operation;
   private final BackupSteps steps;
   private final Snapshot start;
@@ -125,9 +120,13 @@ final class PhaseRun {
               .thenCompose(done -> record(SwarmRecovery.mapNodes(steps)));
       case REPLACING_NODES -> record(SwarmRecovery.replaceNode(steps));
       case DOWNLOADING ->
-          restore(restores(), false).thenCompose(done -> record(VolumeRestores.freeze(steps)));
+          restoreJobs(restores())
+              .download()
+              .thenCompose(done -> record(VolumeRestores.freeze(steps)));
       case INSTALLING ->
-          operation.getKind() == BackupOperation.Kind.RESTORE_SWARM ? installAll() : installGroup();
+          operation.getKind() == BackupOperation.Kind.RESTORE_SWARM
+              ? installAll()
+              : install(restores());
       case RESUMING -> host.resume();
       case DONE, FAILED, UNRECOGNIZED -> failed("the leader does not know this phase");
     };
@@ -254,36 +253,14 @@ final class PhaseRun {
     return operation.getWork().getRestoresList();
   }
 
-  private CompletionStage<BackupJobStatus> restore(List<VolumeRestore> group, boolean install) {
-    VolumeRestore first = group.getFirst();
-    return jobs.run(
-        new NodeId(first.getNodeId()),
-        job(Kind.RESTORE_VOLUMES)
-            .setName("restore/" + first.getName())
-            .addAllRestores(group)
-            .setInstall(install)
-            .build());
+  private RestoreJobs restoreJobs(List<VolumeRestore> restores) {
+    return new RestoreJobs(VolumeRestores.jobs(start, operation, restores), jobs, clock);
   }
 
-  private CompletionStage<Snapshot> install(List<VolumeRestore> group) {
-    return restore(group, true)
-        .thenCompose(
-            status -> record(VolumeRestores.installed(steps, group, status.getKeptList())));
-  }
-
-  /** Keeps asking for the job while the tasks stop, so that the node keeps the download. */
-  private CompletionStage<Snapshot> installGroup() {
-    long until = clock.nanoTime() + LEASE_RENEWAL.toNanos();
-    BooleanSupplier quiet = () -> VolumeRestores.isQuiet(requests.snapshot(), operation.getId());
-    return jobs.until(
-            () ->
-                Optional.of("waiting for the tasks to stop")
-                    .filter(text -> !quiet.getAsBoolean() && clock.nanoTime() - until < 0))
-        .thenCompose(
-            done ->
-                quiet.getAsBoolean()
-                    ? install(restores())
-                    : restore(restores(), false).thenCompose(status -> installGroup()));
+  private CompletionStage<Snapshot> install(List<VolumeRestore> restores) {
+    return restoreJobs(restores)
+        .install(() -> VolumeRestores.isQuiet(requests.snapshot(), operation.getId()))
+        .thenCompose(kept -> record(VolumeRestores.installed(steps, restores, kept)));
   }
 
   /** One volume's failure does not keep the others from being restored. */

@@ -66,7 +66,8 @@ public final class Backups {
   }
 
   /**
-   * Starts to restore a volume. Data that it replaces is kept in another volume.
+   * Starts to restore a volume, several volumes or those of a stack, all from one backup. Data that
+   * it replaces is kept in other volumes.
    *
    * @throws NotFoundException if the volume has no such backup
    */

@@ -89,6 +89,7 @@ class ApiAuthorizationTest {
           POST /swarm/backups/enable
           POST /swarm/backups/disable
           POST /swarm/backups/run
+          POST /swarm/backups/restore
           GET /swarm/backups/operations/{id}
           POST /swarm/volumes/{name}/restore
           GET /swarm/proxy

@@ -93,6 +93,7 @@ class BadRequestsTest {
       POST /swarm/backups/enable | /swarm/backups/enable | {"Settings":{"Repository":"/srv"}} | 400 | the repository must be like
       POST /swarm/backups/disable | /v1.9/swarm/backups/disable | | 400 | client version 1.9 is too old
       POST /swarm/backups/run | /swarm/backups/run | {} | 400 | backups are not enabled
+      POST /swarm/backups/restore | /swarm/backups/restore | {"Names":"data"} | 400 | Names
       GET /swarm/backups/operations/{id} | /swarm/backups/operations/nope | | 404 | backup operation nope not found
       POST /swarm/volumes/{name}/restore | /swarm/volumes/data/restore | {"At":"noon"} | 400 | At
       GET /swarm/restore | /v1.9/swarm/restore | | 400 | client version 1.9 is too old

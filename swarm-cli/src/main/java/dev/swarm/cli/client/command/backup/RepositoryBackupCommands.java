@@ -2,6 +2,7 @@ package dev.swarm.cli.client.command.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.service.ServiceLogFormatter;
@@ -125,10 +126,10 @@ public final class RepositoryBackupCommands {
   public static Command restoreVolume() {
     return Command.of(
         "volume restore",
-        "VOLUME",
-        1,
-        1,
-        "Restore a volume from a backup, and keep the data that it replaces",
+        "[VOLUME...]",
+        0,
+        Command.ANY,
+        "Restore volumes from one backup, and keep the data that they replace",
         List.of(
             Flag.value("as", "name", "Restore into a new volume, and leave VOLUME alone")
                 .notEmpty(),
@@ -137,8 +138,13 @@ public final class RepositoryBackupCommands {
                 .notEmpty(),
             Flag.value(
                     "node", "node", "Destination (default: the volume's node, unless it is lost)")
+                .notEmpty(),
+            Flag.value("stack", "name", "Restore all volumes of a stack or Compose project")
                 .notEmpty()),
         (context, flags, operands) -> {
+          if (operands.isEmpty() != flags.has("stack")) {
+            throw UsageError.conflict("'swarm volume restore' requires either volumes or --stack");
+          }
           context.requireFeatureLevel(FeatureLevel.BACKUPS, "restore a volume");
           RestoreVolumeRequest.Builder request =
               RestoreVolumeRequest.newBuilder()
@@ -147,10 +153,15 @@ public final class RepositoryBackupCommands {
                   .setNode(context.nodeReference(flags.text("node")));
           at(context, flags)
               .ifPresent(at -> request.getAtBuilder().setSeconds(new BigDecimal(at).longValue()));
-          return follow(
-              context,
-              RequestTarget.of("swarm", "volumes", operands.getFirst(), "restore"),
-              BackupJsonMappings.RESTORE_VOLUME.write(request.build()));
+          RequestTarget target;
+          if (operands.size() == 1) {
+            target = RequestTarget.of("swarm", "volumes", operands.getFirst(), "restore");
+          } else {
+            context.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "restore several volumes");
+            target = RequestTarget.of("swarm", "backups", "restore");
+            request.addAllNames(operands).setStack(flags.text("stack"));
+          }
+          return follow(context, target, BackupJsonMappings.RESTORE_VOLUME.write(request.build()));
         });
   }
 }

@@ -183,6 +183,7 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/backups/enable", ADMIN, backups::enable),
         Route.extension("POST", "/swarm/backups/disable", ADMIN, backups::disable),
         Route.extension("POST", "/swarm/backups/run", ADMIN, backups::run),
+        Route.extension("POST", "/swarm/backups/restore", ADMIN, backups::restoreVolumes),
         Route.extension("GET", "/swarm/backups/operations/{id}", VIEWER, backups::operation),
         Route.extension("POST", "/swarm/volumes/{name}/restore", ADMIN, backups::restoreVolume),
         Route.extension("GET", "/swarm/proxy", VIEWER, proxy::status),

@@ -71,6 +71,12 @@ public final class RepositoryBackupRoutes extends LeaderRoutes<BackupsBlockingSt
         leader().restoreVolume(request.toBuilder().setName(exchange.variable("name")).build()));
   }
 
+  public void restoreVolumes(ApiExchange exchange) throws IOException {
+    RestoreVolumeRequest request =
+        exchange.body(BackupJsonMappings.RESTORE_VOLUME, RestoreVolumeRequest.class);
+    reply(exchange, leader().restoreVolume(request));
+  }
+
   public void restoreFrom(ApiExchange exchange) throws IOException {
     RestoreFrom request = RecordJson.read(RestoreFrom.class, exchange.body());
     String id =

@@ -1,0 +1,347 @@
+package dev.swarm.core.backup;
+
+import com.google.protobuf.Timestamp;
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeBackup.Mode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Chooses the snapshots that a restore uses, and warns about a doubtful one. */
+final class BackupChooser {
+  /** A volume is nearly empty if it has shrunk by more than this factor. */
+  private static final int SHRINKAGE = 10;
+
+  /** A loss can go unnoticed for some nights. */
+  private static final Duration LOSS_WINDOW = Duration.ofDays(7);
+
+  private final Snapshot state;
+  private final List<StoredBackup> backups;
+
+  /** By {@link StackVolumes#lineage}, newest first. */
+  private final Map<String, List<Entry>> entries = new HashMap<>();
+
+  /** A backup's snapshot of one copy. If the copy has an error, the snapshot is an older one. */
+  private record Entry(StoredBackup backup, VolumeBackup volume) {
+    VolumeBackup saved() {
+      return volume.toBuilder().clearError().build();
+    }
+
+    boolean isFresh() {
+      return volume.getError().isEmpty();
+    }
+
+    boolean isIn(StoredBackup other) {
+      return backup.getId().equals(other.getId());
+    }
+  }
+
+  BackupChooser(Snapshot state) {
+    this.state = state;
+    backups = BackupCatalog.backups(state);
+    for (StoredBackup backup : backups) {
+      for (VolumeBackup volume : backup.getVolumesList()) {
+        if (volume.hasSnapshot()) {
+          entries
+              .computeIfAbsent(StackVolumes.lineage(volume.getName()), key -> new ArrayList<>())
+              .add(new Entry(backup, volume));
+        }
+      }
+    }
+  }
+
+  static Rejection noBackup(String name) {
+    return Refuse.missing(
+        "volume %s has no such backup; see 'swarm backup ls %1$s'".formatted(name));
+  }
+
+  static Instant time(Timestamp time) {
+    return Instant.ofEpochSecond(time.getSeconds());
+  }
+
+  /**
+   * Returns a volume's entries. In a backup from before an anonymous volume was renewed, these are
+   * the entries of the volume that its task had then.
+   */
+  private List<Entry> entriesOf(String name) {
+    List<Entry> all = entries.getOrDefault(StackVolumes.lineage(name), List.of());
+    if (!StackVolumes.isAnonymous(name)) {
+      return all;
+    }
+    boolean mounted = !Volumes.users(state, name).isEmpty();
+    return all.stream()
+        .filter(one -> one.volume.getName().equals(name) || (mounted && precedes(one, name, all)))
+        .toList();
+  }
+
+  /** Detached anonymous volumes are saved too, but belong to no stack. */
+  private boolean precedes(Entry entry, String name, List<Entry> lineage) {
+    Set<String> names =
+        lineage.stream()
+            .filter(one -> one.isIn(entry.backup))
+            .map(one -> one.volume.getName())
+            .collect(Collectors.toSet());
+    return !names.contains(name)
+        && (names.size() == 1 || entry.volume.getStacksCount() > 0)
+        && StackVolumes.presentName(state, entry.volume.getName()).equals(name);
+  }
+
+  /** Returns the snapshots of the named volumes, from the newest backup that has them all. */
+  List<VolumeBackup> choose(
+      List<String> names, RestoreVolumeRequest request, Consumer<String> notes)
+      throws RejectedException {
+    List<List<Entry>> wanted = new ArrayList<>();
+    for (String name : names) {
+      wanted.add(candidates(name, request));
+    }
+    List<List<Entry>> complete =
+        backups.stream()
+            .filter(
+                backup ->
+                    wanted.stream().allMatch(all -> all.stream().anyMatch(one -> one.isIn(backup))))
+            .map(
+                backup ->
+                    wanted.stream().flatMap(List::stream).filter(one -> one.isIn(backup)).toList())
+            .filter(BackupChooser::isOfOneRun)
+            .toList();
+    if (complete.isEmpty()) {
+      throw new RejectedException(
+          Refuse.missing(
+              "no backup has all of the volumes %s; see 'swarm backup ls VOLUME', and name fewer"
+                  .formatted(String.join(", ", names))));
+    }
+    // The backups of a copy that has started empty are not what its owner is looking for.
+    List<Entry> chosen =
+        complete.stream()
+            .filter(all -> request.hasAt() || all.stream().noneMatch(this::lacksMissedData))
+            .findFirst()
+            .orElse(complete.getFirst());
+    long newest = complete.getFirst().getFirst().backup.getIndex();
+    if (wanted.stream()
+        .flatMap(List::stream)
+        .anyMatch(one -> one.isFresh() && one.backup.getIndex() > newest)) {
+      notes.accept("Newer backups have only some of these volumes, so they are not used.");
+    }
+    return chosen.stream().map(Entry::saved).toList();
+  }
+
+  private static boolean isOfOneRun(List<Entry> all) {
+    return all.stream().allMatch(Entry::isFresh)
+        || all.stream().map(one -> one.volume.getTakenAt()).distinct().count() == 1;
+  }
+
+  private boolean lacksMissedData(Entry entry) {
+    return entry.volume.getLacksEarlierData()
+        && Volumes.named(state, entry.volume.getName()).stream().anyMatch(NodeVolume::isUnresolved);
+  }
+
+  private static boolean matches(VolumeBackup volume, RestoreVolumeRequest request) {
+    return (!request.hasAt() || volume.getTakenAt().getSeconds() <= request.getAt().getSeconds())
+        && (request.getFromNode().isEmpty() || isFrom(volume, request.getFromNode()));
+  }
+
+  /** Returns one entry for each backup, or for a stack, those of all copies of the volume. */
+  private List<Entry> candidates(String name, RestoreVolumeRequest request)
+      throws RejectedException {
+    Set<String> unused = snapshotsOfUnusedCopies(name);
+    List<Entry> saved =
+        entriesOf(name).stream()
+            .filter(one -> matches(one.volume, request))
+            .filter(
+                one ->
+                    !request.getFromNode().isEmpty()
+                        || !unused.contains(one.volume.getSnapshot().getId()))
+            .toList();
+    if (saved.isEmpty()) {
+      throw new RejectedException(noBackup(name));
+    }
+    List<String> nodes =
+        saved.stream().map(one -> one.volume.getNodeName()).distinct().sorted().toList();
+    if (nodes.size() > 1 && unused.isEmpty() && isPerNode(name)) {
+      if (!request.getStack().isEmpty() && request.getNode().isEmpty()) {
+        return saved;
+      }
+      saved = saved.stream().filter(one -> isFrom(one.volume, request.getNode())).toList();
+      Refuse.ifPresent(
+          Checks.refuseIf(
+              saved.isEmpty(),
+              "volume %s has backups from several nodes (%s): choose one with --from"
+                  .formatted(name, String.join(", ", nodes))));
+    }
+    Set<String> seen = new HashSet<>();
+    return saved.stream().filter(one -> seen.add(one.backup.getId())).toList();
+  }
+
+  /** Returns the volumes with a backup that a stack mounts, or mounted before it was removed. */
+  List<String> volumesOfStack(RestoreVolumeRequest request) {
+    String stack = request.getStack();
+    if (StackVolumes.isDeployed(state, stack)) {
+      return entries.values().stream()
+          .flatMap(List::stream)
+          .filter(one -> matches(one.volume, request))
+          .map(one -> one.volume.getName())
+          .distinct()
+          .map(name -> StackVolumes.presentName(state, name))
+          .filter(name -> StackVolumes.stacksOf(state, name).contains(stack))
+          .filter(name -> !StackVolumes.isScaledAway(state, name) && !isSwitchedOff(name))
+          .distinct()
+          .sorted()
+          .toList();
+    }
+    return backups.stream()
+        .map(
+            backup ->
+                backup.getVolumesList().stream()
+                    .filter(one -> one.hasSnapshot() && matches(one, request))
+                    .filter(one -> one.getStacksList().contains(stack))
+                    .map(VolumeBackup::getName)
+                    .distinct()
+                    .toList())
+        .filter(names -> !names.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  /** The last backup of such a volume never expires, and would hold the others back. */
+  private boolean isSwitchedOff(String name) {
+    return BackupCoverage.mode(state, NodeVolume.of(name, NodeId.NONE)) == Mode.OFF;
+  }
+
+  /** Returns the snapshots of other nodes' volumes that only share a single volume's name. */
+  private Set<String> snapshotsOfUnusedCopies(String name) {
+    List<NodeVolume> copies = Volumes.withData(state, name);
+    if (copies.size() != 1
+        || !copies.getFirst().isLatest()
+        || !Volumes.isGuarded(state, copies.getFirst())) {
+      return Set.of();
+    }
+    VolumeBackup used = BackupCoverage.describe(state, copies.getFirst());
+    return backups.stream()
+        .map(StoredBackup::getVolumesList)
+        .filter(saved -> saved.stream().anyMatch(one -> BackupCatalog.isSameCopy(one, used)))
+        .flatMap(List::stream)
+        .filter(one -> one.getName().equals(name) && !BackupCatalog.isSameCopy(one, used))
+        .map(one -> one.getSnapshot().getId())
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean isFrom(VolumeBackup backup, String node) {
+    return backup.getNodeName().equals(node) || backup.getNodeId().equals(node);
+  }
+
+  private boolean isPerNode(String name) {
+    return Volumes.whyPerNode(state, name).isPresent()
+        || BackupCatalog.latest(state).stream()
+                .flatMap(latest -> latest.getVolumesList().stream())
+                .filter(one -> one.getName().equals(name))
+                .count()
+            > 1;
+  }
+
+  /** Returns the snapshot of {@code other} from the backup of {@code first}, or else its last. */
+  Optional<VolumeBackup> savedWith(VolumeBackup first, NodeVolume other) {
+    VolumeBackup copy = BackupCoverage.describe(state, other);
+    List<Entry> others = entriesOf(other.name());
+    // A later backup that failed repeats a snapshot, possibly beside others or for another node.
+    return listings(first)
+        .flatMap(
+            same ->
+                Stream.concat(
+                        others.stream().filter(one -> isFrom(one.volume, same.volume.getNodeId())),
+                        others.stream().filter(one -> BackupCatalog.isSameCopy(one.volume, copy)))
+                    .filter(one -> one.isIn(same.backup)))
+        .map(Entry::saved)
+        .findFirst()
+        .or(() -> lastOf(other));
+  }
+
+  /** Returns the entries that have a snapshot, oldest first. */
+  private Stream<Entry> listings(VolumeBackup saved) {
+    return entriesOf(saved.getName()).reversed().stream()
+        .filter(one -> one.volume.getSnapshot().getId().equals(saved.getSnapshot().getId()));
+  }
+
+  Optional<VolumeBackup> lastOf(NodeVolume copy) {
+    VolumeBackup described = BackupCoverage.describe(state, copy);
+    return entriesOf(copy.name()).stream()
+        .filter(one -> BackupCatalog.isSameCopy(one.volume, described))
+        .map(Entry::saved)
+        .findFirst();
+  }
+
+  /** Says if the volume was recreated or nearly emptied shortly before a backup. */
+  Optional<String> warning(VolumeBackup chosen) {
+    Instant horizon = time(chosen.getTakenAt()).minus(LOSS_WINDOW);
+    VolumeBackup later = chosen;
+    for (Entry entry : predecessors(chosen)) {
+      VolumeBackup earlier = entry.volume;
+      boolean recreated =
+          !earlier.getName().equals(later.getName())
+              || (earlier.getDataId() != 0
+                  && later.getDataId() != 0
+                  && earlier.getDataId() != later.getDataId());
+      if (recreated || isNearlyEmptied(earlier.getSnapshot(), chosen.getSnapshot())) {
+        return Optional.of(
+            "Warning: the volume was %s before that backup, which has %s. The backup of %s has %s; to use it, run 'swarm volume restore --at %s %s%s'."
+                .formatted(
+                    recreated ? "recreated" : "nearly emptied",
+                    DurationAndSizeFormatter.bytes(chosen.getSnapshot().getSizeBytes()),
+                    time(earlier.getTakenAt()),
+                    DurationAndSizeFormatter.bytes(earlier.getSnapshot().getSizeBytes()),
+                    // The backup's own time also selects its other volumes.
+                    time(entry.backup.getTakenAt()),
+                    isPerNode(chosen.getName()) ? "--from " + earlier.getNodeName() + " " : "",
+                    chosen.getName()));
+      }
+      if (time(earlier.getTakenAt()).isBefore(horizon)) {
+        break;
+      }
+      later = earlier;
+    }
+    return Optional.empty();
+  }
+
+  /** Returns what the chosen snapshot's tasks had in each earlier backup, newest first. */
+  private List<Entry> predecessors(VolumeBackup chosen) {
+    long index = listings(chosen).mapToLong(one -> one.backup.getIndex()).findFirst().orElse(0);
+    boolean perNode = isPerNode(chosen.getName());
+    Predicate<Entry> same = one -> BackupCatalog.isSameCopy(one.volume, chosen);
+    Map<String, Entry> byBackup = new LinkedHashMap<>();
+    for (Entry one : entriesOf(chosen.getName())) {
+      if (one.backup.getIndex() < index
+          && (same.test(one) || !perNode || isFrom(one.volume, chosen.getNodeId()))) {
+        byBackup.merge(one.backup.getId(), one, (first, next) -> same.test(next) ? next : first);
+      }
+    }
+    return List.copyOf(byBackup.values());
+  }
+
+  /** Each snapshot has one file besides the volume's own. */
+  private static boolean isNearlyEmptied(ResticSnapshot earlier, ResticSnapshot later) {
+    return later.getSizeBytes() < earlier.getSizeBytes() / SHRINKAGE
+        || (earlier.getFiles() > 1 && (later.getFiles() - 1) * SHRINKAGE < earlier.getFiles() - 1);
+  }
+}
