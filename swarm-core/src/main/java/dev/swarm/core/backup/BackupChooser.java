@@ -1,5 +1,6 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.spec.HostData;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
@@ -75,7 +76,7 @@ final class BackupChooser {
 
   static Rejection noBackup(String name) {
     return Refuse.missing(
-        "volume %s has no such backup; see 'swarm backup ls %1$s'".formatted(name));
+        "%s has no such backup; see 'swarm backup ls %s'".formatted(HostData.describe(name), name));
   }
 
   static Instant time(Timestamp time) {
@@ -159,7 +160,9 @@ final class BackupChooser {
   }
 
   private static boolean matches(VolumeBackup volume, RestoreVolumeRequest request) {
-    return (!request.hasAt() || volume.getTakenAt().getSeconds() <= request.getAt().getSeconds())
+    // Another stack may have the same path on another node.
+boolean foreign = HostData.isPath(volume.getName()) && !request.getStack().isEmpty() && !volume.getStacksList().contains(request.getStack());
+return !foreign && (!request.hasAt() || volume.getTakenAt().getSeconds() <= request.getAt().getSeconds())
         && (request.getFromNode().isEmpty() || isFrom(volume, request.getFromNode()));
   }
 

@@ -1,5 +1,8 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.volume.HeldPaths;
 import com.google.protobuf.UnknownFieldSet;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;
@@ -36,7 +39,7 @@ public final class BackupCoverage {
   /** Keeps a backup's record within a Raft entry. */
   private static final int VOLUMES_MAX = 1000;
 
-  private static final List<Mode> SAFEST_FIRST =
+  static final List<Mode> SAFEST_FIRST =
       List.of(Mode.STOP, Mode.PAUSE, Mode.LIVE, Mode.OFF);
   private static final int ERROR_BYTES_MAX = 400;
   private static final Pattern SNAPSHOT_ID = Pattern.compile("[0-9a-f]{20}");
@@ -51,6 +54,7 @@ public final class BackupCoverage {
                 copy.isLatest()
                     || (copy.state() == NodeVolume.State.FOUND && !isChallenger(state, copy)))
         .filter(copy -> !Volumes.isShared(state, copy.name(), copy.node()))
+.filter(copy -> PathCoverage.boundPath(state, copy).isEmpty())
         .toList();
   }
 
@@ -63,7 +67,7 @@ public final class BackupCoverage {
     return withData(state).stream().filter(copy -> whyLeftOut(state, copy).isEmpty()).toList();
   }
 
-  private static Optional<String> whyLeftOut(Snapshot state, NodeVolume copy) {
+  static Optional<String> whyLeftOut(Snapshot state, NodeVolume copy) {
     if (mode(state, copy) == Mode.OFF) {
       return Optional.of("it has the label " + VolumeBackupLabel.KEY + "=off");
     }
@@ -115,44 +119,49 @@ public final class BackupCoverage {
         .build();
   }
 
+  /** Describes the volumes and the host paths that the next backup saves. */
+  static List<VolumeBackup> wanted(Snapshot state) {
+    return Stream.concat(
+            covered(state).stream().map(copy -> describe(state, copy)),
+            PathCoverage.covered(state).stream().map(copy -> copy.describe(state)))
+        .toList();
+  }
+
   /** Returns the groups of volumes to save. A volume that cannot be saved has its error. */
   public static List<List<VolumeBackup>> groups(Snapshot state) {
-    Map<String, NodeVolume> left = new LinkedHashMap<>();
-    covered(state).forEach(copy -> left.put(copy.id(), copy));
+    Map<String, VolumeBackup> left = new LinkedHashMap<>();
+    wanted(state).forEach(one -> left.put(NodeVolume.id(one.getName(), new NodeId(one.getNodeId())), one));
     if (left.size() > VOLUMES_MAX) {
       throw new IllegalStateException(
           "the swarm has more than %d volumes to back up: give some the label %s=off"
               .formatted(VOLUMES_MAX, VolumeBackupLabel.KEY));
     }
     List<List<VolumeBackup>> groups = new ArrayList<>();
+    // An older daemon saves no paths, which must not cost its volumes their backup.
+    List<PathCopy> paths = PathCoverage.covered(state).stream().filter(copy -> PathCoverage.nodeObstacle(state, copy.node()).isEmpty()).toList();
     while (!left.isEmpty()) {
-      NodeVolume first = left.values().iterator().next();
-      List<NodeVolume> copies =
-          group(state, first).volumes().stream()
-              .flatMap(name -> Stream.ofNullable(left.remove(NodeVolume.id(name, first.node()))))
+      VolumeBackup first = left.values().iterator().next();
+      NodeId node = new NodeId(first.getNodeId());
+      List<VolumeBackup> group =
+          Stream.concat(DataGroup.of(state, List.of(first.getName()), node, paths).names(), Stream.of(first.getName()))
+              .flatMap(name -> Stream.ofNullable(left.remove(NodeVolume.id(name, node))))
               .toList();
-      String error =
-          VolumeGroup.nodeObstacle(state, first.node())
-              .or(() -> unfinishedRestore(state, copies))
-              .or(
-                  () ->
-                      copies.stream()
-                          .filter(copy -> copy.state() == NodeVolume.State.MISSING)
-                          .map(copy -> "the data of volume %s is gone".formatted(copy.name()))
-                          .findFirst())
-              .orElse("");
-      groups.add(
-          copies.stream()
-              .map(copy -> describe(state, copy).toBuilder().setError(error).build())
-              .toList());
+      String error = group.stream().flatMap(one -> obstacle(state, one.getName(), node).stream()).findFirst().orElse("");
+      groups.add(group.stream().map(one -> one.toBuilder().setError(error).build()).toList());
     }
     return groups;
+  }
+
+  private static Optional<String> obstacle(Snapshot state, String name, NodeId node) {
+    return HostData.isPath(name)
+        ? PathCoverage.nodeObstacle(state, node).or(() -> HeldPaths.obstacle(state, name, node))
+        : VolumeGroup.nodeObstacle(state, node).or(() -> CopyUse.BACK_UP.obstacle(state, name, node));
   }
 
   static Optional<String> unfinishedRestore(Snapshot state, List<NodeVolume> copies) {
     return copies.stream()
         .filter(copy -> state.nodes().contains(copy.node()))
-        .flatMap(copy -> UnfinishedInstalls.obstacle(state, copy.name(), copy.node()).stream())
+        .flatMap(copy -> UnfinishedInstalls.obstacle(state, copy.name(), copy.node()).or(() -> HeldPaths.obstacle(state, copy.name(), copy.node())).stream())
         .findFirst();
   }
 
@@ -213,69 +222,5 @@ public final class BackupCoverage {
       }
     }
     return results;
-  }
-
-  /** Describes the data that backups leave out. */
-  static List<String> gaps(Snapshot state) {
-    List<VolumeBackup> skipped =
-        BackupCatalog.latest(state).stream()
-            .flatMap(latest -> latest.getVolumesList().stream())
-            .filter(volume -> volume.getMode() == Mode.OFF)
-            .toList();
-    List<String> gaps = new ArrayList<>();
-    for (NodeVolume copy : withData(state)) {
-      whyLeftOut(state, copy)
-          .or(
-              () ->
-                  skipped.stream()
-                      .filter(
-                          volume ->
-                              volume.getName().equals(copy.name())
-                                  && volume.getNodeId().equals(copy.node().value()))
-                      .map(
-                          volume ->
-                              "it has driver options or the label "
-                                  + VolumeBackupLabel.KEY
-                                  + "=off, or does not exist")
-                      .findFirst())
-          .ifPresent(
-              why ->
-                  gaps.add(
-                      "volume %s on node %s: %s"
-                          .formatted(copy.name(), state.nodeName(copy.node()), why)));
-    }
-    for (VolumeConflict conflict : VolumeConflict.open(state)) {
-      gaps.add(
-          "volume %s on node %s: it conflicts with the copy in use"
-              .formatted(conflict.volume(), state.nodeName(conflict.found().node())));
-    }
-    for (Service service :
-        state.services().stream().sorted(Comparator.comparing(Service::name)).toList()) {
-      for (Mount mount : service.spec().getTask().getContainer().getMountsList()) {
-        whatElse(state, mount)
-            .ifPresent(
-                what ->
-                    gaps.add(
-                        "service %s writes %s at %s"
-                            .formatted(service.name(), what, mount.getTarget())));
-      }
-    }
-    return gaps;
-  }
-
-  private static Optional<String> whatElse(Snapshot state, Mount mount) {
-    if (mount.getReadonly()) {
-      return Optional.empty();
-    }
-    if (mount.getType() == Mount.Type.VOLUME && mount.getSource().isEmpty()) {
-      return Optional.of("an anonymous volume");
-    }
-    boolean shared =
-        Storage.of(mount) == Storage.SHARED
-            || Volumes.named(state, mount.getSource()).stream()
-                .anyMatch(copy -> Volumes.isShared(state, copy.name(), copy.node()));
-    return Optional.of(
-            mount.getType() == Mount.Type.BIND ? "a host path" : "a plugin or network volume")
-        .filter(what -> shared);
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.spec.Durations;
@@ -53,7 +54,7 @@ public final class BackupReport {
             volume.isEmpty()
                 ? lastOfEach(state, snapshots)
                 : snapshots.getOrDefault(volume, List.of()))
-        .addAllNotCovered(BackupCoverage.gaps(state))
+        .addAllNotCovered(BackupGaps.of(state))
         .build();
   }
 
@@ -64,7 +65,7 @@ public final class BackupReport {
         .filter(volume -> !volume.getError().isEmpty())
         .filter(
             volume ->
-                Volumes.find(state, volume.getName(), new NodeId(volume.getNodeId())).isPresent())
+                HostData.isPath(volume.getName()) ? PathCoverage.covered(state).stream().anyMatch(copy -> copy.is(volume)) : Volumes.find(state, volume.getName(), new NodeId(volume.getNodeId())).isPresent())
         .toList();
   }
 
@@ -75,8 +76,7 @@ public final class BackupReport {
             .flatMap(latest -> latest.getVolumesList().stream())
             .collect(Collectors.groupingBy(VolumeBackup::getName));
     List<VolumeBackup> volumes = new ArrayList<>();
-    for (NodeVolume copy : BackupCoverage.covered(state)) {
-      VolumeBackup now = BackupCoverage.describe(state, copy);
+    for (VolumeBackup now : BackupCoverage.wanted(state)) {
       VolumeBackup last =
           BackupCatalog.lastOf(now, attempts)
               .or(() -> BackupCatalog.lastOf(now, snapshots))
@@ -86,9 +86,10 @@ public final class BackupReport {
             last.toBuilder().setNodeId(now.getNodeId()).setNodeName(now.getNodeName()).build());
       }
     }
+List<String> paths = PathCoverage.all(state).stream().map(PathCopy::path).toList();
     snapshots.forEach(
         (name, saved) -> {
-          if (Volumes.named(state, name).isEmpty()) {
+          if (Volumes.named(state, name).isEmpty() && !paths.contains(name)) {
             volumes.add(saved.getFirst().toBuilder().clearNodeId().clearNodeName().build());
           }
         });

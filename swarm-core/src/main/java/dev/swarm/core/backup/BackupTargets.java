@@ -1,5 +1,6 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.model.FeatureLevel;
 import com.google.protobuf.TextFormat;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
@@ -80,6 +81,12 @@ public final class BackupTargets {
     BackupSettings given = request.getSettings();
     BackupTarget.Builder target = fresh.toBuilder().setSettings(DEFAULTS);
     BackupPlan plan = BackupCatalog.plan(state);
+    // An upgrade must not start to upload a media disk, so earlier settings keep their choice.
+    if (state.featureLevel() >= FeatureLevel.PROJECT_STATE) {
+      target.getSettingsBuilder().setProjectPaths(!plan.getEnabled() || plan.getTarget().getSettings().getProjectPaths());
+    } else {
+      Refuse.ifPresent(Checks.refuseIf(given.hasProjectPaths(), "backups of host paths need feature level 10: upgrade all managers"));
+    }
     boolean inherited = false;
     // A failed attempt leaves only its keys.
     if (isFor(plan.getCandidate(), given) && BackupCatalog.owns(state, plan.getCandidate())) {

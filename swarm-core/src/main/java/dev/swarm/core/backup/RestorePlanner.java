@@ -1,5 +1,9 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.volume.HeldPaths;
+import java.util.stream.Stream;
 import dev.swarm.core.Sha256;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
@@ -67,7 +71,10 @@ final class RestorePlanner {
       VolumeBackup backup,
       Optional<NodeVolume> source,
       NodeId home,
-      VolumeGroup group) {}
+      DataGroup group) {
+/** Whether the swarm still has a record of the data. */
+boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
+}
 
   RestorePlanner(Snapshot state, Decision.Context context) {
     this.state = state;
@@ -126,9 +133,9 @@ final class RestorePlanner {
     checkCount(names.size());
     Refuse.ifPresent(
         Checks.each(
-            request.getNewName().isEmpty() ? names : List.of(request.getNewName()),
+            request.getNewName().isEmpty() ? names.stream().filter(name -> !HostData.isPath(name)).toList() : List.of(request.getNewName()),
             name -> VolumeProtocol.nameProblem(name).map(Refuse::invalid)));
-    return names.stream().distinct().toList();
+    return names.stream().map(name -> PathCoverage.nameInBackups(state, name)).distinct().toList();
   }
 
   private static void checkCount(int copies) throws RejectedException {
@@ -138,13 +145,13 @@ final class RestorePlanner {
   private Choice choice(VolumeBackup saved) {
     String name = StackVolumes.presentName(state, saved.getName());
     Optional<NodeVolume> source = source(saved.toBuilder().setName(name).build());
-    NodeId home = source.map(NodeVolume::node).orElse(new NodeId(saved.getNodeId()));
+    NodeId home = HostData.isPath(name) ? PathRestores.home(state, saved) : source.map(NodeVolume::node).orElse(new NodeId(saved.getNodeId()));
     return new Choice(
         name,
         saved,
         source,
         home,
-        BackupCoverage.group(state, source.orElse(NodeVolume.of(name, home))));
+        PathRestores.group(state, name, home));
   }
 
   private Node destination(Choice choice, RestoreVolumeRequest request) throws RejectedException {
@@ -174,16 +181,22 @@ final class RestorePlanner {
         .find(choice.home)
         .filter(home -> !home.isDown())
         .filter(
-            home -> choice.source.isPresent() || (home.isActive() && VolumeGroup.canRestore(home)))
+            home -> choice.isRecorded() || (home.isActive() && VolumeGroup.canRestore(home)))
         .isPresent()) {
       return Optional.of(choice.home);
     }
     // Without a record of the copies, only their former node shows that they belong together.
-    String group = choice.source.isEmpty() ? "" : choice.group.volumes().getFirst();
+    String group = choice.source.isEmpty() || !choice.group.paths().isEmpty() ? "" : choice.group.volumes().getFirst();
     return Optional.ofNullable(
         refuges.computeIfAbsent(
             NodeVolume.id(group, choice.home),
-            key -> choice.group.refuge(context.now()).orElse(null)));
+            key -> refuge(choice).orElse(null)));
+  }
+
+  private Optional<NodeId> refuge(Choice choice) {
+    return choice.group.paths().isEmpty()
+        ? new VolumeGroup(state, choice.group.volumes(), choice.home).refuge(context.now())
+        : PathRestores.refuge(state, choice.group.paths());
   }
 
   private Node nodeOf(VolumeRestore restore) {
@@ -222,9 +235,9 @@ final class RestorePlanner {
       }
       Node node = destination(choice, request);
       placed.put(choice, node);
-      add(restores, restore(choice.name, node.id(), choice.backup, choice.source).build(), choice);
+      add(restores, HostData.isPath(choice.name) ? pathRestore(choice.name, choice.home, node.id(), Optional.of(choice.backup)) : restore(choice.name, node.id(), choice.backup, choice.source).build(), choice);
       explainName(choice, operation);
-      explainPlacement(choice.name, node, operation);
+      explainPlacement(choice, node, operation);
     }
     if (placed.isEmpty()) {
       refuse(choices.getFirst().name, Optional.of("its nodes are lost; choose one with --from"));
@@ -232,6 +245,11 @@ final class RestorePlanner {
     for (Map.Entry<Choice, Node> entry : placed.entrySet()) {
       Choice choice = entry.getKey();
       Node node = entry.getValue();
+      for (PathCopy other : choice.group.paths()) {
+        if (!restores.containsKey(NodeVolume.id(other.path(), node.id()))) {
+          addCompanion(restores, other, choice, node, operation);
+        }
+      }
       for (NodeVolume other : groupOf(choice, node)) {
         Optional<VolumeRestore> companion =
             restores.containsKey(NodeVolume.id(other.name(), node.id()))
@@ -265,8 +283,7 @@ final class RestorePlanner {
   private Collection<NodeVolume> groupOf(Choice choice, Node node) {
     Map<String, NodeVolume> copies = interrupted(choice.name, node.id());
     for (NodeVolume other : BackupCoverage.withData(state)) {
-      if (choice.source.isPresent()
-          && other.node().equals(choice.home)
+      if (choice.isRecorded() && other.node().equals(choice.home)
           && choice.group.volumes().contains(other.name())) {
         copies.put(other.name(), other);
       }
@@ -276,7 +293,7 @@ final class RestorePlanner {
 
   private static void refuse(String name, Optional<String> why) throws RejectedException {
     Refuse.ifPresent(
-        why.map(text -> Refuse.precondition("cannot restore volume %s: %s".formatted(name, text))));
+        why.map(text -> Refuse.precondition("cannot restore %s: %s".formatted(HostData.describe(name), text))));
   }
 
   /** Returns the copy that the restored one succeeds. */
@@ -344,6 +361,23 @@ final class RestorePlanner {
                 .build());
   }
 
+  /** A path of the group comes along from a lost node, or if its own restore is unfinished. */
+  private void addCompanion(Map<String, VolumeRestore> restores, PathCopy other, Choice cause, Node node, BackupOperation.Builder operation) throws RejectedException {
+    Optional<VolumeBackup> saved = chooser.savedWith(cause.backup, NodeVolume.of(other.path(), other.node())).filter(unused -> other.isSaved());
+    boolean leaves = !other.node().equals(node.id()) && (other.isSaved() || VolumeRestores.isLost(state, other.node()));
+    if (leaves || (saved.isPresent() && HeldPaths.obstacle(state, other.path(), node.id()).isPresent())) {
+      add(restores, pathRestore(other.path(), other.node(), node.id(), saved), cause);
+    } else {
+      BackupSteps.note(operation, "The same tasks use host path %s, which keeps its present data.".formatted(other.path()));
+    }
+  }
+
+  VolumeRestore pathRestore(String path, NodeId home, NodeId node, Optional<VolumeBackup> backup) {
+    VolumeRestore.Builder restore = VolumeRestore.newBuilder().setName(path).setNodeId(node.value()).setSourceNodeId(home.value());
+    backup.ifPresent(saved -> restore.setBackup(saved).setKeepAs(keptName(path.substring(path.lastIndexOf('/') + 1), context.now())));
+    return restore.build();
+  }
+
   Optional<VolumeBackup> lastOf(NodeVolume copy) {
     return chooser.lastOf(copy);
   }
@@ -378,10 +412,11 @@ final class RestorePlanner {
                 .setDataId(dataId)
                 .setGeneration(generation)
                 .setBranch(generation))
-        .setKeepAs(
-            name.substring(0, Math.min(name.length(), KEPT_NAME_CHARS_MAX))
-                + "-replaced-"
-                + STAMP.format(context.now()));
+        .setKeepAs(keptName(name, context.now()));
+  }
+
+  static String keptName(String name, Instant at) {
+    return name.substring(0, Math.min(name.length(), KEPT_NAME_CHARS_MAX)) + "-replaced-" + STAMP.format(at);
   }
 
   private Optional<String> obstacle(VolumeRestore restore, Node node, NodeId home) {
@@ -403,7 +438,7 @@ final class RestorePlanner {
             .anyMatch(writer -> !writer.source().equals(name))) {
       return Optional.of("the name of volume %s depends on its node; use --as".formatted(name));
     }
-    return VolumeRestores.drained(state, restore)
+    return (HostData.isPath(name) ? PathRestores.obstacle(state, name, home, node.id()) : VolumeRestores.drained(state, restore))
         .or(() -> OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks")))
         .or(() -> VolumeControl.busy(state, List.of(name), home, node.id()));
   }
@@ -429,6 +464,11 @@ final class RestorePlanner {
         restores.stream()
             .map(one -> NodeVolume.id(one.getName(), new NodeId(one.getSourceNodeId())))
             .collect(Collectors.toSet());
+    for (PathCopy copy : PathCoverage.all(state)) {
+      if (!replaced.contains(NodeVolume.id(copy.path(), copy.node())) && copy.stacks().contains(stack)) {
+        BackupSteps.note(operation, "Host path %s on node %s is not restored, and keeps its present data.".formatted(copy.path(), state.nodeName(copy.node())));
+      }
+    }
     for (NodeVolume copy : BackupCoverage.withData(state)) {
       if (!replaced.contains(copy.id())
           && StackVolumes.stacksOf(state, copy.name()).contains(stack)) {
@@ -440,15 +480,16 @@ final class RestorePlanner {
     }
   }
 
-  private void explainPlacement(String name, Node node, BackupOperation.Builder operation) {
-    for (VolumeUsers.User user : Volumes.users(state, name)) {
-      Filters.unmet(node, user.service().template().policy())
+  private void explainPlacement(Choice choice, Node node, BackupOperation.Builder operation) {
+    Stream<Service> users = Stream.concat(Volumes.users(state, choice.name).stream().map(VolumeUsers.User::service), choice.group.paths().stream().flatMap(copy -> copy.services().stream()));
+for (Service service : users.toList()) {
+      Filters.unmet(node, service.template().policy())
           .ifPresent(
               unmet ->
                   BackupSteps.note(
                       operation,
                       "Service %s cannot start until you change its placement: node %s does not meet %s."
-                          .formatted(user.service().name(), node.name(), unmet)));
+                          .formatted(service.name(), node.name(), unmet)));
     }
     if (!node.isActive()) {
       BackupSteps.note(
@@ -457,6 +498,9 @@ final class RestorePlanner {
   }
 
   String describe(VolumeRestore restore, Node node) {
+    if (!restore.hasBackup() && HostData.isPath(restore.getName())) {
+      return PathRestores.describeUnsaved(state, restore, node);
+    }
     if (!restore.hasBackup()) {
       return VolumeRestores.isDispensable(state, restore)
           ? "Volume %s is not backed up, so it starts empty.".formatted(restore.getName())
@@ -464,9 +508,7 @@ final class RestorePlanner {
               .formatted(restore.getName(), node.name());
     }
     Instant taken = BackupChooser.time(restore.getBackup().getTakenAt());
-    return "Restoring volume %s on node %s from the backup of %s, which is %s old.%s%s"
-        .formatted(
-            restore.getName(),
+    return "Restoring %s on node %s from the backup of %s, which is %s old.%s%s".formatted(HostData.describe(restore.getName()),
             node.name(),
             taken,
             DurationAndSizeFormatter.time(Duration.between(taken, context.now()).abs()),

@@ -1,5 +1,6 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.ProjectLabels;
@@ -24,6 +25,9 @@ final class StackVolumes {
     if (state.featureLevel() < FeatureLevel.PROJECT_STATE) {
       return List.of();
     }
+    if (HostData.isPath(name)) {
+      return PathCoverage.all(state).stream().filter(copy -> copy.path().equals(name) && copy.isSaved()).flatMap(copy -> copy.stacks().stream()).toList();
+    }
     List<VolumeUsers.User> users = Volumes.users(state, name);
     boolean written = users.stream().anyMatch(VolumeUsers.User::writes);
     return Stream.concat(
@@ -47,7 +51,7 @@ final class StackVolumes {
 
   /** Whether the volume is gone, as is the only replica that would mount it. */
   static boolean isScaledAway(Snapshot state, String name) {
-    return Volumes.named(state, name).isEmpty()
+    return !HostData.isPath(name) && Volumes.named(state, name).isEmpty()
         && Volumes.users(state, name).stream()
             .allMatch(
                 user ->

@@ -116,6 +116,7 @@ public final class SwarmRecovery {
                             Checks.refuseIf(
                                 old.stream().noneMatch(node -> node.hostname().equals(name)),
                                 "the backup has no node " + name))));
+BackupGaps.note(draft, operation);
     work.setNodes(
         request.toBuilder().setNodes(request.getNodes() == 0 ? old.size() : request.getNodes()));
     BackupCatalog.latest(draft)
@@ -196,6 +197,7 @@ public final class SwarmRecovery {
               changes.addAll(handOver(draft, restores, copy, next, operation));
             }
           }
+changes.addAll(PathRestores.handOver(draft, restores, old, next, operation));
           return BackupSteps.concat(
               changes,
               NodeControl.removal(old, BackupCatalog.after(draft, changes), context.now()));

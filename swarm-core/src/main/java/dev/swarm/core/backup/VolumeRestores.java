@@ -1,5 +1,6 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -112,6 +113,7 @@ public final class VolumeRestores {
           operation.setPhase(Phase.INSTALLING);
           List<Change> changes = new ArrayList<>(UnfinishedInstalls.forgetRemovedNodes(draft));
           changes.addAll(beginInstall(draft, restores));
+restores.stream().filter(restore -> HostData.isPath(restore.getName())).forEach(restore -> changes.addAll(PathRestores.begin(draft, restore)));
           frozen.forEach(
               (node, names) ->
                   changes.add(
@@ -142,7 +144,7 @@ public final class VolumeRestores {
             .isEmpty()) {
       return List.of();
     }
-    List<VolumeRestore> installs = restores.stream().filter(VolumeRestore::hasBackup).toList();
+    List<VolumeRestore> installs = restores.stream().filter(restore -> restore.hasBackup() && !HostData.isPath(restore.getName())).toList();
     return installs.stream()
         .map(
             restore ->
@@ -212,6 +214,10 @@ public final class VolumeRestores {
             NodeId node = new NodeId(restore.getNodeId());
             if (!draft.nodes().contains(node)) {
               return BackupSteps.failure(draft, operation, "the node was removed", context.now());
+            }
+            if (HostData.isPath(restore.getName())) {
+              changes.addAll(PathRestores.installed(draft, restore, kept, operation));
+              continue;
             }
             // A whole restore also installs unused copies, which must not succeed the used one.
             Optional<NodeVolume> source =

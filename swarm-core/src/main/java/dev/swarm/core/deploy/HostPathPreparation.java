@@ -1,5 +1,6 @@
 package dev.swarm.core.deploy;
 
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.control.revision.StackMembers;
 import dev.swarm.core.control.revision.StagedChanges;
 import dev.swarm.core.control.volume.HostPathSurvey;
@@ -156,6 +157,7 @@ public final class HostPathPreparation {
             .toList();
     if (data.size() == 1
         && answered.containsAll(data)
+        && records.uses(outer).stream().allMatch(use -> HeldPaths.obstacle(snapshot, outer.path(), new NodeId(use.getNodeId())).isEmpty())
         && records.uses(outer).stream()
             .allMatch(
                 use ->

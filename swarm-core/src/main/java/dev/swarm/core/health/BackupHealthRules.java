@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.store.Snapshot;
@@ -50,9 +51,7 @@ final class BackupHealthRules {
                 problems.add(
                     ProblemKind.VOLUME_BACKUP_FAILED,
                     name,
-                    "the last backup lacks volume %s on node %s: %s"
-                        .formatted(
-                            name,
+                    "the last backup lacks %s on node %s: %s".formatted(HostData.describe(name),
                             copies.stream()
                                 .map(VolumeBackup::getNodeName)
                                 .collect(Collectors.joining(", ")),

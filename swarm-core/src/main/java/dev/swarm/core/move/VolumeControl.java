@@ -1,5 +1,7 @@
 package dev.swarm.core.move;
 
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.NodeId;
@@ -114,6 +116,9 @@ public record VolumeControl(String name, NodeId node) {
         return Verdict.reject(
             Refuse.precondition(
                 "cannot resolve volume %s while it is being moved or exported".formatted(name)));
+      }
+      if (HostData.isPath(name)) {
+        return HeldPaths.resolve(draft, name, keep);
       }
       return keep.isNone() || draft.nodes().contains(keep)
           ? VolumeChanges.resolve(draft, name, draft.nodes().find(keep))

@@ -1,5 +1,6 @@
 package dev.swarm.core.scheduler;
 
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
@@ -199,7 +200,7 @@ final class VolumeAffinity {
 
   private Choice decide(Task task) {
     if (needs.hostPaths().limits().isEmpty()) {
-      return byVolumes(task);
+      return byHeldPath(task).orElseGet(() -> byVolumes(task));
     }
     List<Home> binding =
         homes(task).stream()
@@ -207,6 +208,13 @@ final class VolumeAffinity {
             .toList();
     return hostPaths(task)
         .decide(byVolumes(task), binding, (node, otherwise) -> place(task, node, needs, otherwise));
+  }
+
+  /** A replica must not avoid a hold by starting in another node's empty directory. */
+  private Optional<Choice> byHeldPath(Task task) {
+    return VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
+        .flatMap(node -> HeldPaths.hold(snapshot, task, node))
+        .map(why -> new Choice.Wait(why, Instant.MAX));
   }
 
   private Choice byVolumes(Task task) {

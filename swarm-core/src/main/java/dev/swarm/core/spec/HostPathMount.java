@@ -60,13 +60,8 @@ public record HostPathMount(String path, boolean writes, boolean creates) {
         || ServiceMode.parse(service).isGlobal()) {
       return List.of();
     }
-    List<String> shared =
-        sharedPaths(service).stream()
-            .filter(path -> path.startsWith("/"))
-            .map(HostPathMount::normalize)
-            .toList();
     return binds(task)
-        .filter(mount -> !mount.isExempt() && shared.stream().noneMatch(mount::isInside))
+        .filter(mount -> !mount.isExempt() && !mount.isSharedBy(service))
         .toList();
   }
 
@@ -85,11 +80,20 @@ public record HostPathMount(String path, boolean writes, boolean creates) {
 
   /** Returns the entries of the label {@link ProjectLabels#SHARED_PATHS}. */
   public static List<String> sharedPaths(ServiceSpec service) {
+    return labelItems(service, ProjectLabels.SHARED_PATHS);
+  }
+
+  /** Whether the service's label says that all nodes have the same files in this path. */
+  public boolean isSharedBy(ServiceSpec service) {
+    return sharedPaths(service).stream().anyMatch(shared -> shared.startsWith("/") && isInside(normalize(shared)));
+  }
+
+  static List<String> labelItems(ServiceSpec service, String key) {
     return Stream.of(
             service.getAnnotations().getLabelsMap(),
             service.getTask().getContainer().getLabelsMap())
         .flatMap(
-            labels -> Stream.of(labels.getOrDefault(ProjectLabels.SHARED_PATHS, "").split(",")))
+            labels -> Stream.of(labels.getOrDefault(key, "").split(",")))
         .map(String::strip)
         .filter(path -> !path.isEmpty())
         .toList();
@@ -105,7 +109,7 @@ public record HostPathMount(String path, boolean writes, boolean creates) {
   }
 
   /** A template gives each task or node a path of its own. */
-  private boolean isExempt() {
+  boolean isExempt() {
     return path.endsWith(".sock")
         || path.contains("{{")
         || path.length() > LENGTH_MAX
@@ -113,7 +117,7 @@ public record HostPathMount(String path, boolean writes, boolean creates) {
         || SYSTEM_TREES.stream().anyMatch(this::isInside);
   }
 
-  private static String normalize(String path) {
+  public static String normalize(String path) {
     Deque<String> names = new ArrayDeque<>();
     for (String name : path.split("/", -1)) {
       if (name.equals("..")) {

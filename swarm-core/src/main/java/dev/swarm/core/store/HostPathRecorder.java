@@ -1,5 +1,8 @@
 package dev.swarm.core.store;
 
+import dev.swarm.v1.HeldPath;
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Node;
@@ -122,6 +125,27 @@ final class HostPathRecorder {
           .noneMatch(other -> other.path().equals(mount.path()))) {
         store.apply(
             new Change.Remove(StoredKinds.HOST_PATHS, HostPath.idOf(paths.stack(), mount.path())));
+      }
+    }
+  }
+
+  /** Lets all users of a path follow it to the node on which it is restored. */
+  void follow(HeldPath held) {
+    String from = held.getFormerNodeId();
+    String to = held.getNodeId();
+    if (from.equals(to)) {
+      return;
+    }
+    store.services().stream()
+        .filter(service -> HostData.mounts(service.spec().getTask()).anyMatch(mount -> mount.writes() && HostPaths.concerns(held, mount)))
+        .forEach(service -> store.moveHostPaths(service.id(), new NodeId(from), new NodeId(to)));
+    for (HostPath record : store.table(StoredKinds.HOST_PATHS).stream().sorted(Comparator.comparing(HostPath::id)).toList()) {
+      HostPathState old = record.state();
+      if (HostPaths.concerns(held, new HostPathMount(old.getPath(), true, false))) {
+        HostPathState.Builder next = old.toBuilder().clearGroups().clearStaleNodes().addStaleNodes(from);
+        old.getStaleNodesList().stream().filter(node -> !node.equals(to) && !node.equals(from)).forEach(next::addStaleNodes);
+        next.getUsesBuilderList().stream().filter(use -> use.getNodeId().equals(from)).forEach(use -> use.setNodeId(to));
+        store.apply(new Change.Put<>(StoredKinds.HOST_PATHS, new HostPath(Meta.NONE, next.build())));
       }
     }
   }

@@ -1,5 +1,7 @@
 package dev.swarm.core.store;
 
+import dev.swarm.v1.HeldPath;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
@@ -76,5 +78,12 @@ public record HostPaths(Table<String, HostPath> table, String stack) {
         .map(text -> text.replace(" ", ""))
         .sorted()
         .toList();
+  }
+
+  /** A path that was not restored may contain, or be inside, one that was. */
+  public static boolean concerns(HeldPath held, HostPathMount mount) {
+    return held.getReason() == HeldPath.Reason.NOT_RESTORED
+        ? mount.path().equals(held.getPath())
+        : HostData.uses(mount, held.getPath());
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.FeatureLevel;
@@ -256,6 +257,12 @@ final class SnapshotEditor {
         .toList();
   }
 
+  /** Gives another node the service's replicas that last wrote their host paths on {@code from}. */
+  void moveHostPaths(ServiceId service, NodeId from, NodeId to) {
+    Table<Slot, NodeId> slots = volumeNodes.build().getOrDefault(service, Table.empty());
+    slots.keys().stream().filter(slot -> from.equals(slots.get(slot))).forEach(slot -> volumeNodes.put(service, slot, to));
+  }
+
   VolumeUsers volumeUsers() {
     return VolumeUsers.of(services.build());
   }
@@ -281,6 +288,9 @@ final class SnapshotEditor {
     String id = kind.id.apply(put.object());
     Meta meta = touch(table(kind).find(id).map(kind.meta).orElse(Meta.NONE));
     changedObjects.add(store(kind, id, kind.withMeta.apply(put.object(), meta)));
+    if (put.object() instanceof BackupObject object && object.data().hasHeldPath()) {
+      hostPaths.follow(object.data().getHeldPath());
+    }
   }
 
   private void removeObject(StoredKind<?> kind, String id) {

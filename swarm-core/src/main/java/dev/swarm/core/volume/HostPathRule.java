@@ -1,5 +1,9 @@
 package dev.swarm.core.volume;
 
+import docker.swarmkit.v1.Annotations;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.spec.StackLabel;
+import dev.swarm.v1.ProjectDirectory;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Node;
@@ -101,7 +105,8 @@ public final class HostPathRule {
         .orElse(limit);
   }
 
-  private Optional<NodeId> lastNode(Slot slot) {
+  /** Returns the node on which a replica last ran. */
+  public Optional<NodeId> lastNode(Slot slot) {
     return VolumeNodes.ofHostPaths(snapshot, service.id(), slot)
         .or(
             () ->
@@ -208,10 +213,18 @@ public final class HostPathRule {
         .toList();
   }
 
-  /** Returns the node that {@link ProjectLabels#NODE} names, unless it was removed. */
+  /**
+   * Returns the node that {@link ProjectLabels#NODE} names. If that is lost, a restore may have given
+   * the project's directory another node.
+   */
   static Optional<Node> declaredNode(Snapshot snapshot, Service service) {
-    return Optional.ofNullable(
-            service.spec().getAnnotations().getLabelsMap().get(ProjectLabels.NODE))
+    Annotations annotations = service.spec().getAnnotations();
+    return Optional.ofNullable(annotations.getLabelsMap().get(ProjectLabels.NODE))
+        .map(node -> snapshot.table(StoredKinds.PROJECTS).find(StackLabel.of(annotations))
+            .map(project -> project.state().getDirectory())
+            .filter(directory -> directory.getFormerNodeIdsList().contains(node))
+            .map(ProjectDirectory::getNodeId)
+            .orElse(node))
         .map(NodeId::new)
         .flatMap(snapshot.nodes()::find);
   }

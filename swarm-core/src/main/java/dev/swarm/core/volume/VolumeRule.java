@@ -54,9 +54,9 @@ public final class VolumeRule {
     perNode = new PerNodeHomes(snapshot);
   }
 
-  /** Returns why the task may not use one of its volumes on the node, for the task's status. */
+  /** Returns why the task may not use a volume or a host path on the node, for the task's status. */
   public static Optional<String> hold(Snapshot snapshot, Task task, Node node) {
-    return VolumeHolds.of(snapshot, task, node);
+    return VolumeHolds.of(snapshot, task, node).or(() -> HeldPaths.hold(snapshot, task, node.id()));
   }
 
   /** Whether a task must stop, because its copy is on hold or another copy is now its data. */
@@ -229,7 +229,8 @@ public final class VolumeRule {
     return Stream.of(
             delta.of(StoredKinds.VOLUME_OPERATIONS).stream()
                 .map(changed -> changed.latest().source()),
-            VolumeEvents.changedCopies(delta).map(NodeVolume::node),
+            HeldPaths.changedNodes(delta),
+VolumeEvents.changedCopies(delta).map(NodeVolume::node),
             UnfinishedInstalls.changedNodes(delta))
         .flatMap(nodes -> nodes)
         .distinct()

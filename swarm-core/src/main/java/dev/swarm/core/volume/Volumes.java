@@ -1,5 +1,6 @@
 package dev.swarm.core.volume;
 
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -167,13 +168,13 @@ public final class Volumes {
         .toList();
   }
 
-  /** Returns the node's tasks that mount the volume, even read-only, and have not ended. */
+  /** Returns the node's tasks that mount the volume or host path, even read-only, and have not ended. */
   public static List<Task> tasksUsing(Snapshot snapshot, String name, NodeId id) {
     Node node = snapshot.nodes().get(id);
     return snapshot
         .tasksOnInOrder(id)
         .filter(Task::occupiesNode)
-        .filter(task -> VolumeNames.mounted(task.template(), task.slot(), node).contains(name))
+        .filter(task -> HostData.isPath(name) ? HostData.uses(task.template().spec(), name) : VolumeNames.mounted(task.template(), task.slot(), node).contains(name))
         .toList();
   }
 

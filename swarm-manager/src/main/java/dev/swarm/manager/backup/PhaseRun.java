@@ -1,5 +1,7 @@
 package dev.swarm.manager.backup;
 
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.backup.BackupGaps;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupSteps;
@@ -168,8 +170,19 @@ final class PhaseRun {
             .sorted(Comparator.comparing(group -> !group.holdsTasks(start)))
             .toList();
     return jobs.each(groups, GroupBackup::nodeId, GroupBackup::run)
+.thenCompose(results -> findUnsaved().thenApply(done -> results))
         .thenCompose(
             results -> record(steps.volumesSaved(results.stream().flatMap(List::stream).toList())));
+  }
+
+  /** This job needs no credentials, and its failure costs no backup. */
+  private CompletionStage<Snapshot> findUnsaved() {
+    BackupJob job = job(Kind.FIND_UNSAVED).setName("unsaved").clearRepository().build();
+    return jobs.each(
+            BackupGaps.nodesToAsk(requests.snapshot()),
+            NodeId::value,
+            node -> jobs.run(node, job).thenApply(BackupJobStatus::getUnsavedList).exceptionally(failure -> List.of()))
+        .thenCompose(answers -> record(BackupGaps.record(steps, answers.stream().flatMap(List::stream).toList())));
   }
 
   /** The state comes last, because it lists the snapshots that count. */
@@ -256,8 +269,7 @@ final class PhaseRun {
                             Stream.ofNullable(failure)
                                 .map(
                                     cause ->
-                                        "cannot restore volume %s: %s"
-                                            .formatted(restore.getName(), Reason.of(cause)))
+                                        "cannot restore %s: %s".formatted(HostData.describe(restore.getName()), Reason.of(cause)))
                                 .toList()))
         .thenCompose(
             results -> {

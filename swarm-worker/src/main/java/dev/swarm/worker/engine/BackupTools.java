@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine;
 
+import dev.swarm.v1.UnsavedData;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,13 +56,23 @@ public interface BackupTools {
       throws IOException;
 
   /**
-   * Pauses the containers that can write the volumes. They resume after {@code limit} even if this
+   * Pauses the containers that can write the volumes or host paths. They resume after {@code limit} even if this
    * process is killed.
    *
    * @param lasted receives the length of the pause, when it ends
    */
   Pause pauseWriters(String image, Set<String> volumes, Duration limit, Consumer<Duration> lasted)
       throws IOException;
+
+  /** Returns the names of the running containers that use a host path. */
+  default List<String> usersOf(String hostPath) {
+    return List.of();
+  }
+
+  /** Returns what the tasks mount, although their services may not declare it. */
+  default List<UnsavedData> findUnsaved() {
+    return List.of();
+  }
 
   /** Ends the scripts and pauses of the daemon's previous run. */
   void removeLeftovers();

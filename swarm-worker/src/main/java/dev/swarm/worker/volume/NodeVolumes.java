@@ -1,5 +1,6 @@
 package dev.swarm.worker.volume;
 
+import dev.swarm.core.spec.HostData;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.VolumeBackupLabel;
@@ -211,8 +212,19 @@ final class NodeVolumes {
     }
   }
 
+  static void requireSpace(Path directory, long bytes) throws IOException {
+    long free = Files.getFileStore(directory).getUsableSpace();
+    if (Long.compareUnsigned(free, bytes) < 0) {
+      throw new IOException("the volume needs %d MiB, but only %d MiB are free".formatted(bytes >>> 20, free >> 20));
+    }
+  }
+
   Optional<Volume> find(String name) {
-    return store.find(name);
+    return HostData.isPath(name) ? Optional.empty() : store.find(name);
+  }
+
+  Path hostPath(String name) throws IOException {
+    return HostFiles.resolve(store, name);
   }
 
   static boolean isStaging(Volume volume) {
@@ -248,12 +260,7 @@ final class NodeVolumes {
     private void create(long bytes) throws IOException {
       activeStaging.add(name);
       root = directory(store.create(name, Map.of(STAGING_LABEL, target)));
-      long free = Files.getFileStore(root).getUsableSpace();
-      if (Long.compareUnsigned(free, bytes) < 0) {
-        throw new IOException(
-            "the volume needs %d MiB, but only %d MiB are free"
-                .formatted(bytes >>> 20, free >> 20));
-      }
+requireSpace(root, bytes);
       createEmpty(data());
     }
 

@@ -1,5 +1,11 @@
 package dev.swarm.worker.volume;
 
+import dev.swarm.core.spec.BackupPathsLabel;
+import java.util.Map;
+import dev.swarm.core.spec.HostData;
+import java.nio.file.StandardCopyOption;
+import com.google.protobuf.ByteString;
+import java.nio.file.LinkOption;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Durations;
@@ -53,7 +59,7 @@ final class VolumeSaver implements AutoCloseable {
   private Duration paused = Duration.ZERO;
   private boolean pausedHealthCheck;
 
-  private record Staged(Volume volume, Path data, Mode mode, NodeVolumes.Staging staging) {}
+  private record Staged(Volume volume, Path data, Mode mode, boolean singleFile, NodeVolumes.Staging staging) {}
 
   VolumeSaver(NodeVolumes volumes, Restic restic, BackupJob job, Clock clock, Executor threads) {
     this.volumes = volumes;
@@ -68,7 +74,7 @@ final class VolumeSaver implements AutoCloseable {
     List<Staged> staged = new ArrayList<>();
     long bytes = 0;
     for (VolumeBackup wanted : job.getVolumesList()) {
-      Volume volume = find(wanted).orElse(null);
+      Volume volume = (HostData.isPath(wanted.getName()) ? findPath(wanted) : find(wanted)).orElse(null);
       Mode mode =
           volume == null
               ? Mode.OFF
@@ -80,12 +86,14 @@ final class VolumeSaver implements AutoCloseable {
         continue;
       }
       Path data = NodeVolumes.directory(volume);
-      bytes += mode == Mode.PAUSE ? TreeSize.of(data).bytes() : 0;
-      staged.add(
-          new Staged(
-              volume,
-              data,
-              mode,
+      boolean singleFile = Files.isRegularFile(data);
+      if (singleFile) {
+        mode = Mode.PAUSE; // restic reads only a directory in place
+        bytes += Files.size(data);
+      } else if (mode == Mode.PAUSE) {
+        bytes += TreeSize.of(data).bytes();
+      }
+      staged.add(new Staged(volume, data, mode, singleFile,
               reserve(volume.name(), mode == Mode.PAUSE ? bytes + bytes / 10 + SPARE_BYTES : 0)));
     }
     if (staged.isEmpty()) {
@@ -155,6 +163,17 @@ final class VolumeSaver implements AutoCloseable {
     return volume;
   }
 
+  private Optional<Volume> findPath(VolumeBackup wanted) throws IOException {
+    Path path = volumes.hostPath(wanted.getName());
+    if (Files.isDirectory(path) || Files.isRegularFile(path)) {
+      return Optional.of(new Volume(wanted.getName(), "", Map.of(), Optional.of(path)));
+    }
+    if (!wanted.getMayBeMissing()) {
+      throw new IOException("host path %s is gone".formatted(wanted.getName()));
+    }
+    return Optional.empty();
+  }
+
   private NodeVolumes.Staging reserve(String name, long bytes) throws IOException {
     try {
       NodeVolumes.Staging staging = volumes.reserve(name, bytes);
@@ -162,8 +181,8 @@ final class VolumeSaver implements AutoCloseable {
       return staging;
     } catch (IOException e) {
       throw new IOException(
-          "cannot stage a copy: %s; free some space, or give the volume the label %s=stop, which stops its tasks during the upload (live does not, but corrupts the backup of a database)"
-              .formatted(Reason.of(e), VolumeBackupLabel.KEY),
+          "cannot stage a copy: %s; free some space, or set the label %s=stop, which stops its tasks during the upload (live does not, but corrupts the backup of a database)"
+              .formatted(Reason.of(e), HostData.isPath(name) ? BackupPathsLabel.KEY + "=" + name : VolumeBackupLabel.KEY),
           e);
     }
   }
@@ -175,7 +194,7 @@ final class VolumeSaver implements AutoCloseable {
         .accept(
             "copying "
                 + group.stream().map(one -> one.volume().name()).collect(Collectors.joining(", ")));
-    for (Staged one : group) {
+    for (Staged one : group.stream().filter(each -> !each.singleFile()).toList()) {
       TreeCopy copy =
           new TreeCopy(
               one.data(),
@@ -228,6 +247,9 @@ final class VolumeSaver implements AutoCloseable {
           for (TreeCopy copy : copies) {
             copy.pass(true);
           }
+for (Staged one : group.stream().filter(Staged::singleFile).toList()) {
+Files.copy(one.data(), one.staging().data().resolve(HostFiles.FILE), StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
+}
         } catch (IOException e) {
           pause.verify(); // explains a file that has changed
           throw e;
@@ -245,7 +267,8 @@ final class VolumeSaver implements AutoCloseable {
         one.staging().scratch().resolve(PROPERTIES),
         VolumeProperties.newBuilder()
             .putAllLabels(one.volume().labels())
-            .setSentFiles(new SentRecord(one.data()).read())
+            .setSentFiles(HostData.isPath(one.volume().name()) ? ByteString.EMPTY : new SentRecord(one.data()).read())
+.setSingleFile(one.singleFile())
             .build()
             .toByteArray());
   }

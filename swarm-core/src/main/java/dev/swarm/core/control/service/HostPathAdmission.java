@@ -1,5 +1,9 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.spec.HostData;
+import java.util.List;
+import java.util.ArrayList;
+import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.volume.HostPathLosses;
@@ -14,7 +18,7 @@ import dev.swarm.core.volume.HostPathRule;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Optional;
 
-/** Checks a project's labels about host paths, and keeps a rollback from leaving a path. */
+/** Checks the labels about host paths, and keeps a rollback from leaving a path. */
 final class HostPathAdmission {
   private HostPathAdmission() {}
 
@@ -30,6 +34,22 @@ final class HostPathAdmission {
       warnOfDelay(change, service);
     }
     return checkLabels(change);
+  }
+
+  static Optional<Rejection> checkBackupLabel(SpecChange change) {
+    List<BackupPathsLabel.Entry> added = new ArrayList<>(BackupPathsLabel.entries(change.spec()));
+    change.old().ifPresent(old -> added.removeAll(BackupPathsLabel.entries(old.spec())));
+    for (BackupPathsLabel.Entry entry : added) {
+      if (!entry.isValid()) {
+        return Optional.of(Refuse.invalid(
+            "the label %s must list host paths, separated by commas; each may end with =pause, =stop, =live or =off".formatted(BackupPathsLabel.KEY)));
+      }
+      if (HostData.mounts(change.spec().getTask()).noneMatch(entry::names)) {
+        change.warn("the label %s of service %s has no effect on %s, because the service does not mount it as a host path."
+            .formatted(BackupPathsLabel.KEY, change.spec().getAnnotations().getName(), entry.path()));
+      }
+    }
+    return Checks.OK;
   }
 
   private static void keepConstraints(SpecChange change, Service service) {

@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine.docker;
 
+import dev.swarm.v1.UnsavedData;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -236,6 +237,7 @@ public final class DockerBackupTools implements BackupTools {
   /** Returns whether each running container that can write one of the volumes is paused. */
   private Map<String, Boolean> writers(Set<String> volumes) {
     Map<String, Boolean> writers = new TreeMap<>();
+ContainerData data = new ContainerData(api);
     for (JsonNode container : api.get("/containers/json")) {
       String state = container.path("State").asText();
       if (state.matches("running|paused")
@@ -245,11 +247,21 @@ public final class DockerBackupTools implements BackupTools {
               .anyMatch(
                   mount ->
                       mount.path("RW").asBoolean()
-                          && volumes.contains(mount.path("Name").asText()))) {
+                          && volumes.stream().anyMatch(name -> data.uses(mount, name)))) {
         writers.put(container.path("Id").asText(), state.equals("paused"));
       }
     }
     return writers;
+  }
+
+  @Override
+  public List<String> usersOf(String hostPath) {
+    return new ContainerData(api).users(hostPath);
+  }
+
+  @Override
+  public List<UnsavedData> findUnsaved() {
+    return new ContainerData(api).unsaved();
   }
 
   private Helper watchdog(String image, List<String> ids, Duration limit) throws IOException {

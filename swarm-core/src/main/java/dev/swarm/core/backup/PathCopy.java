@@ -1,0 +1,65 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.v1.VolumeBackup;
+import dev.swarm.core.model.Service;
+import java.util.Optional;
+import dev.swarm.core.store.Snapshot;
+import java.util.List;
+import dev.swarm.core.model.NodeId;
+import java.util.stream.Stream;
+import java.util.Comparator;
+import dev.swarm.v1.VolumeBackup.Mode;
+
+/**
+ * A host path's data on one node.
+ *
+ * @param mode empty if the owner has not decided whether to back it up
+ * @param needed whether a task would start without the data, if nothing held it
+ * @param services those that mount it; none if its project is down
+ * @param stacks those that write it, or have it in their directory
+ */
+record PathCopy(String path, NodeId node, Optional<Mode> mode, boolean needed, List<Service> services, List<String> stacks) {
+  boolean isSaved() {
+    return mode.isPresent() && mode.get() != Mode.OFF;
+  }
+
+  /** Whether its tasks wait if a restore lacks it. */
+  boolean isAwaited() {
+    return needed && !mode.equals(Optional.of(Mode.OFF));
+  }
+
+  /** Whether this copy stands for the other too. A backup of a path has the paths inside it. */
+  boolean includes(PathCopy other) {
+    return node.equals(other.node) && (path.equals(other.path) || (isSaved() && other.path.startsWith(path + "/")));
+  }
+
+  /** If the labels disagree, the safest counts. */
+  PathCopy with(PathCopy included) {
+    return new PathCopy(
+        path,
+        node,
+        Stream.concat(mode.stream(), included.mode.stream()).min(Comparator.comparingInt(BackupCoverage.SAFEST_FIRST::indexOf)),
+        needed || included.needed,
+        Stream.concat(services.stream(), included.services.stream()).distinct().toList(),
+        Stream.concat(stacks.stream(), included.stacks.stream()).distinct().toList());
+  }
+
+  PathCopy orElse(Optional<Mode> byDefault) {
+    return new PathCopy(path, node, mode.or(() -> byDefault), needed, services, stacks);
+  }
+
+  boolean is(VolumeBackup backup) {
+    return backup.getName().equals(path) && backup.getNodeId().equals(node.value());
+  }
+
+  VolumeBackup describe(Snapshot state) {
+    return VolumeBackup.newBuilder()
+        .setName(path)
+        .setNodeId(node.value())
+        .setNodeName(state.nodeName(node))
+        .setMode(mode.orElse(Mode.OFF))
+        .addAllStacks(stacks)
+.setMayBeMissing(services.isEmpty() || BackupCatalog.latest(state).stream().flatMap(latest -> latest.getVolumesList().stream()).noneMatch(saved -> is(saved) && saved.hasSnapshot()))
+        .build();
+  }
+}

@@ -1,0 +1,167 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.move.VolumeGroup;
+import java.util.Comparator;
+import dev.swarm.v1.BackupOperation;
+import java.util.List;
+import dev.swarm.core.model.Meta;
+import dev.swarm.v1.VolumeBackup;
+import java.util.Optional;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.VolumeUsers;
+import java.util.stream.Stream;
+import dev.swarm.core.store.Change;
+import java.util.ArrayList;
+import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.ProjectState;
+import dev.swarm.core.spec.HostPathMount;
+import java.util.Collections;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.v1.VolumeRestore;
+import dev.swarm.core.control.service.ProjectControl;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.volume.HeldPaths;
+import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.HeldPath;
+import dev.swarm.core.model.Project;
+
+/**
+ * Records the restore of host paths. A path has no mark, so the files that a node has there are never
+ * trusted: its tasks wait until a backup is installed, or the operator accepts them.
+ */
+final class PathRestores {
+  private PathRestores() {}
+
+  /** Returns the node that has the data that continues a backup. */
+  static NodeId home(Snapshot state, VolumeBackup saved) {
+    List<NodeId> nodes = PathCoverage.all(state).stream()
+        .filter(copy -> copy.path().equals(saved.getName()) && (saved.getStacksCount() == 0 || !Collections.disjoint(copy.stacks(), saved.getStacksList())))
+        .map(PathCopy::node).toList();
+    return nodes.size() == 1 ? nodes.getFirst() : new NodeId(saved.getNodeId());
+  }
+
+  /** A project's directory has one node, so all its paths leave a lost node together. */
+  static DataGroup group(Snapshot state, String name, NodeId home) {
+    List<PathCopy> paths = PathCoverage.on(state, home);
+    DataGroup group = DataGroup.of(state, List.of(name), home, paths);
+    if (!VolumeRestores.isLost(state, home)) {
+      return group;
+    }
+    List<String> stacks = group.paths().stream().filter(copy -> PathCoverage.isInProjectDirectory(state, copy)).flatMap(copy -> copy.stacks().stream()).toList();
+    Stream<String> others = paths.stream().filter(copy -> !Collections.disjoint(copy.stacks(), stacks)).map(PathCopy::path);
+    return DataGroup.of(state, Stream.concat(Stream.of(name), others).toList(), home, paths);
+  }
+
+  /** Returns another node for a lost node's paths, if possible one that suits their services. */
+  static Optional<NodeId> refuge(Snapshot state, List<PathCopy> paths) {
+    return state.nodes().stream()
+        .filter(node -> node.isReady() && node.isActive() && VolumeGroup.canRestore(node))
+        .filter(node -> paths.stream().allMatch(copy -> obstacle(state, copy.path(), copy.node(), node.id()).isEmpty()))
+        .min(Comparator.comparing((Node node) -> paths.stream().flatMap(copy -> copy.services().stream()).anyMatch(service -> !VolumeUsers.admits(service, node)))
+            .thenComparing(node -> state.tasksOnInOrder(node.id()).filter(Task::occupiesNode).count())
+            .thenComparing(Node::id))
+        .map(Node::id);
+  }
+
+  static Optional<String> obstacle(Snapshot state, String path, NodeId home, NodeId node) {
+    if (!home.equals(node) && !VolumeRestores.isLost(state, home)) {
+      return Optional.of("host path %s stays on node %s; restore it there, or use --as".formatted(path, state.nodeName(home)));
+    }
+    return PathCoverage.nodeObstacle(state, node).or(() -> collision(state, path, home, node));
+  }
+
+  private static Optional<String> collision(Snapshot state, String path, NodeId home, NodeId node) {
+    return PathCoverage.on(state, node).stream()
+        .filter(own -> !home.equals(node) && own.needed())
+        .filter(own -> own.path().equals(path) || (own.isSaved() && new HostPathMount(path, true, false).overlaps(own.path())))
+        .findFirst()
+        .map(own -> "node %s has other data in host path %s".formatted(state.nodeName(node), own.path()));
+  }
+
+  /** Plans the restore of all paths of a lost node, and gives their services its successor. */
+  static List<Change> handOver(Snapshot state, RestorePlanner planner, Node old, Node next, BackupOperation.Builder operation) {
+    List<Change> changes = new ArrayList<>();
+    for (PathCopy copy : PathCoverage.on(state, old.id())) {
+      Optional<String> collision = collision(state, copy.path(), old.id(), next.id());
+      if (collision.isPresent()) {
+        if (copy.isAwaited()) {
+          changes.add(HeldPaths.begin(copy.path(), old.id(), old.id(), HeldPath.Reason.NOT_RESTORED));
+          BackupSteps.note(operation, "Host path %s of node %s is not restored, because %s. Its tasks wait.%s".formatted(copy.path(), old.name(), collision.get(),
+              copy.isSaved() ? " Run 'swarm volume restore --from %s --node NODE %s'.".formatted(old.id().value(), copy.path()) : ""));
+        }
+        continue;
+      }
+      Optional<VolumeBackup> saved = BackupCatalog.lastOf(copy.describe(state), BackupCatalog.snapshots(state)).filter(unused -> copy.isSaved());
+      VolumeRestore restore = planner.pathRestore(copy.path(), old.id(), next.id(), saved);
+      changes.addAll(begin(state, restore));
+      if (saved.isPresent()) {
+        operation.getWorkBuilder().addRestores(restore);
+      }
+      BackupSteps.note(operation, planner.describe(restore, next));
+    }
+    state.table(StoredKinds.PROJECTS).keys().stream().sorted().forEach(stack -> changes.addAll(moveDirectory(state, stack, old.id(), next.id())));
+    return changes;
+  }
+
+  /** Holds a path's tasks, and gives them the path's new node. */
+  static List<Change> begin(Snapshot state, VolumeRestore restore) {
+    String path = restore.getName();
+    NodeId from = new NodeId(restore.getSourceNodeId());
+    NodeId to = new NodeId(restore.getNodeId());
+    List<Change> changes = new ArrayList<>();
+    changes.add(HeldPaths.begin(path, from, to, restore.hasBackup() ? HeldPath.Reason.UNFINISHED : HeldPath.Reason.NOT_RESTORED));
+    if (!restore.hasBackup() && !isAwaited(state, restore)) {
+      changes.add(HeldPaths.end(path, to));
+    }
+    if (from.equals(to)) {
+      return changes;
+    }
+    changes.add(restore.hasBackup() ? HeldPaths.begin(path, from, from, HeldPath.Reason.SUPERSEDED) : HeldPaths.end(path, from));
+    for (NodeVolume volume : Volumes.on(state, from)) {
+      if (volume.isLatest() && PathCoverage.boundPath(state, volume).filter(bound -> bound.equals(path) || (restore.hasBackup() && bound.startsWith(path + "/"))).isPresent()) {
+        changes.addAll(VolumeChanges.moved(state, volume.name(), from, to));
+        changes.add(new Change.Remove(StoredKinds.VOLUMES, volume.id()));
+      }
+    }
+    source(state, restore).filter(copy -> PathCoverage.isInProjectDirectory(state, copy)).stream()
+        .flatMap(copy -> copy.stacks().stream())
+        .forEach(stack -> changes.addAll(moveDirectory(state, stack, from, to)));
+    return changes;
+  }
+
+  /** Releases the tasks of an installed path. {@code kept} is as for a volume. */
+  static List<Change> installed(Snapshot state, VolumeRestore restore, List<String> kept, BackupOperation.Builder operation) {
+    NodeId node = new NodeId(restore.getNodeId());
+    if (kept.contains(NodeVolume.id(restore.getName(), node))) {
+      BackupSteps.note(operation, "The data that node %s had in host path %s is now in %s, beside that path or, for a mount point, inside it."
+          .formatted(state.nodeName(node), restore.getName(), restore.getKeepAs()));
+    }
+    return restore.hasBackup() ? List.of(HeldPaths.end(restore.getName(), node)) : List.of();
+  }
+
+  private static Optional<PathCopy> source(Snapshot state, VolumeRestore restore) {
+    return PathCoverage.on(state, new NodeId(restore.getSourceNodeId())).stream().filter(copy -> copy.path().equals(restore.getName())).findFirst();
+  }
+
+  private static boolean isAwaited(Snapshot state, VolumeRestore restore) {
+    return source(state, restore).filter(PathCopy::isAwaited).isPresent();
+  }
+
+  static String describeUnsaved(Snapshot state, VolumeRestore restore, Node node) {
+    return isAwaited(state, restore)
+        ? "Host path %1$s has no backup, so its tasks wait. Put its files on node %2$s, or leave it empty, and run 'swarm volume resolve %1$s'.".formatted(restore.getName(), node.name())
+        : "Host path %s is not backed up, so its tasks use what node %s has there.".formatted(restore.getName(), node.name());
+  }
+
+  private static List<Change> moveDirectory(Snapshot state, String stack, NodeId from, NodeId to) {
+    ProjectState.Builder project = ProjectControl.find(state, stack).toBuilder();
+    if (!project.getDirectory().getNodeId().equals(from.value())) {
+      return List.of();
+    }
+    project.getDirectoryBuilder().setNodeId(to.value()).addFormerNodeIds(from.value());
+    return List.of(new Change.Put<>(StoredKinds.PROJECTS, new Project(Meta.NONE, project.build())));
+  }
+}

@@ -1,0 +1,62 @@
+package dev.swarm.core.spec;
+
+import java.util.Optional;
+import java.util.Map;
+import java.util.List;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.Comparator;
+import dev.swarm.v1.VolumeBackup.Mode;
+
+/**
+ * The label of a service or its containers that selects how host paths are backed up, such as {@code
+ * /srv/pg,./uploads=live}.
+ */
+public final class BackupPathsLabel {
+  public static final String KEY = "dev.swarm.backup.paths";
+
+  private BackupPathsLabel() {}
+
+  /** One item of the label. Its mode is empty if it is invalid. */
+  public record Entry(String path, Optional<Mode> mode) {
+    private static Entry parse(String text) {
+      int equals = text.lastIndexOf('=');
+      return equals < 0
+          ? new Entry(text, Optional.of(Mode.PAUSE))
+          : new Entry(text.substring(0, equals), VolumeBackupLabel.of(Map.of(VolumeBackupLabel.KEY, text.substring(equals + 1))));
+    }
+
+    public boolean isValid() {
+      return mode.isPresent() && (HostData.isPath(path) || path.startsWith("./"));
+    }
+
+    /** An absolute path names all mounts in it, and a relative one the mounts that end with it. */
+    public boolean names(HostPathMount mount) {
+      String normal = HostPathMount.normalize(path);
+      return isValid() && (HostData.isPath(path) ? mount.isInside(normal) : mount.path().endsWith(normal));
+    }
+
+    private int precision() {
+      return HostData.isPath(path) ? path.length() : Integer.MAX_VALUE;
+    }
+  }
+
+  public static List<Entry> entries(ServiceSpec service) {
+    return HostPathMount.labelItems(service, KEY).stream().map(Entry::parse).toList();
+  }
+
+  /** Returns the mode in the most precise entry, or else in the label of a bound volume. */
+  public static Optional<Mode> of(ServiceSpec service, HostPathMount mount) {
+    return entries(service).stream()
+        .filter(entry -> entry.names(mount))
+        .max(Comparator.comparingInt(Entry::precision))
+        .flatMap(Entry::mode)
+        .or(() -> ofBoundVolume(service, mount.path()));
+  }
+
+  private static Optional<Mode> ofBoundVolume(ServiceSpec service, String path) {
+    return service.getTask().getContainer().getMountsList().stream()
+        .filter(mount -> HostData.boundPath(mount).equals(Optional.of(path)))
+        .flatMap(mount -> VolumeBackupLabel.of(mount.getVolumeOptions().getLabelsMap()).stream())
+        .findFirst();
+  }
+}

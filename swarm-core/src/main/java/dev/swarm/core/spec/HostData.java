@@ -1,0 +1,61 @@
+package dev.swarm.core.spec;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.List;
+import java.util.stream.Stream;
+import docker.swarmkit.v1.Driver;
+import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.Mount;
+/** Finds the host paths in which a task keeps data. Backups name such data by its absolute path. */
+public final class HostData {
+  /** These trees have a machine's sockets and its engine's own files. */
+  private static final List<String> RUNTIME_TREES = List.of("/run", "/var/run", "/var/lib/docker");
+
+  private HostData() {}
+
+  /** Whether a name in a backup or a request is that of a host path, and not of a volume. */
+  public static boolean isPath(String name) {
+    return name.startsWith("/");
+  }
+
+  /** Returns, for example, {@code volume data} or {@code host path /srv}. */
+  public static String describe(String name) {
+    return (isPath(name) ? "host path " : "volume ") + name;
+  }
+
+  /** Returns the task's bind mounts and bound volumes, without the system's files. */
+  public static Stream<HostPathMount> mounts(TaskSpec task) {
+    Stream<HostPathMount> bound =
+        task.getContainer().getMountsList().stream()
+            .flatMap(mount -> boundPath(mount).map(path -> new HostPathMount(path, !mount.getReadonly(), false)).stream());
+    return Stream.concat(HostPathMount.binds(task), bound).filter(HostData::isData);
+  }
+
+  public static boolean isData(HostPathMount mount) {
+    return !mount.isExempt() && RUNTIME_TREES.stream().noneMatch(mount::isInside);
+  }
+
+  /** Whether the mount reads data in the path, or can write any. */
+  public static boolean uses(HostPathMount mount, String path) {
+    return mount.writes() ? mount.overlaps(path) : mount.isInside(path);
+  }
+
+  public static boolean uses(TaskSpec task, String path) {
+    return mounts(task).anyMatch(mount -> uses(mount, path));
+  }
+
+  /** Returns the host path of a volume with the option {@code o: bind}. */
+  public static Optional<String> boundPath(Mount mount) {
+    Driver driver = mount.getVolumeOptions().getDriverConfig();
+    return boundPath(driver.getName(), driver.getOptionsOrDefault("o", ""), driver.getOptionsOrDefault("device", ""));
+  }
+
+  public static Optional<String> boundPath(String driver, String options, String device) {
+    boolean bound =
+        isPath(device)
+            && (driver.isEmpty() || driver.equals("local"))
+            && Stream.of(options.split(",")).anyMatch(Set.of("bind", "rbind")::contains);
+    return bound ? Optional.of(HostPathMount.normalize(device)) : Optional.empty();
+  }
+}

@@ -1,0 +1,84 @@
+package dev.swarm.worker.engine.docker;
+
+import java.util.Optional;
+import dev.swarm.core.spec.HostPathMount;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.nio.file.InvalidPathException;
+import java.util.List;
+import java.util.HashSet;
+import java.io.IOException;
+import dev.swarm.core.spec.HostData;
+import dev.swarm.v1.UnsavedData;
+
+/** Finds the data that the engine's containers mount. Reads the volumes once, so use it briefly. */
+final class ContainerData {
+  private static final String SERVICE_LABEL = ContainerCreateRequest.LABEL + "service.name";
+
+  private final EngineApi api;
+  private final Map<String, Optional<String>> boundPaths = new HashMap<>();
+
+  ContainerData(EngineApi api) {
+    this.api = api;
+  }
+
+  /** Whether a listed container's mount uses the named volume or host path. */
+  boolean uses(JsonNode mount, String name) {
+    if (!HostData.isPath(name)) {
+      return mount.path("Name").asText().equals(name);
+    }
+    return (mount.path("Type").asText().equals("bind") ? Optional.of(mount.path("Source").asText()) : boundPath(mount))
+        .map(path -> new HostPathMount(withoutLinks(path), mount.path("RW").asBoolean(), false))
+        .filter(found -> HostData.isData(found) && HostData.uses(found, withoutLinks(name)))
+        .isPresent();
+  }
+
+  private static String withoutLinks(String path) {
+    try {
+      return Path.of(path).toRealPath().toString();
+    } catch (IOException | InvalidPathException e) {
+      return path;
+    }
+  }
+
+  private Optional<String> boundPath(JsonNode mount) {
+    if (!mount.path("Driver").asText().equals("local")) {
+      return Optional.empty();
+    }
+    return boundPaths.computeIfAbsent(
+        mount.path("Name").asText(),
+        name -> api.find("/volumes/" + EngineApi.escape(name))
+            .flatMap(volume -> HostData.boundPath("local", volume.at("/Options/o").asText(), volume.at("/Options/device").asText())));
+  }
+
+  /** Returns the names of the running containers that use a host path. */
+  List<String> users(String path) {
+    return api.get("/containers/json").valueStream()
+        .filter(container -> container.path("Mounts").valueStream().anyMatch(mount -> uses(mount, path)))
+        .map(container -> container.path("Names").path(0).asText().replaceFirst("^/", ""))
+        .toList();
+  }
+
+  /** Looks at the newest container of each service, which may be a job's that has ended. */
+  List<UnsavedData> unsaved() {
+    List<UnsavedData> found = new ArrayList<>();
+    Set<String> seen = new HashSet<>();
+    for (JsonNode container : api.get("/containers/json?all=1&filters=" + EngineNetworkManager.filter("label", SERVICE_LABEL))) {
+      UnsavedData.Builder data = UnsavedData.newBuilder().setService(container.path("Labels").path(SERVICE_LABEL).asText());
+      if (!seen.add(data.getService())) {
+        continue;
+      }
+      for (JsonNode mount : container.path("Mounts")) {
+        if (DockerVolumeStore.ANONYMOUS.matcher(mount.path("Name").asText()).matches()) {
+          found.add(data.setKind(UnsavedData.Kind.ANONYMOUS_VOLUME).setName(mount.path("Destination").asText()).build());
+        }
+        boundPath(mount).ifPresent(path -> found.add(data.setKind(UnsavedData.Kind.BOUND_VOLUME).setName(path).build()));
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,110 @@
+package dev.swarm.worker.volume;
+
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
+import java.nio.file.Files;
+import org.slf4j.Logger;
+import java.nio.file.LinkOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import dev.swarm.worker.volume.files.TreeCopy;
+import java.util.List;
+import dev.swarm.core.port.Reason;
+import java.io.IOException;
+import dev.swarm.host.FileTrees;
+import java.nio.file.Path;
+import java.io.UncheckedIOException;
+import java.nio.file.StandardCopyOption;
+/**
+ * Holds a host path's download on the path's own file system, and swaps it in. A mount point cannot
+ * be renamed, so both the download and the replaced files are then inside it. All methods block.
+ */
+final class HostPathStaging implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HostPathStaging.class);
+  private static final String STAGING = ".swarm-restore";
+
+  private final Path target;
+  private final boolean inside;
+  private final Path root;
+
+  /** Replaces what an interrupted download has left. */
+  HostPathStaging(Path target, boolean isMountPoint, long bytes) throws IOException {
+    this.target = target;
+    inside = isMountPoint;
+    root = inside ? target.resolve(STAGING) : target.resolveSibling("." + target.getFileName() + STAGING);
+    createParents(root);
+    FileTrees.delete(root);
+    NodeVolumes.requireSpace(NodeVolumes.parent(root), bytes);
+    Files.createDirectory(root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+  }
+
+  /** The daemon's umask may be strict. */
+  private static void createParents(Path path) throws IOException {
+    Path parent = NodeVolumes.parent(path);
+    if (Files.notExists(parent)) {
+      createParents(parent);
+      Files.setPosixFilePermissions(Files.createDirectory(parent), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+  }
+
+  Path root() {
+    return root;
+  }
+
+  /**
+   * Moves the path's present files aside, and returns whether there were any.
+   *
+   * @param keptName gets a number if an interrupted attempt has used it
+   */
+  boolean install(boolean singleFile, String keptName) throws IOException {
+    Path data = singleFile ? root.resolve("data").resolve(HostFiles.FILE) : root.resolve("data");
+    if (singleFile && (inside || !Files.isRegularFile(data, LinkOption.NOFOLLOW_LINKS))) {
+      throw new IOException("the backup cannot replace " + target + " as a single file");
+    }
+    boolean hasFiles = Files.isDirectory(target) ? !entries(target).isEmpty() : Files.exists(target);
+    Path kept = root.resolveSibling(keptName);
+    for (int attempt = 2; Files.exists(kept, LinkOption.NOFOLLOW_LINKS); attempt++) {
+      kept = root.resolveSibling(keptName + "-" + attempt);
+    }
+    if (inside) {
+      if (hasFiles) {
+        moveEntries(entries(target), target, Files.createDirectory(kept));
+      }
+      moveEntries(entries(data), data, target);
+    } else {
+      if (hasFiles) {
+        Files.move(target, kept, StandardCopyOption.ATOMIC_MOVE);
+      } else {
+        Files.deleteIfExists(target);
+      }
+      Files.move(data, target, StandardCopyOption.ATOMIC_MOVE);
+    }
+    TreeCopy.flush(root);
+    return hasFiles;
+  }
+
+  private List<Path> entries(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.filter(entry -> !inside || !(entry.endsWith(STAGING) || entry.endsWith("lost+found"))).toList();
+    }
+  }
+
+  /** Also gives the destination the owner and the mode of the entries' directory. */
+  private static void moveEntries(List<Path> entries, Path from, Path to) throws IOException {
+    for (String attribute : List.of("unix:uid", "unix:gid", "unix:mode")) {
+      Files.setAttribute(to, attribute, Files.getAttribute(from, attribute));
+    }
+    for (Path entry : entries) {
+      Files.move(entry, to.resolve(entry.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      FileTrees.delete(root);
+    } catch (IOException | UncheckedIOException e) {
+      LOG.warn("cannot remove {}: {}", root, Reason.of(e));
+    }
+  }
+}
