@@ -75,4 +75,20 @@ record RepositoryStateReader(
       FileTrees.delete(directory);
     }
   }
+
+  /**
+   * Whether the running swarm comes from the backup that a request selects. Without a time, a
+   * request continues an unfinished restore even if the original swarm has taken a backup since.
+   */
+  boolean isRepetition(Snapshot running, RecoveryKeys keys, Instant at) {
+    if (!SwarmRecovery.isAttemptOf(running, keys, at)) {
+      return false;
+    }
+    try {
+      return (at.equals(Instant.MAX) && SwarmRecovery.isUnfinished(running))
+          || SwarmRecovery.isSameBackup(running, read(keys, at));
+    } catch (IOException e) {
+      throw new InvalidRequestException("cannot restore the swarm: " + Reason.of(e));
+    }
+  }
 }

@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.backup.BackupReport;
-import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;
@@ -471,7 +470,7 @@ public final class SwarmNode implements AutoCloseable {
     RecoveryKeys keys = RepositoryStateReader.keys(recoveryFile);
     localManager().ifPresent(LocalManagerRunner::awaitFirstLeader);
     if (manager()
-        .filter(running -> SwarmRecovery.isAttemptOf(running.requests().snapshot(), keys, at))
+        .filter(running -> repositories.isRepetition(running.requests().snapshot(), keys, at))
         .isPresent()) {
       return status().nodeId();
     }

@@ -12,6 +12,7 @@ import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.CopyUse;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
@@ -130,12 +131,11 @@ public final class BackupCoverage {
               .toList();
       String error =
           VolumeGroup.nodeObstacle(state, first.node())
-              .or(() -> unfinishedRestore(state, copies))
               .or(
                   () ->
                       copies.stream()
-                          .filter(copy -> copy.state() == NodeVolume.State.MISSING)
-                          .map(copy -> "the data of volume %s is gone".formatted(copy.name()))
+                          .map(copy -> CopyUse.BACK_UP.obstacle(state, copy.name(), copy.node()))
+                          .flatMap(Optional::stream)
                           .findFirst())
               .orElse("");
       groups.add(

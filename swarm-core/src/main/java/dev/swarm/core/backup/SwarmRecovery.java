@@ -12,8 +12,11 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.volume.CopyUse;
+import dev.swarm.core.volume.RestoredNodes;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
@@ -84,6 +87,13 @@ public final class SwarmRecovery {
         && BackupCatalog.latest(state)
             .filter(backup -> backup.getTakenAt().getSeconds() <= at.getEpochSecond())
             .isPresent();
+  }
+
+  /** Whether both states were read from the same backup. */
+  public static boolean isSameBackup(Snapshot one, Snapshot other) {
+    return BackupCatalog.latest(one)
+        .map(StoredBackup::getId)
+        .equals(BackupCatalog.latest(other).map(StoredBackup::getId));
   }
 
   private static Optional<BackupOperation> lastAttempt(Snapshot state) {
@@ -159,7 +169,11 @@ public final class SwarmRecovery {
               (old, next) -> {
                 work.putSuccessors(old.id().value(), next.id().value());
                 BackupSteps.note(
-                    operation, "Node %s replaces %s.".formatted(next.name(), old.name()));
+                    operation,
+                    "Node %s replaces %s."
+                        .formatted(
+                            NodeNames.distinct(draft, next.id()),
+                            NodeNames.distinct(draft, old.id())));
               });
           return labels;
         });
@@ -179,7 +193,8 @@ public final class SwarmRecovery {
           Node old = nextLost(draft, operation.getWork()).orElse(null);
           if (old == null) {
             operation.setPhase(Phase.INSTALLING);
-            return List.of();
+            LeftoverVolumes.warnings(draft).forEach(note -> BackupSteps.note(operation, note));
+            return checkSurvivors(draft, new VolumeRestores(draft, context), operation);
           }
           Node next =
               draft
@@ -202,16 +217,61 @@ public final class SwarmRecovery {
         });
   }
 
+  /** A surviving node keeps its data, and gets the backup of the data that it no longer has. */
+  private static List<Change> checkSurvivors(
+      Snapshot draft, VolumeRestores restores, BackupOperation.Builder operation) {
+    List<Change> changes = new ArrayList<>();
+    for (NodeVolume copy : BackupCoverage.withData(draft)) {
+      Node node = draft.nodes().get(copy.node());
+      Optional<VolumeBackup> backup = restores.lastOf(copy);
+      if (node == null
+          || backup.isEmpty()
+          || RestoredNodes.isNew(draft, node.id())
+          || isPlanned(operation.getWork(), copy)) {
+        continue;
+      }
+      if (!needsBackup(draft, restores, copy)) {
+        BackupSteps.note(
+            operation,
+            "Node %s has reconnected, and keeps its present data. To return a volume to the backup, run 'swarm volume restore' afterwards."
+                .formatted(NodeNames.distinct(draft, node.id())));
+      } else {
+        VolumeRestore restore =
+            restores.restore(copy.name(), node.id(), backup.get(), Optional.of(copy)).build();
+        changes.add(UnfinishedInstalls.begin(draft, restore, List.of()));
+        operation.getWorkBuilder().addRestores(restore);
+        BackupSteps.note(operation, restores.describe(restore, node));
+      }
+    }
+    return changes;
+  }
+
+  private static boolean isPlanned(BackupWork work, NodeVolume copy) {
+    return work.getRestoresList().stream()
+        .anyMatch(
+            one ->
+                one.getName().equals(copy.name()) && one.getNodeId().equals(copy.node().value()));
+  }
+
+  /** Volumes that share a task must be from one time, so one unusable copy decides for all. */
+  private static boolean needsBackup(Snapshot state, VolumeRestores restores, NodeVolume copy) {
+    return BackupCoverage.group(state, copy).volumes().stream()
+        .flatMap(name -> Volumes.find(state, name, copy.node()).stream())
+        .filter(one -> restores.lastOf(one).isPresent())
+        .anyMatch(one -> CopyUse.START.obstacle(state, one.name(), one.node()).isPresent());
+  }
+
   private static List<Change> handOver(
       Snapshot draft,
       VolumeRestores restores,
       NodeVolume copy,
       Node next,
       BackupOperation.Builder operation) {
-    // The node's removal makes such a copy current, and it is newer than the backup.
+    // A survivor's continuation has already taken over. Its other copies count only without a
+    // backup, and the node's removal then makes them current.
     Optional<NodeVolume> survivor =
         VolumeConflict.of(draft, copy.name()).stream()
-            .filter(conflict -> conflict.first().equals(copy))
+            .filter(conflict -> conflict.first().equals(copy) && restores.lastOf(copy).isEmpty())
             .map(VolumeConflict::found)
             .filter(found -> draft.nodes().find(found.node()).filter(Node::isReady).isPresent())
             .findFirst();

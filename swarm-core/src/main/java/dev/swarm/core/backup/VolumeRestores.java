@@ -22,6 +22,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.core.volume.CopyUse;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
@@ -267,8 +268,7 @@ public final class VolumeRestores {
     boolean stays = other.node().equals(node.id());
     if (stays
         && !other.isUnresolved()
-        && other.state() != NodeVolume.State.MISSING
-        && UnfinishedInstalls.find(state, other.name(), node.id()).isEmpty()) {
+        && CopyUse.START.obstacle(state, other.name(), node.id()).isEmpty()) {
       BackupSteps.note(
           operation,
           "The same tasks use volume %s, which keeps its present data.".formatted(other.name()));
@@ -338,10 +338,13 @@ public final class VolumeRestores {
                 .setDataId(dataId)
                 .setGeneration(generation)
                 .setBranch(generation))
-        .setKeepAs(
-            name.substring(0, Math.min(name.length(), KEPT_NAME_CHARS_MAX))
-                + "-replaced-"
-                + STAMP.format(context.now()));
+        .setKeepAs(keptName(name, context.now()));
+  }
+
+  static String keptName(String name, Instant at) {
+    return name.substring(0, Math.min(name.length(), KEPT_NAME_CHARS_MAX))
+        + "-replaced-"
+        + STAMP.format(at);
   }
 
   private Optional<String> obstacle(VolumeRestore restore, Node node, NodeId home) {

@@ -33,7 +33,7 @@ final class DownNodeMessageFormatter {
                 wait.serviceName(),
                 wait.tasks(),
                 wait.tasks() == 1 ? "task waits" : "tasks wait",
-                wait.nodeName(),
+                node,
                 nextStep),
         wait.kind() == NodeWaits.Kind.NO_OTHER_NODE
             ? restore.isEmpty()

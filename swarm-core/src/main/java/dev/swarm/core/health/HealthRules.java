@@ -51,6 +51,8 @@ public final class HealthRules {
     facts
         .managers()
         .forEach(manager -> ManagerHealthRules.check(manager, facts, changes, problems));
+    // Choosing a copy keeps the data that the remedies for a Down node would give up.
+    VolumeHealthRules.checkConflicts(state, problems);
     checkNodes(facts, state, problems);
     facts
         .setAside()
@@ -67,7 +69,6 @@ public final class HealthRules {
     facts.pending().forEach(tasks -> PendingTaskHealthRules.check(tasks, facts.at(), problems));
     facts.networks().forEach(network -> NetworkHealthRules.check(network, problems));
     VolumeHealthRules.checkReaders(state, problems);
-    VolumeHealthRules.checkConflicts(state, problems);
     VolumeHealthRules.checkDrains(state, problems);
     NextStartHealthRules.check(facts, state, images.lost(state), problems);
     ManagerHealthRules.checkImageSpace(images, state, problems);
@@ -133,12 +134,13 @@ public final class HealthRules {
         DownNodeMessageFormatter.describeHostPath(wait, path.get().mount().path(), problems);
         continue;
       }
+      List<NodeVolume> awaited =
+          Volumes.on(state, wait.node()).stream()
+              .filter(copy -> copy.isLatest() && copy.services().contains(wait.serviceName()))
+              .toList();
       String restore =
-          BackupHealthRules.restoreRemedy(
-              state,
-              Volumes.on(state, wait.node()).stream()
-                  .filter(copy -> copy.isLatest() && copy.services().contains(wait.serviceName()))
-                  .map(NodeVolume::name));
+          VolumeHealthRules.otherCopyRemedy(state, awaited)
+              + BackupHealthRules.restoreRemedy(state, awaited.stream().map(NodeVolume::name));
       DownNodeMessageFormatter.describe(
           wait, problems.nameOf(wait.node(), wait.nodeName()), restore, facts.at(), problems);
     }

@@ -2,6 +2,7 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.volume.Volumes;
@@ -10,7 +11,7 @@ import java.util.List;
 
 /**
  * A copy of a volume on which a task started without its latest data, until the operator resolves
- * that.
+ * that. A node that shares its name with another is given by its ID.
  *
  * @param node the name of the node with the copy
  * @param services the services that have written the copy
@@ -35,9 +36,9 @@ public record MissingData(
             copy ->
                 new MissingData(
                     copy.name(),
-                    state.nodeName(copy.node()),
+                    NodeNames.argument(state, copy.node()),
                     copy.services(),
-                    state.nodeName(copy.dataLeftOn()),
+                    NodeNames.argument(state, copy.dataLeftOn()),
                     copy.outdated(),
                     state.nodes().contains(copy.dataLeftOn())
                         && Volumes.find(state, copy.name(), copy.dataLeftOn()).isPresent()))

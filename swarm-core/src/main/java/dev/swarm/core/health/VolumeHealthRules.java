@@ -3,6 +3,7 @@ package dev.swarm.core.health;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.volume.StrayReader;
@@ -73,6 +74,25 @@ final class VolumeHealthRules {
                                 ? "its tasks wait"
                                 : "its tasks use the first"),
                     "choose one with 'swarm volume resolve --keep NODE %s'".formatted(name)));
+  }
+
+  /**
+   * Returns the start of a remedy for copies on a Down node; empty if no other node has their data.
+   */
+  static String otherCopyRemedy(Snapshot state, List<NodeVolume> awaited) {
+    return awaited.stream()
+        .flatMap(copy -> VolumeConflict.of(state, copy.name()).stream())
+        .filter(conflict -> awaited.contains(conflict.first()) && conflict.mayBeRealData(state))
+        .map(VolumeConflict::found)
+        .filter(found -> !state.down().contains(found.node()))
+        .map(
+            found ->
+                "to use the copy on node %s, run 'swarm volume resolve --keep %s %s'; "
+                    .formatted(
+                        state.nodeName(found.node()),
+                        NodeNames.argument(state, found.node()),
+                        found.name()))
+        .collect(Collectors.joining());
   }
 
   private static String describe(Snapshot state, NodeVolume copy, ProblemList problems) {

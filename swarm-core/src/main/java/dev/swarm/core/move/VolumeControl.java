@@ -2,6 +2,7 @@ package dev.swarm.core.move;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
@@ -12,9 +13,12 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.CopyUse;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
@@ -29,7 +33,8 @@ public record VolumeControl(String name, NodeId node) {
 
   /** Returns a rejection that names the operation and this copy. */
   public Rejection refusal(Snapshot snapshot, String verb, String why) {
-    String what = "cannot %s volume %s on node %s".formatted(verb, name, snapshot.nodeName(node));
+    String what =
+        "cannot %s volume %s on node %s".formatted(verb, name, NodeNames.distinct(snapshot, node));
     return Refuse.precondition(what + ": " + why);
   }
 
@@ -78,8 +83,17 @@ public record VolumeControl(String name, NodeId node) {
     return VolumeOperations.transferring(snapshot, name, node)
         .map(
             one ->
-                "volume %s is being %s; wait for that, or cancel it"
-                    .formatted(name, one.isExport() ? "exported or restored" : "moved"));
+                isRestore(snapshot, one)
+                    ? "volume %s is being restored; wait for that".formatted(name)
+                    : "volume %s is being %s; wait for that, or cancel it"
+                        .formatted(name, one.isExport() ? "exported" : "moved"));
+  }
+
+  /** A restore stops tasks as an export does, under an ID that begins with its own. */
+  private static boolean isRestore(Snapshot snapshot, VolumeOperation operation) {
+    return snapshot
+        .table(StoredKinds.BACKUPS)
+        .contains(BackupObject.operationId(operation.id().split("/", 2)[0]));
   }
 
   /**
@@ -93,6 +107,12 @@ public record VolumeControl(String name, NodeId node) {
           VolumeOperations.transferring(draft, name)
               .filter(one -> source.isNone() || one.source().equals(source))
               .toList();
+      if (running.stream().anyMatch(one -> isRestore(draft, one))) {
+        return Verdict.reject(
+            Refuse.precondition(
+                "cannot cancel the restore of volume %s: its node may already be installing the backup; wait for the restore, which keeps the replaced data"
+                    .formatted(name)));
+      }
       if (running.size() != 1) {
         String why = running.isEmpty() ? "no data is being copied" : "specify the source node";
         return Verdict.reject(
@@ -136,6 +156,13 @@ public record VolumeControl(String name, NodeId node) {
     };
   }
 
+  /** Returns why this copy's files may not leave it, in an archive or for another volume. */
+  public Optional<Rejection> refusalOfExport(Snapshot snapshot) {
+    return CopyUse.EXPORT
+        .obstacle(snapshot, name, node)
+        .map(why -> refusal(snapshot, "export", why));
+  }
+
   /** Returns why no archive may be imported now. The node checks that the volume is empty. */
   public Optional<Rejection> refusalOfImport(Snapshot snapshot) {
     return inTransfer(snapshot)
@@ -146,14 +173,7 @@ public record VolumeControl(String name, NodeId node) {
   /** Returns why a client's edits may not be written to this copy. */
   public Optional<Rejection> refusalOfSync(Snapshot snapshot) {
     return inTransfer(snapshot)
-        .or(
-            () ->
-                Volumes.find(snapshot, name, node)
-                    .filter(copy -> !copy.isLatest())
-                    .filter(
-                        copy ->
-                            Volumes.named(snapshot, name).stream().anyMatch(NodeVolume::isLatest))
-                    .map(copy -> "it is not the current copy"))
+        .or(() -> CopyUse.EDIT.obstacle(snapshot, name, node))
         .map(why -> refusal(snapshot, "send files to", why));
   }
 

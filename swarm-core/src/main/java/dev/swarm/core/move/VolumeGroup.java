@@ -27,7 +27,7 @@ import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
-import dev.swarm.core.volume.UnfinishedInstalls;
+import dev.swarm.core.volume.CopyUse;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
 import java.time.Instant;
@@ -267,8 +267,9 @@ public final class VolumeGroup {
     if (Volumes.isShared(snapshot, name, source)) {
       return Optional.of("volume %s is shared, so its data is not on the node".formatted(name));
     }
-    if (copy.state() != NodeVolume.State.CURRENT && copy.state() != NodeVolume.State.FOUND) {
-      return Optional.of("this is not the current copy of volume " + name);
+    Optional<String> unfit = CopyUse.MOVE.obstacle(snapshot, name, source);
+    if (unfit.isPresent()) {
+      return unfit;
     }
     if (writers(name).anyMatch(writer -> !writer.source().equals(name))) {
       return Optional.of("the name of volume %s depends on its node".formatted(name));
@@ -279,8 +280,7 @@ public final class VolumeGroup {
         .map(
             service ->
                 "volume %s belongs to global service %s, which has a copy on each node"
-                    .formatted(name, service.name()))
-        .or(() -> UnfinishedInstalls.obstacle(snapshot, name, source));
+                    .formatted(name, service.name()));
   }
 
   private Optional<String> destinationObstacle(NodeId destination) {

@@ -16,6 +16,7 @@ import dev.swarm.core.placement.Room;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.VolumeNames;
@@ -528,10 +529,10 @@ final class VolumeAffinity {
         "%s%s, which has volume %s%s, or for a choice between its copy and that of node %s%s"
             .formatted(
                 VolumeNodes.WAITING,
-                snapshot.nodeName(conflict.first().node()),
+                NodeNames.distinct(snapshot, conflict.first().node()),
                 conflict.volume(),
                 problem,
-                snapshot.nodeName(conflict.found().node()),
+                NodeNames.distinct(snapshot, conflict.found().node()),
                 VolumeRemedy.CHOOSE_COPY.suffix(conflict.volume())),
         Instant.MAX);
   }

@@ -1,32 +1,42 @@
 package dev.swarm.core.volume;
 
 import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.v1.BackupData;
 import dev.swarm.v1.UnfinishedInstall;
 import dev.swarm.v1.VolumeInventory;
-import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Tracks the copies that a restore may have replaced without the rest of their group. No task, move
- * or backup uses such a copy. The record is stored before the node may install anything, and only a
- * complete install or the operator removes it, so it does not matter how a restore fails.
+ * Tracks the copies that a restore may have replaced without the rest of their group. The node
+ * keeps that fact in the copy's mark, so it follows the disk. The managers store their record
+ * before the install, because the node may fail before it reports, or be too old to mark the copy.
  */
 public final class UnfinishedInstalls {
   private UnfinishedInstalls() {}
 
   public static Optional<UnfinishedInstall> find(Snapshot state, String name, NodeId node) {
+    return stored(state, name, node).filter(install -> !install.getAccepted());
+  }
+
+  private static Optional<UnfinishedInstall> stored(Snapshot state, String name, NodeId node) {
     return state
         .table(StoredKinds.BACKUPS)
         .find(BackupObject.installId(name, node))
@@ -39,21 +49,20 @@ public final class UnfinishedInstalls {
         .map(
             install ->
                 "the restore of volume %s is unfinished".formatted(name)
-                    + VolumeRemedy.REPEAT_RESTORE.suffix(name, state.nodeName(node)));
+                    + VolumeRemedy.REPEAT_RESTORE.suffix(name, NodeNames.argument(state, node)));
   }
 
   /** {@code group} has the volumes that a repeated restore must install too. */
   public static Change begin(Snapshot state, VolumeRestore restore, List<String> group) {
     return put(
-        find(state, restore.getName(), new NodeId(restore.getNodeId()))
+        stored(state, restore.getName(), new NodeId(restore.getNodeId()))
             .map(UnfinishedInstall::toBuilder)
             .orElseGet(UnfinishedInstall::newBuilder)
             .setName(restore.getName())
             .setNodeId(restore.getNodeId())
             .clearGroup()
             .addAllGroup(group)
-            .addMarks(restore.getMark())
-            .addKeepAs(restore.getKeepAs()));
+            .clearAccepted());
   }
 
   private static Change put(UnfinishedInstall.Builder install) {
@@ -61,62 +70,107 @@ public final class UnfinishedInstalls {
     return new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, data));
   }
 
-  /**
-   * Gives a new node the records of the node whose disk it reports. The former node stays on hold,
-   * because the disk may be a copy.
-   */
-  public static List<Change> inherit(Snapshot state, NodeId node, VolumeInventory disk) {
-    if (Volumes.on(state, node).stream().anyMatch(copy -> copy.mark().getDataId() != 0)) {
+  /** Returns the restores of one node's job, with the marks to keep until all are installed. */
+  public static List<VolumeRestore> marked(Snapshot state, List<VolumeRestore> group) {
+    VolumeRestore first = group.getFirst();
+    Node node = state.nodes().get(new NodeId(first.getNodeId()));
+    if (node == null
+        || Math.min(state.featureLevel(), node.description().getFeatureLevel())
+            < FeatureLevel.PROJECT_STATE
+        || (group.size() == 1 && standsAlone(state, first.getName()))) {
+      return group;
+    }
+    long attempt =
+        group.stream().mapToLong(one -> one.getMark().getGeneration()).max().orElseThrow();
+    return group.stream()
+        .map(
+            one ->
+                one.toBuilder().setMark(one.getMark().toBuilder().setUnfinished(attempt)).build())
+        .toList();
+  }
+
+  /** Such a volume cannot disagree with another, and its tasks wait if it is missing. */
+  private static boolean standsAlone(Snapshot state, String name) {
+    return Volumes.isSingle(state, name)
+        && Volumes.users(state, name).stream()
+            .allMatch(user -> VolumeNames.local(user.service().template()).size() == 1);
+  }
+
+  /** Makes a node's records agree with its marks. */
+  public static List<Change> reported(Snapshot state, NodeId node, VolumeInventory disk) {
+    if (state.featureLevel() < FeatureLevel.PROJECT_STATE) {
       return List.of();
     }
-    List<UnfinishedInstall> installs =
-        state.table(StoredKinds.BACKUPS).stream()
-            .sorted(Comparator.comparing(BackupObject::id))
-            .map(object -> object.data().getInstall())
-            .filter(one -> one.getMarksCount() > 0 && !one.getNodeId().equals(node.value()))
-            .toList();
-    List<String> former =
-        installs.stream()
-            .filter(one -> isOn(state, one, disk))
-            .map(UnfinishedInstall::getNodeId)
-            .toList();
-    return installs.stream()
-        .filter(one -> former.contains(one.getNodeId()))
-        .flatMap(
-            one -> Stream.of(one.toBuilder().clearMarks(), one.toBuilder().setNodeId(node.value())))
-        .map(UnfinishedInstalls::put)
+    Map<String, Long> attempts = new TreeMap<>();
+    disk.getMarksMap()
+        .forEach(
+            (name, mark) -> {
+              if (mark.getUnfinished() != 0 && VolumeProtocol.nameProblem(name).isEmpty()) {
+                attempts.put(name, mark.getUnfinished());
+              }
+            });
+    List<Change> changes = new ArrayList<>();
+    on(state, node)
+        .filter(install -> install.getReported() != 0 && !attempts.containsKey(install.getName()))
+        .forEach(install -> changes.add(remove(install)));
+    attempts.forEach(
+        (name, attempt) -> {
+          UnfinishedInstall.Builder install =
+              stored(state, name, node).orElse(UnfinishedInstall.getDefaultInstance()).toBuilder();
+          if (install.getReported() != attempt) {
+            install.setName(name).setNodeId(node.value()).setReported(attempt).clearAccepted();
+            changes.add(put(install));
+          }
+        });
+    return changes;
+  }
+
+  /** Returns the value of {@code unfinished} with which a task may use the copy, or 0. */
+  static long accepted(Snapshot state, String name, NodeId node) {
+    return stored(state, name, node)
+        .filter(UnfinishedInstall::getAccepted)
+        .map(UnfinishedInstall::getReported)
+        .orElse(0L);
+  }
+
+  /** Gives the records that no mark confirms to the node that has a former node's disk. */
+  public static List<Change> transfer(Snapshot state, NodeId former, NodeId node) {
+    return on(state, former)
+        .filter(one -> one.getReported() == 0 && stored(state, one.getName(), node).isEmpty())
+        .flatMap(one -> Stream.of(remove(one), put(one.toBuilder().setNodeId(node.value()))))
         .toList();
   }
 
-  private static boolean isOn(Snapshot state, UnfinishedInstall install, VolumeInventory disk) {
-    Map<String, VolumeMark> marks = disk.getMarksMap();
-    return install.getKeepAsList().stream().anyMatch(marks::containsKey)
-        || install.getMarksList().contains(marks.getOrDefault(install.getName(), VolumeMarks.NONE))
-        || Volumes.on(state, new NodeId(install.getNodeId())).stream()
-            .filter(copy -> copy.mark().getDataId() != 0)
-            .anyMatch(
-                copy ->
-                    copy.mark().toBuilder()
-                        .clearLastWrite()
-                        .build()
-                        .equals(marks.get(copy.name())));
-  }
-
+  /** Releases a copy. The record stays until the node has removed its mark. */
   public static List<Change> end(Snapshot state, String name, NodeId node) {
-    return find(state, name, node).isEmpty()
-        ? List.of()
-        : List.of(new Change.Remove(StoredKinds.BACKUPS, BackupObject.installId(name, node)));
+    return find(state, name, node).stream()
+        .map(one -> one.getReported() == 0 ? remove(one) : put(one.toBuilder().setAccepted(true)))
+        .toList();
   }
 
-  /** Keeps the records that no node has inherited, because their disks may still return. */
+  /** Keeps the records of a removed node while tasks could follow its disk to another node. */
   public static List<Change> forgetRemovedNodes(Snapshot state) {
     return state.table(StoredKinds.BACKUPS).stream()
-        .filter(object -> object.data().getInstall().getMarksCount() == 0)
-        .filter(object -> node(object).anyMatch(node -> !state.nodes().contains(node)))
-        .map(BackupObject::id)
+        .flatMap(UnfinishedInstalls::node)
+        .distinct()
         .sorted()
-        .<Change>map(id -> new Change.Remove(StoredKinds.BACKUPS, id))
+        .filter(node -> !state.nodes().contains(node) && Volumes.on(state, node).isEmpty())
+        .flatMap(node -> on(state, node))
+        .map(UnfinishedInstalls::remove)
         .toList();
+  }
+
+  private static Stream<UnfinishedInstall> on(Snapshot state, NodeId node) {
+    return state.table(StoredKinds.BACKUPS).stream()
+        .filter(object -> node(object).anyMatch(node::equals))
+        .map(object -> object.data().getInstall())
+        .sorted(Comparator.comparing(UnfinishedInstall::getName));
+  }
+
+  private static Change remove(UnfinishedInstall install) {
+    return new Change.Remove(
+        StoredKinds.BACKUPS,
+        BackupObject.installId(install.getName(), new NodeId(install.getNodeId())));
   }
 
   static Stream<NodeId> changedNodes(Delta delta) {

@@ -33,22 +33,9 @@ final class VolumeHolds {
     if (Volumes.isFrozen(snapshot, name, node.id())) {
       return Optional.of("whose volume %s is being moved, exported or restored".formatted(name));
     }
-    Optional<String> unfinished = UnfinishedInstalls.obstacle(snapshot, name, node.id());
-    if (unfinished.isPresent()) {
-      return Optional.of("where " + unfinished.get());
-    }
-    State state =
-        Volumes.find(snapshot, name, node.id()).map(NodeVolume::state).orElse(State.CURRENT);
-    if (state == State.INCOMPLETE) {
-      return Optional.of(
-          "whose copy of volume %s is incomplete".formatted(name)
-              + VolumeRemedy.FINISH_COPY.suffix(name, node.name()));
-    }
-    return state == State.MISSING && !task.attempt().hasRun()
-        ? Optional.of(
-            "whose copy of volume %s is gone or superseded".formatted(name)
-                + VolumeRemedy.RECOVER_COPY.suffix(name, node.name()))
-        : Optional.empty();
+    CopyUse use = task.attempt().hasRun() ? CopyUse.RUN : CopyUse.START;
+    return use.obstacle(snapshot, name, node.id())
+        .map(why -> ("where " + why).replace("where the copy", "whose copy"));
   }
 
   /** Returns why the task must wait, if a new host name would give it a new and empty volume. */

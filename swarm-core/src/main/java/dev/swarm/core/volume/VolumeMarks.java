@@ -97,6 +97,7 @@ public final class VolumeMarks {
       VolumeClaim.Builder claim =
           VolumeClaim.newBuilder()
               .setName(name)
+              .setAcceptsUnfinished(UnfinishedInstalls.accepted(snapshot, name, node.id()))
               .setGeneration(mount.getReadonly() ? 0 : snapshot.index());
       homes.stream()
           .filter(home -> home.volume().equals(name))

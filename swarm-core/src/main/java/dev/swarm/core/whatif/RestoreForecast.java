@@ -8,6 +8,7 @@ import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
@@ -52,24 +53,29 @@ public final class RestoreForecast {
   public static List<String> conflicts(Snapshot paused, List<Returned> nodes, Instant now) {
     List<VolumeConflict> conflicts = VolumeConflict.open(paused);
     Snapshot settled = conflicts.isEmpty() ? paused : finished(paused, nodes, now);
-    return conflicts.stream()
-        .map(
-            conflict ->
-                "Volume %s has conflicting copies on %s and %s; %s. See 'swarm health'."
-                    .formatted(
-                        conflict.volume(),
-                        paused.nodeName(conflict.first().node()),
-                        paused.nodeName(conflict.found().node()),
-                        conflict
-                            .copies()
-                            .flatMap(one -> Volumes.find(settled, one.name(), one.node()).stream())
-                            .filter(NodeVolume::isLatest)
-                            .findFirst()
-                            .map(
-                                one ->
-                                    "its tasks will use the one on " + paused.nodeName(one.node()))
-                            .orElse("its tasks will wait")))
-        .toList();
+    return conflicts.stream().map(conflict -> describe(conflict, settled)).toList();
+  }
+
+  private static String describe(VolumeConflict conflict, Snapshot settled) {
+    String first = NodeNames.distinct(settled, conflict.first().node());
+    String found = NodeNames.distinct(settled, conflict.found().node());
+    NodeVolume used =
+        conflict
+            .copies()
+            .flatMap(one -> Volumes.find(settled, one.name(), one.node()).stream())
+            .filter(NodeVolume::isLatest)
+            .findFirst()
+            .orElse(null);
+    if (used != null && used.node().equals(conflict.found().node()) && !used.isUnresolved()) {
+      return "The tasks of volume %s will use its data on %s, which replaces %s."
+          .formatted(conflict.volume(), found, first);
+    }
+    String outcome =
+        used == null || settled.down().contains(used.node())
+            ? "its tasks will wait"
+            : "its tasks will use the one on " + NodeNames.distinct(settled, used.node());
+    return "Volume %s has conflicting copies on %s and %s; %s. See 'swarm health'."
+        .formatted(conflict.volume(), first, found, outcome);
   }
 
   private record Running(TaskId id, NodeId node, String serviceName) {}

@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.core.backup.LeftoverVolumes;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.control.node.NodeControl;
+import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.control.volume.InventoryControl;
@@ -36,6 +38,7 @@ import dev.swarm.v1.RunBackupRequest;
 import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
+import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -179,7 +182,7 @@ class RepositoryRestoreTest extends BackupScenario {
   void halfInstalledGroupHoldsItsTasksUntilTheRestoreIsRepeated(String fault) {
     NodeId node = installHalfAfterFailover();
     if (fault.equals("cancel")) {
-      accept(VolumeControl.cancel("data", node));
+      assertContains("cannot cancel the restore", refusal(VolumeControl.cancel("data", node)));
     } else if (fault.equals("down")) {
       lose(node);
       cluster.state(node, Node.State.READY);
@@ -194,6 +197,9 @@ class RepositoryRestoreTest extends BackupScenario {
     assertContains(remedy, Diagnoses.of(cluster).problems().toString());
     assertContains(remedy, refusal(BackupControl.disable()));
     assertContains(remedy, refusal(new VolumeControl("data", node).move(node("d"))));
+    VolumeControl copy = new VolumeControl("data", node);
+    assertContains(remedy, copy.refusalOfExport(cluster.snapshot()).orElseThrow().message());
+    assertContains(remedy, copy.refusalOfSync(cluster.snapshot()).orElseThrow().message());
     assertContains(remedy, backUp().getMessage());
 
     assertRestoresGroupOn(node);
@@ -303,11 +309,17 @@ class RepositoryRestoreTest extends BackupScenario {
     enable();
     accept(restore(a.value()));
     accept(VolumeRestores.freeze(steps()));
-    VolumeRestore restore = operation().getWork().getRestores(0);
+    VolumeMark mark =
+        UnfinishedInstalls.marked(cluster.snapshot(), operation().getWork().getRestoresList())
+            .getFirst()
+            .getMark();
     VolumeInventory.Builder disk =
-        progress.equals("replaced")
-            ? VolumeInventory.newBuilder().putMarks(restore.getKeepAs(), VolumeMarks.NONE)
-            : diskOf(a).putMarks("data", restore.getMark());
+        diskOf(a)
+            .putMarks(
+                "data",
+                progress.equals("replaced")
+                    ? VolumeMark.newBuilder().setUnfinished(mark.getUnfinished()).build()
+                    : mark);
     accept(steps().fail("the disk is full"));
     pass(Duration.ofMinutes(1));
     accept(restore(a.value()));
@@ -458,6 +470,128 @@ class RepositoryRestoreTest extends BackupScenario {
     assertEquals(List.of(), operation().getWork().getRestoresList());
     installAndResume();
     assertRunOn(a, "db");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "7, 3, 0, 0",
+    "7, 9, 0, 0",
+    "7, 1, 0, 0",
+    "7, 9, 9, 0",
+    "7, 9, 0, 10",
+    "8, 9, 0, 0",
+    "8, 0, 0, 0"
+  })
+  void newNodeGetsTheBackupWhateverItsDiskHas(long id, long generation, long branch, long sent)
+      throws RejectedException {
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    NodeId x = node("x");
+    report(
+        x,
+        "data",
+        VolumeMark.newBuilder()
+            .setDataId(id)
+            .setGeneration(generation)
+            .setBranch(branch)
+            .setSent(sent)
+            .build());
+    replaceNodes();
+
+    assertEquals(List.of(x), destinations());
+    assertEquals(List.of(), LeftoverVolumes.of(cluster.snapshot(), operation()));
+    installAndResume();
+    assertRunOn(x, "db");
+  }
+
+  private List<NodeId> destinations() {
+    return operation().getWork().getRestoresList().stream()
+        .map(one -> new NodeId(one.getNodeId()))
+        .toList();
+  }
+
+  @Test
+  void newNodesMoveAsideEveryMountedVolumeThatGetsNoBackup() throws RejectedException {
+    cluster.submit(labelled(writing(DB, "cache"), "off"));
+    cluster.submit(volume(replicated("late", 0), "late-{{.Task.Slot}}"));
+    cluster.run();
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().putNodeMap("a", "x"));
+    cluster.state(b, Node.State.READY);
+    node("x");
+    node("y");
+    featureLevel(node("z"), FeatureLevel.BACKUPS);
+    replaceNodes();
+
+    assertEquals(
+        List.of(List.of("cache", "late-1"), List.of("cache", "data", "late-1")),
+        LeftoverVolumes.of(cluster.snapshot(), operation()).stream()
+            .map(volumes -> volumes.stream().map(VolumeRestore::getName).toList())
+            .toList());
+    assertContains("Node z runs no current Swarm daemon", notes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9, 0, true", "9, 9, false", "3, 0, false"})
+  void survivorThatJoinedAfterTheBackupKeepsOnlyAContinuation(
+      long generation, long branch, boolean continues) throws RejectedException {
+    enable();
+    NodeDescription description =
+        cluster.node(b).description().toBuilder().setHostname("late").build();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(2));
+    NodeId late = new NodeId("late");
+    accept(NodeDecisions.register(late, description, "10.0.0.9"));
+    report(
+        late,
+        "data",
+        VolumeMark.newBuilder().setDataId(7).setGeneration(generation).setBranch(branch).build());
+    NodeId x = node("x");
+    replaceNodes();
+
+    assertEquals(continues ? List.of() : List.of(x), destinations());
+    installAndResume();
+    assertRunOn(continues ? late : x, "db");
+  }
+
+  @Test
+  void survivorThatHasLostAVolumeGetsTheBackupOfItsGroup() throws RejectedException {
+    enableWithGroup();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    cluster.state(a, Node.State.READY);
+    accept(InventoryControl.record(a, diskOf(a).removeMarks("data").build()));
+    replaceNodes();
+
+    assertEquals(List.of(a, a), destinations());
+    installAndResume();
+    assertRunOn(a, "db");
+  }
+
+  @Test
+  void acceptanceOfAnUnfinishedMarkOutlastsReportsButCoversNoLaterRestore() {
+    VolumeMark.Builder mark = VolumeMark.newBuilder().setDataId(7).setGeneration(3);
+    report(a, "data", mark.setUnfinished(5).build());
+    assertWaits("db", "is unfinished");
+
+    accept(VolumeControl.resolve("data", a));
+    report(a, "data", mark.build());
+    assertRunOn(a, "db");
+    assertEquals(
+        5, VolumeMarks.claims(cluster.snapshot(), task("db")).getFirst().getAcceptsUnfinished());
+
+    report(a, "data", mark.setUnfinished(6).build());
+    assertWaits("db", "is unfinished");
+    report(a, "data", mark.clearUnfinished().build());
+    assertRunOn(a, "db");
+  }
+
+  @Test
+  void olderNodeIsNotAskedToMarkAnUnfinishedRestore() {
+    enableWithGroup();
+    featureLevel(a, FeatureLevel.BACKUPS);
+    accept(restore(""));
+
+    List<VolumeRestore> restores = operation().getWork().getRestoresList();
+    assertEquals(restores, UnfinishedInstalls.marked(cluster.snapshot(), restores));
   }
 
   @Test

@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.node.NodeControl;
+import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.control.volume.InventoryControl;
+import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.health.MissingData;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
@@ -24,9 +27,11 @@ import docker.swarmkit.v1.RemoveNodeRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VolumeConflictTest extends MarkedVolumeScenario {
   /** What a task leaves that started on an old copy of the data, after {@link #WRITTEN}. */
@@ -173,5 +178,53 @@ class VolumeConflictTest extends MarkedVolumeScenario {
     assertRunOn(a, "db");
     assertEquals(writer, task("db").id());
     assertContains("volume data has conflicting copies", health());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void ownDiskTakesOverWhenARestoreFinishesWithoutItsFormerNode(boolean reportsFirst) {
+    cluster.restore(cluster.snapshot(), new NodeId("manager"));
+    if (!reportsFirst) {
+      accept(Restoration.finish(List.of()));
+    }
+    NodeId again = joinClone("a");
+    if (reportsFirst) {
+      assertContains(
+          "data on a (%s), which replaces a (%s)".formatted(again.value(), a.value()),
+          RestoreForecast.conflicts(cluster.snapshot(), List.of(), cluster.now()).toString());
+      accept(Restoration.finish(List.of()));
+    }
+    cluster.state(a, Node.State.DOWN);
+    pass(Duration.ofMinutes(1));
+
+    assertRunOn(again, "db");
+    assertEquals(List.of(), VolumeConflict.open(cluster.snapshot()));
+    assertEquals(List.of(), MissingData.of(cluster.snapshot()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, false, CURRENT", "9, false, LEFT_BEHIND", "10, true, FOUND"})
+  void restoringMachineTakesOverUnlessItsDiskIsOlderOrTheOriginalReconnects(
+      long generation, boolean reconnects, NodeVolume.State expected) {
+    NodeId manager = new NodeId("manager");
+    cluster.restore(cluster.snapshot(), manager);
+    report(manager, WRITTEN.toBuilder().setGeneration(generation).build());
+    if (reconnects) {
+      accept(NodeDecisions.register(a, cluster.node(a).description(), "10.0.0.1"));
+    }
+    accept(Restoration.finish(List.of()));
+
+    assertEquals(Optional.of(expected), stateOn(manager));
+  }
+
+  @Test
+  void healthOffersTheOtherCopyBeforeAnyRemedyThatGivesUpTheData() {
+    cluster.state(a, Node.State.DOWN);
+    NodeId again = joinClone("a");
+    pass(Duration.ofSeconds(20));
+
+    assertContains(
+        "swarm volume resolve --keep", Diagnoses.of(cluster).problems().getFirst().getRemedy());
+    assertContains("--keep %s data'; to reschedule now".formatted(again.value()), health());
   }
 }

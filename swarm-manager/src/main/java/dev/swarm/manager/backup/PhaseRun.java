@@ -3,6 +3,7 @@ package dev.swarm.manager.backup;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupSteps;
+import dev.swarm.core.backup.LeftoverVolumes;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.model.NodeId;
@@ -14,6 +15,7 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupJob.Kind;
 import dev.swarm.v1.BackupJobStatus;
@@ -260,7 +262,7 @@ final class PhaseRun {
         new NodeId(first.getNodeId()),
         job(Kind.RESTORE_VOLUMES)
             .setName("restore/" + first.getName())
-            .addAllRestores(group)
+            .addAllRestores(UnfinishedInstalls.marked(start, group))
             .setInstall(install)
             .build());
   }
@@ -286,6 +288,22 @@ final class PhaseRun {
                     : restore(restores(), false).thenCompose(status -> installGroup()));
   }
 
+  private CompletionStage<?> moveLeftoversAside() {
+    return jobs.each(
+        LeftoverVolumes.of(requests.snapshot(), operation),
+        volumes -> volumes.getFirst().getNodeId(),
+        volumes ->
+            jobs.run(
+                    new NodeId(volumes.getFirst().getNodeId()),
+                    job(Kind.RESTORE_VOLUMES)
+                        .setName("leftovers")
+                        .addAllRestores(volumes)
+                        .setInstall(true)
+                        .build())
+                .thenCompose(
+                    status -> record(LeftoverVolumes.moved(steps, volumes, status.getKeptList()))));
+  }
+
   /** One volume's failure does not keep the others from being restored. */
   private CompletionStage<?> installAll() {
     return jobs.each(
@@ -301,6 +319,7 @@ final class PhaseRun {
                                         "cannot restore volume %s: %s"
                                             .formatted(restore.getName(), Reason.of(cause)))
                                 .toList()))
+        .thenCompose(results -> moveLeftoversAside().thenApply(done -> results))
         .thenCompose(
             results -> {
               List<String> failures = results.stream().flatMap(List::stream).toList();

@@ -75,6 +75,7 @@ record ArchiveSession(
 
   private void export(ExportVolumeRequest request) throws IOException, RejectedException {
     VolumeControl copy = finder.currentCopy(finder.read(), request.getVolume());
+    Refuse.ifPresent(copy.refusalOfExport(state.snapshot()));
     if (request.getStopWriters()) {
       moves.freezeForExport(copy, ids.next(), transfer);
     }

@@ -152,6 +152,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
           VolumeControl copy = finder.onlyCopy(snapshot, request.getVolume());
           Refuse.ifPresent(VolumeProtocol.nameProblem(request.getReceiver()).map(Refuse::invalid));
           Refuse.ifPresent(copy.refusalOfRemoval(snapshot, false));
+          Refuse.ifPresent(copy.refusalOfExport(snapshot));
           try {
             return broker
                 .agents()

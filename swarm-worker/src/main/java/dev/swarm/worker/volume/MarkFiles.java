@@ -84,6 +84,29 @@ record MarkFiles(VolumeStore volumes) implements MarkStore {
       DurableFiles.replace(file(), stored.toByteArray());
     }
 
+    @Override
+    public long unfinished() throws IOException {
+      try (InputStream in = Files.newInputStream(unfinishedFile())) {
+        return VolumeMark.parseFrom(in.readNBytes(BYTES_MAX)).getUnfinished();
+      } catch (NoSuchFileException e) {
+        return 0;
+      }
+    }
+
+    @Override
+    public void storeUnfinished(long attempt) throws IOException {
+      if (attempt == 0) {
+        delete(unfinishedFile());
+      } else {
+        DurableFiles.replace(
+            unfinishedFile(), VolumeMark.newBuilder().setUnfinished(attempt).build().toByteArray());
+      }
+    }
+
+    private Path unfinishedFile() throws IOException {
+      return Path.of(file() + "-unfinished");
+    }
+
     private Optional<Long> digest() throws IOException {
       try (Stream<Path> tree = Files.walk(NodeVolumes.directory(volume))) {
         List<Path> files = tree.limit(IMAGE_FILES_MAX + 1).sorted().toList();
@@ -101,8 +124,12 @@ record MarkFiles(VolumeStore volumes) implements MarkStore {
     }
 
     void delete() throws IOException {
-      if (Files.deleteIfExists(file())) {
-        DurableFiles.force(NodeVolumes.parent(file()));
+      delete(file());
+    }
+
+    private static void delete(Path file) throws IOException {
+      if (Files.deleteIfExists(file)) {
+        DurableFiles.force(NodeVolumes.parent(file));
       }
     }
 

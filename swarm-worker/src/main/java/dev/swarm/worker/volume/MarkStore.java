@@ -21,6 +21,16 @@ public interface MarkStore {
 
     /** Replaces the mark atomically and durably. */
     void store(VolumeMark mark) throws IOException;
+
+    /** Returns the mark's {@code unfinished}, which stays while a restore replaces the rest. */
+    default long unfinished() throws IOException {
+      return 0;
+    }
+
+    /** Replaces that value atomically and durably. */
+    default void storeUnfinished(long attempt) throws IOException {
+      throw new IOException("this store cannot mark an unfinished restore");
+    }
   }
 
   List<Copy> list();

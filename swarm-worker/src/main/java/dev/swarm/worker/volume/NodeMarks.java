@@ -39,13 +39,16 @@ public final class NodeMarks {
   VolumeInventory inventory() {
     Map<String, VolumeMark> marks = new TreeMap<>();
     for (Copy copy : store.list()) {
+      VolumeMark.Builder mark = VolumeMark.newBuilder();
       try {
-        VolumeMark mark = copy.isPlain() ? identify(copy) : VolumeMarks.NONE;
-        if (mark.getDataId() != 0 || !copy.isPlain()) {
-          marks.put(copy.name(), mark);
+        if (copy.isPlain()) {
+          mark.setUnfinished(copy.unfinished()).mergeFrom(identify(copy));
+        }
+        if (mark.getDataId() != 0 || mark.getUnfinished() != 0 || !copy.isPlain()) {
+          marks.put(copy.name(), mark.build());
         }
       } catch (IOException e) {
-        marks.put(copy.name(), VolumeMarks.NONE);
+        marks.put(copy.name(), mark.build());
       }
     }
     VolumeInventory.Builder inventory =
@@ -53,7 +56,9 @@ public final class NodeMarks {
     marks.entrySet().stream()
         .sorted(
             Map.Entry.comparingByValue(
-                Comparator.comparingLong(VolumeMark::getGeneration).reversed()))
+                Comparator.comparingLong(VolumeMark::getUnfinished)
+                    .thenComparingLong(VolumeMark::getGeneration)
+                    .reversed()))
         .limit(VolumeMarks.REPORTED_MAX)
         .forEach(entry -> inventory.putMarks(entry.getKey(), entry.getValue()));
     return inventory.build();
@@ -119,6 +124,12 @@ public final class NodeMarks {
     }
     VolumeMark mark = VolumeMarks.NONE;
     try {
+      long unfinished = copy.isPresent() ? copy.get().unfinished() : 0;
+      if (unfinished != 0 && unfinished != claim.getAcceptsUnfinished()) {
+        throw new EngineException(
+            "the restore of volume %s on this node is unfinished; see 'swarm health'"
+                .formatted(claim.getName()));
+      }
       mark = copy.isPresent() ? identify(copy.get()) : mark;
       if (VolumeMarks.lacks(mark, claim.getExpected(), claim.getRestoredAt())) {
         throw new EngineException(
@@ -128,6 +139,9 @@ public final class NodeMarks {
       }
       if (writes && copy.isPresent()) {
         copy.get().store(VolumeMarks.written(mark, claim, this::newId));
+      }
+      if (unfinished != 0) {
+        copy.orElseThrow().storeUnfinished(0);
       }
     } catch (IOException e) {
       // A full disk must not stop the task, unless a later move could take its copy for outdated.

@@ -211,6 +211,14 @@ final class NodeVolumes {
     }
   }
 
+  /** Marks a volume before a restore replaces it, and creates it if necessary. */
+  void markUnfinished(String name, Map<String, String> labels, long attempt) throws IOException {
+    MarkFile copy = new MarkFile(store.find(name).orElseGet(() -> store.create(name, labels)));
+    synchronized (marks) {
+      copy.storeUnfinished(attempt);
+    }
+  }
+
   Optional<Volume> find(String name) {
     return store.find(name);
   }

@@ -5,6 +5,7 @@ import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeProperties;
 import dev.swarm.v1.VolumeRestore;
 import dev.swarm.worker.engine.VolumeStore.Volume;
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
 
 /** Downloads volumes' snapshots to staging, and installs them. Used once; blocks. */
 final class VolumeRestorer implements AutoCloseable {
+  private static final Map<String, String> KEPT_LABELS =
+      Map.of(VolumeBackupLabel.KEY, VolumeBackupLabel.OFF);
+
   private final NodeVolumes volumes;
   private final Restic restic;
   private final Map<VolumeRestore, NodeVolumes.Staging> staged = new LinkedHashMap<>();
@@ -47,15 +51,18 @@ final class VolumeRestorer implements AutoCloseable {
 
   /** Skips the volumes that an earlier attempt has installed. */
   void download(List<VolumeRestore> restores) throws IOException {
-    restic.reach();
+    if (restores.stream().anyMatch(VolumeRestore::hasBackup)) {
+      restic.reach();
+    }
     for (VolumeRestore restore : restores) {
       String name = restore.getName();
       Optional<Volume> existing = volumes.find(name);
       boolean installed =
-          existing.isPresent()
+          restore.hasBackup()
+              && existing.isPresent()
               && new MarkFile(existing.get())
                   .mark()
-                  .filter(mark -> restore.hasMark() && mark.equals(restore.getMark()))
+                  .filter(mark -> restore.hasMark() && mark.equals(finalMark(restore)))
                   .isPresent();
       if (restore.hasBackup() && !installed) {
         ResticSnapshot snapshot = restore.getBackup().getSnapshot();
@@ -86,7 +93,17 @@ final class VolumeRestorer implements AutoCloseable {
         releases.add(volumes.lock(restore.getName()));
         volumes.requireUnused(restore.getName(), unused -> true);
       }
+      for (Map.Entry<VolumeRestore, NodeVolumes.Staging> entry : staged.entrySet()) {
+        long attempt = entry.getKey().getMark().getUnfinished();
+        if (attempt != 0) {
+          volumes.markUnfinished(
+              entry.getKey().getName(), properties(entry.getValue()).getLabelsMap(), attempt);
+        }
+      }
       swap();
+      for (VolumeRestore restore : restores) {
+        finish(restore);
+      }
     } catch (IOException | RuntimeException e) {
       List<String> kept = replaced(restores).map(VolumeRestore::getKeepAs).toList();
       if (kept.isEmpty()) {
@@ -105,23 +122,45 @@ final class VolumeRestorer implements AutoCloseable {
   private void swap() throws IOException {
     for (Map.Entry<VolumeRestore, NodeVolumes.Staging> entry : staged.entrySet()) {
       NodeVolumes.Staging staging = entry.getValue();
-      VolumeProperties properties;
-      try (InputStream in =
-          Files.newInputStream(staging.scratch().resolve(VolumeSaver.PROPERTIES))) {
-        properties = VolumeProperties.parseFrom(in.readNBytes(2 * VolumeProtocol.SYNC_BYTES_MAX));
-      }
-      staging.keepExisting(
-          entry.getKey().getKeepAs(), Map.of(VolumeBackupLabel.KEY, VolumeBackupLabel.OFF));
+      VolumeProperties properties = properties(staging);
+      staging.keepExisting(entry.getKey().getKeepAs(), KEPT_LABELS);
       staging.install(
           properties.getLabelsMap(),
-          Optional.of(entry.getKey().getMark()),
+          Optional.of(finalMark(entry.getKey())),
           properties.getSentFiles());
     }
   }
 
+  private static VolumeProperties properties(NodeVolumes.Staging staging) throws IOException {
+    try (InputStream in = Files.newInputStream(staging.scratch().resolve(VolumeSaver.PROPERTIES))) {
+      return VolumeProperties.parseFrom(in.readNBytes(2 * VolumeProtocol.SYNC_BYTES_MAX));
+    }
+  }
+
+  private static VolumeMark finalMark(VolumeRestore restore) {
+    return restore.getMark().toBuilder().clearUnfinished().build();
+  }
+
+  /** Releases an installed volume, or empties one whose files no backup replaces. */
+  private void finish(VolumeRestore restore) throws IOException {
+    MarkFile copy = volumes.find(restore.getName()).map(MarkFile::new).orElse(null);
+    if (copy == null || !copy.isPlain() || restore.getKeepAs().isEmpty()) {
+      return;
+    }
+    if (!restore.hasBackup()) {
+      try (NodeVolumes.Staging empty = volumes.reserve(restore.getName(), 0)) {
+        empty.keepExisting(restore.getKeepAs(), KEPT_LABELS);
+      }
+      copy.delete();
+    }
+    copy.storeUnfinished(0);
+  }
+
   private Stream<VolumeRestore> replaced(List<VolumeRestore> restores) {
     return restores.stream()
-        .filter(restore -> restore.hasBackup() && volumes.find(restore.getKeepAs()).isPresent());
+        .filter(
+            restore ->
+                !restore.getKeepAs().isEmpty() && volumes.find(restore.getKeepAs()).isPresent());
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.swarm.worker.volume;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.host.FileTrees;
@@ -12,9 +13,11 @@ import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupJobStatus.State;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeClaim;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
 import dev.swarm.worker.engine.BackupTools;
+import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.VolumeStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -280,5 +283,49 @@ class BackupJobsTest {
     assertEnds(State.FAILED, trial);
     restart();
     assertEnds(State.DONE, trial);
+  }
+
+  @Test
+  void halfInstalledGroupRejectsTasksAfterARestartUntilItIsAcceptedOrComplete() throws Exception {
+    Files.writeString(NodeVolumes.directory(engine.create("log", Map.of())).resolve("file"), "new");
+    BackupJob.Builder group = job(Kind.RESTORE_VOLUMES);
+    group.getRestoresBuilder(0).getMarkBuilder().setUnfinished(9);
+    group.addRestores(group.getRestores(0).toBuilder().setName("log").setKeepAs("kept-log"));
+    failing = "create log";
+    assertEnds(State.FAILED, group);
+    restart();
+
+    NodeMarks marks = new NodeMarks(new MarkFiles(engine), new Random(1));
+    for (String name : List.of("data", "log")) {
+      assertEquals(9, marks.inventory().getMarksOrThrow(name).getUnfinished());
+      VolumeClaim claim = VolumeClaim.newBuilder().setName(name).setAcceptsUnfinished(8).build();
+      assertThrows(EngineException.class, () -> marks.beforeCreation(List.of(claim)));
+    }
+    marks.beforeStart(
+        List.of(VolumeClaim.newBuilder().setName("log").setAcceptsUnfinished(9).build()));
+    assertFalse(marks.inventory().containsMarks("log"));
+
+    assertEnds(State.DONE, group);
+    assertTrue(
+        marks.inventory().getMarksMap().values().stream()
+            .allMatch(mark -> mark.getUnfinished() == 0));
+  }
+
+  @Test
+  void volumeWithoutABackupIsMovedAsideOnlyOnRequestAndWithoutTheStore() throws Exception {
+    BackupJob.Builder job = job(Kind.RESTORE_VOLUMES);
+    job.getRestoresBuilder(0).clearBackup().clearMark().clearKeepAs();
+    assertEnds(State.DONE, job);
+    assertEquals("new", content("data"));
+
+    job.getRestoresBuilder(0).setKeepAs("kept");
+    job.addRestoresBuilder().setName("absent").setKeepAs("kept-absent");
+    for (int attempt = 0; attempt < 2; attempt++) {
+      restart();
+      assertEquals(List.of("data"), assertEnds(State.DONE, job).getKeptList());
+    }
+    assertEquals("new", content("kept"));
+    assertFalse(Files.exists(root.resolve("data/_data/file")));
+    assertEquals(List.of(), steps);
   }
 }

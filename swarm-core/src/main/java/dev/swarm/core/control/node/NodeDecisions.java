@@ -18,6 +18,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.MassDown;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.RestoredNodes;
 import dev.swarm.v1.EndedTasks;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.Resources;
@@ -119,6 +120,9 @@ public final class NodeDecisions {
               && node.description().equals(description)
               && node.certificate().equals(ready.certificate());
       List<Change> changes = new ArrayList<>(same ? List.of() : List.of(new Change.PutNode(ready)));
+      if (known == null) {
+        RestoredNodes.reconnected(draft, id).ifPresent(changes::add);
+      }
       if (node.carriesOverlaysByGossip()
           && !ready.carriesOverlaysByGossip()
           && description.getFeatureLevel() > 0) {

@@ -10,6 +10,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.RestoredNodes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,8 +26,6 @@ import java.util.Optional;
 public final class Restoration {
   /** The most changes per Raft entry: each takes about 200 bytes of the entry's 2 MiB. */
   private static final int CHANGES_MAX = 4000;
-
-  private static final String AWAITED = "has not reconnected since the swarm was restored";
 
   private Restoration() {}
 
@@ -63,7 +62,8 @@ public final class Restoration {
 
   private static Node awaited(Node node, Instant at) {
     return ForceNewCluster.asWorker(node)
-        .withStatus(new Node.Status(Node.State.UNKNOWN, AWAITED, node.status().addr(), at));
+        .withStatus(
+            new Node.Status(Node.State.UNKNOWN, RestoredNodes.AWAITED, node.status().addr(), at));
   }
 
   /**
@@ -128,6 +128,7 @@ public final class Restoration {
       boolean all = changes.size() < CHANGES_MAX;
       if (all) {
         draft.cluster().ifPresent(cluster -> changes.add(holding(cluster, false)));
+        changes.addAll(VolumeSettlement.afterRestore(after(draft, changes, context.now())));
       }
       return Verdict.accept(changes, snapshot -> all);
     };

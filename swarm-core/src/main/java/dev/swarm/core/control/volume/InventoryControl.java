@@ -12,6 +12,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.RestoredNodes;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
@@ -45,14 +46,16 @@ public final class InventoryControl {
     restoredAt = Generations.restoredAt(snapshot);
   }
 
-  /** Records a node's volumes, and replies whether the swarm's feature level can store them. */
+  /** Records a node's volumes, and replies false if the node must report them again later. */
   public static Decision<Boolean> record(NodeId node, VolumeInventory inventory) {
     return (draft, context) -> {
       if (inventory.getMarksCount() > VolumeMarks.REPORTED_MAX) {
         return Verdict.reject(Refuse.invalid("the node reported too many volumes"));
       }
       boolean stored =
-          draft.featureLevel() >= FeatureLevel.VOLUME_MARKS && draft.nodes().contains(node);
+          draft.featureLevel() >= FeatureLevel.VOLUME_MARKS
+              && draft.nodes().contains(node)
+              && !RestoredNodes.isNew(draft, node);
       return Verdict.accept(
           stored ? new InventoryControl(draft, node).compare(inventory) : List.of(),
           snapshot -> stored);
@@ -79,9 +82,9 @@ public final class InventoryControl {
   }
 
   private List<Change> compare(VolumeInventory inventory) {
-    changes.addAll(UnfinishedInstalls.inherit(snapshot, node, inventory));
+    changes.addAll(UnfinishedInstalls.reported(snapshot, node, inventory));
     for (NodeVolume copy : Volumes.on(snapshot, node)) {
-      if (!inventory.containsMarks(copy.name())
+      if (isAbsent(inventory, copy.name())
           && copy.mark().getDataId() != 0
           && (!inventory.getTruncated() || copy.services().isEmpty())) {
         gone(copy);
@@ -95,11 +98,18 @@ public final class InventoryControl {
                     name,
                     mark.toBuilder()
                         .clearLastWrite()
+                        .clearUnfinished()
                         .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                         .build());
               }
             });
     return VolumeSettlement.after(snapshot, changes, changedNames);
+  }
+
+  /** An empty volume is reported only while its restore is unfinished. */
+  private static boolean isAbsent(VolumeInventory inventory, String name) {
+    VolumeMark mark = inventory.getMarksMap().get(name);
+    return mark == null || (mark.getDataId() == 0 && mark.getUnfinished() != 0);
   }
 
   private void gone(NodeVolume copy) {

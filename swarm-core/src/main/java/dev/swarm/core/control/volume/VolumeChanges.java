@@ -15,6 +15,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.CopyUse;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
@@ -207,8 +208,9 @@ public final class VolumeChanges {
     if (kept == null) {
       return refuse(name, node, "no copy is recorded on that node; see 'swarm volume ls'");
     }
-    if (kept.state() == State.INCOMPLETE) {
-      return refuse(name, node, "that copy is incomplete");
+    Optional<String> unfit = CopyUse.KEEP.obstacle(snapshot, name, node.id());
+    if (unfit.isPresent()) {
+      return refuse(name, node, unfit.get());
     }
     List<VolumeWriter> returning = returning(snapshot, kept, copies);
     if (returning.isEmpty() && kept.state() == State.LEFT_BEHIND && copies.size() > 2) {

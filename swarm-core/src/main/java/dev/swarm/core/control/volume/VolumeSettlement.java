@@ -8,9 +8,12 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.RestoredNodes;
+import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.VolumeMark;
+import docker.swarmkit.v1.NodeRole;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,8 +22,8 @@ import java.util.Optional;
 
 /**
  * The only place that makes another copy current without the operator: if a move sent the data
- * there, if no other copy has it, or if a restore finds its writer running there. Any other copy
- * stays a {@link VolumeConflict}.
+ * there, if no other copy has it, or if a restore finds its writer running there or its disk under
+ * a new node ID. Any other copy stays a {@link VolumeConflict}.
  */
 public final class VolumeSettlement {
   private final Snapshot snapshot;
@@ -46,12 +49,28 @@ public final class VolumeSettlement {
     return changes;
   }
 
-  /** Lets a task that a restore found running on the node keep its copies. */
+  /** Returns the changes that follow from the end of a restore. */
+  public static List<Change> afterRestore(Snapshot resumed) {
+    return after(
+        resumed,
+        List.of(),
+        Volumes.all(resumed).stream()
+            .filter(copy -> copy.state() == State.FOUND)
+            .map(NodeVolume::name)
+            .distinct()
+            .toList());
+  }
+
+  /**
+   * Lets a task that a restore found running on the node keep its copies, unless the restore has
+   * installed a backup in their place.
+   */
   public static List<Change> keepRunning(Snapshot snapshot, NodeId node, String service) {
     return Volumes.on(snapshot, node).stream()
         .flatMap(copy -> VolumeConflict.of(snapshot, copy.name()).stream())
         .filter(one -> one.found().node().equals(node) && one.first().services().contains(service))
         .filter(one -> !Volumes.isBeingWritten(snapshot, one.first()))
+        .filter(one -> one.first().mark().getBranch() <= Generations.restoredAt(snapshot))
         .flatMap(
             one ->
                 new VolumeSettlement(snapshot, one.volume())
@@ -70,15 +89,37 @@ public final class VolumeSettlement {
                 .filter(other -> isCandidate(old, other) && !taken.contains(other))
                 .sorted(Comparator.comparingLong(other -> -other.mark().getGeneration()))
                 .toList();
-        replacement(old, others)
-            .ifPresent(
-                next -> {
-                  taken.addAll(List.of(old, next));
-                  changes.addAll(supersede(old, next, !continues(old, next)));
-                });
+        List<NodeVolume> own =
+            others.stream().filter(other -> isOwnDisk(old, other, others)).toList();
+        boolean returned = own.size() == 1;
+        Optional<NodeVolume> successor =
+            returned ? Optional.of(own.getFirst()) : replacement(old, others);
+        successor.ifPresent(
+            next -> {
+              taken.addAll(List.of(old, next));
+              changes.addAll(supersede(old, next, !returned && !continues(old, next)));
+            });
       }
     }
     return changes;
+  }
+
+  /**
+   * Whether {@code found} is the recorded copy itself, on a machine that has a new node ID since a
+   * restore. The restoring machine may also have a new name.
+   */
+  private boolean isOwnDisk(NodeVolume old, NodeVolume found, List<NodeVolume> newestFirst) {
+    Node former = snapshot.nodes().get(old.node());
+    Node node = snapshot.nodes().get(found.node());
+    return former != null
+        && node != null
+        && RestoredNodes.mayReplace(snapshot, former, node)
+        && found.mark().getGeneration() >= old.mark().getGeneration()
+        && found.mark().getGeneration() == newestFirst.getFirst().mark().getGeneration()
+        && (node.hostname().equals(former.hostname())
+            || (node.role() == NodeRole.MANAGER
+                && newestFirst.size() == 1
+                && continues(old, found)));
   }
 
   private boolean isCandidate(NodeVolume old, NodeVolume other) {
@@ -146,6 +187,10 @@ public final class VolumeSettlement {
         new ArrayList<>(
             VolumeChanges.superseded(
                 snapshot, old, next.withState(movedOn ? State.MISSING : State.CURRENT)));
+    if (snapshot.nodes().find(old.node()).filter(Node::isReady).isEmpty()
+        && newer.mark().getGeneration() >= old.mark().getGeneration()) {
+      changes.addAll(UnfinishedInstalls.transfer(snapshot, old.node(), newer.node()));
+    }
     if (removed) {
       changes.add(new Change.Remove(StoredKinds.VOLUMES, old.id()));
     }

@@ -174,9 +174,14 @@ public final class RestoreCommand {
   private static String losses(CommandContext commandContext) throws IOException {
     Map<String, String> names = new HashMap<>();
     List<String> missing = new ArrayList<>();
-    for (Node node : ApiObjects.nodes(commandContext)) {
+    List<Node> nodes = ApiObjects.nodes(commandContext);
+    List<String> hostnames = nodes.stream().map(one -> one.getDescription().getHostname()).toList();
+    for (Node node : nodes) {
       String id = node.getId();
       String name = node.getDescription().getHostname();
+      if (!name.isEmpty() && hostnames.indexOf(name) != hostnames.lastIndexOf(name)) {
+        name += " (" + id + ")";
+      }
       names.put(id, name.isEmpty() ? id : name);
       if (node.getStatus().getState() != NodeStatus.State.READY) {
         missing.add(name.isEmpty() ? id : name);

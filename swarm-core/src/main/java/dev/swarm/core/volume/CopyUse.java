@@ -1,0 +1,61 @@
+package dev.swarm.core.volume;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.NodeVolume.State;
+import dev.swarm.core.store.NodeNames;
+import dev.swarm.core.store.Snapshot;
+import java.util.Optional;
+
+/** The purposes of a volume's copy, and the only place that decides whether its data suits one. */
+public enum CopyUse {
+  /** A task starts on the copy. The scheduler decides whether that may be an older copy. */
+  START,
+  /** A task that has started keeps running. */
+  RUN,
+  MOVE,
+  BACK_UP,
+  /** The operator takes the files, which may also rescue those of an older copy. */
+  EXPORT,
+  /** A deploy writes a project's edited files. */
+  EDIT,
+  /** The operator makes it the current copy, with whatever data it has. */
+  KEEP;
+
+  /** Returns why the copy does not suit this purpose. A copy without a record counts as current. */
+  public Optional<String> obstacle(Snapshot snapshot, String name, NodeId node) {
+    return UnfinishedInstalls.obstacle(snapshot, name, node)
+        .filter(why -> this != KEEP)
+        .or(
+            () ->
+                Volumes.find(snapshot, name, node)
+                    .filter(copy -> !accepts(snapshot, copy))
+                    .map(copy -> describe(copy, NodeNames.argument(snapshot, node))));
+  }
+
+  private boolean accepts(Snapshot snapshot, NodeVolume copy) {
+    State state = copy.state();
+    return switch (this) {
+      case START -> state != State.INCOMPLETE && state != State.MISSING;
+      case RUN, KEEP -> state != State.INCOMPLETE;
+      case MOVE, BACK_UP -> state == State.CURRENT || state == State.FOUND;
+      case EXPORT -> true;
+      case EDIT ->
+          copy.isLatest()
+              || Volumes.named(snapshot, copy.name()).stream().noneMatch(NodeVolume::isLatest);
+    };
+  }
+
+  private static String describe(NodeVolume copy, String node) {
+    String name = copy.name();
+    return switch (copy.state()) {
+      case INCOMPLETE ->
+          "the copy of volume %s is incomplete".formatted(name)
+              + VolumeRemedy.FINISH_COPY.suffix(name, node);
+      case MISSING ->
+          "the copy of volume %s is gone or superseded".formatted(name)
+              + VolumeRemedy.RECOVER_COPY.suffix(name, node);
+      case CURRENT, FOUND, LEFT_BEHIND -> "this is not the current copy of volume " + name;
+    };
+  }
+}
