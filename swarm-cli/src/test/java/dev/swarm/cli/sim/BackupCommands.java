@@ -4,6 +4,7 @@ import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.ScriptLine;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.progress.BackupProgress;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperationId;
 import dev.swarm.v1.BackupsGrpc;
@@ -66,7 +67,11 @@ record BackupCommands(SimClient client) {
   private CompletionStage<Operation.Result> restoreSwarm() {
     Simulation simulation = client.simulation();
     if (!SwarmRecovery.isUnfinished(simulation.invariants().newest())) {
-      simulation.membership().restore(simulation.repository().open());
+      Snapshot saved = simulation.repository().open();
+      simulation.hosts().stream()
+          .filter(host -> !saved.nodes().contains(host.nodeId()))
+          .forEach(host -> simulation.repository().nextPast().applyTo(host.engine()));
+      simulation.membership().restore(saved);
     }
     ContinueRestoreRequest request =
         ContinueRestoreRequest.newBuilder()

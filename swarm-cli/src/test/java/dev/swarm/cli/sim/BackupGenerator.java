@@ -29,7 +29,7 @@ record BackupGenerator(Choices choose) {
     if (choose.has(Feature.RESTORES)
         && !choose.has(Feature.ROLE_CHANGES)
         && choose.random().oneIn(3)) {
-      return choose.maybe(70, "fault replace " + choose.host() + "\nsleep 10s\n")
+      return choose.maybe(70, newMachine(choose.host()) + "\nsleep 10s\n")
           + restoreSwarm(choose.setup())
           + choose.maybe(50, "&")
           + "\n";
@@ -57,5 +57,15 @@ record BackupGenerator(Choices choose) {
             .orElseGet(
                 () -> choose.random().oneIn(12) ? "swarm backup disable" : "swarm backup run");
     return command + choose.maybe(50, "&") + "\n";
+  }
+
+  /** Makes the host a node that the backup lacks, with an empty disk, its own, or an older copy. */
+  private String newMachine(String host) {
+    String original = choose.host();
+    return choose.of(
+        "fault replace " + host,
+        "fault rejoin " + host,
+        "disk snapshot %1$s\nswarm backup run\nfault copy-disk --from=%1$s %2$s"
+            .formatted(original, host));
   }
 }

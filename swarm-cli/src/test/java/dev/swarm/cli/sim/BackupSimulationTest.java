@@ -12,10 +12,13 @@ import dev.swarm.v1.BackupOperation.Phase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -116,6 +119,61 @@ class BackupSimulationTest {
           assertFalse(restored.isEmpty());
           run("idle");
           assertEquals(simulation.hosts(), writers());
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void wholeRestoreUsesNothingThatTheMachineHad(MachinePast past) {
+    simulation.repository().pasts = List.of(past);
+    simulation.simulate(
+        () -> {
+          run(
+"""
+swarm service create --name=agent --mode=global --mount=target=/data,source=local db:0 serve
+swarm service create --name=late --replicas=0 --mount=target=/data,source=later db:0 serve
+""");
+          enable();
+          Duration saved = simulation.elapsed();
+          run("swarm service update --replicas=1 late\nidle\nfault rejoin host-0\nsleep 30s");
+          Duration lost = simulation.elapsed();
+          Predicate<Container.Write> unsaved =
+              write -> write.at().compareTo(saved) > 0 && write.at().compareTo(lost) <= 0;
+          assertEquals(Set.of("data", "later", "local"), volumesWith(unsaved));
+
+          run(BackupGenerator.restoreSwarm(simulation.setup()) + "\nidle");
+
+          assertEquals(Set.of(), volumesWith(unsaved));
+          assertEquals(
+              Set.of("data", "local"), volumesWith(write -> write.at().compareTo(saved) < 0));
+          assertEquals(simulation.hosts(), writers());
+        });
+  }
+
+  private Set<String> volumesWith(Predicate<Container.Write> which) {
+    return simulation.hosts().getFirst().engine().data().values().stream()
+        .flatMap(Set::stream)
+        .filter(which)
+        .map(Container.Write::volume)
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void halfInstalledGroupStaysUnusedAfterARejoinUntilTheOperatorAcceptsIt() {
+    simulation = cluster(2);
+    simulation.simulate(
+        () -> {
+          enable("--mount=target=/log,source=log --reschedule-after=5s");
+          run("fault power-off --for=60s " + writers().getFirst() + "\nsleep 45s");
+          SimWorkerHost refuge = writers().getFirst();
+          simulation.repository().failsBetweenVolumes = _ -> true;
+          run("swarm volume restore data\nfault rejoin " + refuge + "\nsleep 40s");
+          assertFalse(writers().contains(refuge));
+
+          run(
+              "swarm volume resolve --keep=%1$s data\nswarm volume resolve --keep=%1$s log\nidle"
+                  .formatted(refuge));
+          assertEquals(List.of(refuge), writers());
         });
   }
 

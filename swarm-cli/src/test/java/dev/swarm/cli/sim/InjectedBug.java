@@ -72,6 +72,8 @@ enum InjectedBug {
   NO_HOST_PATH_AFFINITY(HostPathInvariant.LEFT_PATH),
   /** A move does not send what was written during its copy. */
   NO_LAST_PASS(VolumeAffinityInvariant.LOST_WRITE),
+  /** A restore adds the backup's files to those that the machine has. */
+  RESTORE_KEEPS_FILES("DATA: a restored task uses its machine's old data"),
   /** A task that leaves its volume behind does not say so. */
   UNEXPLAINED_MOVE(VolumeAffinityInvariant.UNEXPLAINED),
   /** A task waits for a choice between copies of a volume, although they do not exist. */
@@ -211,6 +213,7 @@ enum InjectedBug {
                   DeployBugInjector.losingUpdates(now, key, plan, Deployment.State.ROLLING_BACK));
       case EARLY_STOP_REPLY,
           NO_LAST_PASS,
+          RESTORE_KEEPS_FILES,
           SILENT_DRAIN,
           COMPLETION_LOST,
           JUDGED_BY_NEW_PERIOD,

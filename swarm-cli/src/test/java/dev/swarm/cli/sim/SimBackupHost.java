@@ -25,6 +25,7 @@ import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -61,9 +62,14 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
     private int count;
     Predicate<SimRandom> fails = dice -> dice.oneIn(60);
     Predicate<SimRandom> failsBetweenVolumes = dice -> dice.oneIn(3);
+    List<MachinePast> pasts = List.of(MachinePast.values());
 
     Repository(long seed) {
       random = SimRandom.of(seed + 1);
+    }
+
+    MachinePast nextPast() {
+      return pasts.get(random.below(pasts.size()));
     }
 
     /** Returns the newest state, as a restore opens it with its recovery file. */
@@ -239,10 +245,7 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
     SimEngine engine = host.engine();
     List<VolumeRestore> restores =
         job.getRestoresList().stream()
-            .filter(
-                one ->
-                    one.hasBackup()
-                        && !one.getMark().equals(engine.marks().marks().get(one.getName())))
+            .filter(one -> one.hasBackup() && !isInstalled(engine, one))
             .toList();
     if (restores.stream()
         .anyMatch(
@@ -255,6 +258,9 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
     if (restores.stream().anyMatch(one -> engine.isInUse(one.getName()))) {
       return failed("a container is running with the volume");
     }
+    restores.stream()
+        .filter(one -> one.getMark().getUnfinished() != 0)
+        .forEach(one -> engine.markUnfinished(one.getName(), one.getMark().getUnfinished()));
     for (VolumeRestore restore : restores) {
       if (!restore.equals(restores.getFirst())
           && simulation.faultsAreOn()
@@ -265,13 +271,38 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
           Objects.requireNonNull(
                   repository.snapshots.get(restore.getBackup().getSnapshot().getId()))
               .writes();
-      engine.setVolume(restore.getName(), new HashSet<>(writes), restore.getMark());
+      Set<Container.Write> installed = new HashSet<>(writes);
+      if (simulation.hasBug(InjectedBug.RESTORE_KEEPS_FILES)) {
+        installed.addAll(engine.data().getOrDefault(restore.getName(), Set.of()));
+      }
+      engine.setVolume(restore.getName(), installed, finalMark(restore));
       simulation.history().copied(writes, host.toString());
       simulation
           .history()
           .restored(new RunHistory.Restore(restore.getName(), writes, simulation.elapsed()));
     }
+    job.getRestoresList().stream()
+        .filter(one -> !one.getKeepAs().isEmpty() && engine.data().containsKey(one.getName()))
+        .forEach(one -> finish(engine, one));
     return done;
+  }
+
+  private void finish(SimEngine engine, VolumeRestore restore) {
+    if (!restore.hasBackup()) {
+      engine.setVolume(restore.getName(), new HashSet<>(), null);
+      simulation
+          .history()
+          .restored(new RunHistory.Restore(restore.getName(), Set.of(), simulation.elapsed()));
+    }
+    engine.markUnfinished(restore.getName(), 0);
+  }
+
+  private static boolean isInstalled(SimEngine engine, VolumeRestore restore) {
+    return finalMark(restore).equals(engine.marks().marks().get(restore.getName()));
+  }
+
+  private static VolumeMark finalMark(VolumeRestore restore) {
+    return restore.getMark().toBuilder().clearUnfinished().build();
   }
 
   @Override

@@ -54,7 +54,8 @@ final class SimEngine implements Engine {
   /** What the tasks have written to each node-local volume. */
   private final Map<String, Set<Container.Write>> volumes = new HashMap<>();
 
-  private final SimVolumeMarks marks = new SimVolumeMarks(volumes, new HashMap<>());
+  private final SimVolumeMarks marks =
+      new SimVolumeMarks(volumes, new HashMap<>(), new HashMap<>());
   private Runnable changed = () -> {};
 
   private enum Phase {
@@ -185,12 +186,18 @@ final class SimEngine implements Engine {
       Duration at,
       boolean isNative,
       Map<String, Set<Container.Write>> volumes,
-      Map<String, VolumeMark> marks) {}
+      Map<String, VolumeMark> marks,
+      Map<String, Long> unfinished) {}
 
   Image image() {
     Map<String, Set<Container.Write>> copy = new HashMap<>();
     volumes.forEach((name, writes) -> copy.put(name, Set.copyOf(writes)));
-    return new Image(simulation.elapsed(), namesRuntime, copy, Map.copyOf(marks.marks()));
+    return new Image(
+        simulation.elapsed(),
+        namesRuntime,
+        copy,
+        Map.copyOf(marks.marks()),
+        Map.copyOf(marks.unfinished()));
   }
 
   /** Replaces the disk's contents. */
@@ -204,6 +211,8 @@ final class SimEngine implements Engine {
     image.volumes().forEach((name, writes) -> volumes.put(name, new HashSet<>(writes)));
     marks.marks().clear();
     marks.marks().putAll(image.marks());
+    marks.unfinished().clear();
+    marks.unfinished().putAll(image.unfinished());
     namesRuntime = image.isNative();
   }
 
@@ -215,6 +224,13 @@ final class SimEngine implements Engine {
   void setVolume(String name, @Nullable Set<Container.Write> writes, @Nullable VolumeMark mark) {
     volumes.compute(name, (_, _) -> writes);
     marks.marks().compute(name, (_, _) -> mark);
+    marks.unfinished().keySet().retainAll(volumes.keySet());
+    changed.run();
+  }
+
+  void markUnfinished(String name, long attempt) {
+    volumes.putIfAbsent(name, new HashSet<>());
+    marks.unfinished().put(name, attempt);
     changed.run();
   }
 

@@ -156,6 +156,7 @@ final class SimMembership {
       simulation.note(id + " joins as " + host);
       NodeId former = host.nodeId();
       host.begin(id, root, disk);
+      simulation.history().joined(id.value(), simulation.elapsed());
       removeFormer(host, former, 0);
       return;
     } else {

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The marks beside a simulated engine's volumes. */
-record SimVolumeMarks(Map<String, Set<Container.Write>> volumes, Map<String, VolumeMark> marks)
+record SimVolumeMarks(
+    Map<String, Set<Container.Write>> volumes,
+    Map<String, VolumeMark> marks,
+    Map<String, Long> unfinished)
     implements MarkStore {
   @Override
   public List<Copy> list() {
@@ -40,6 +43,16 @@ record SimVolumeMarks(Map<String, Set<Container.Write>> volumes, Map<String, Vol
                   @Override
                   public Optional<VolumeMark> mark() {
                     return Optional.ofNullable(marks.get(name));
+                  }
+
+                  @Override
+                  public long unfinished() {
+                    return unfinished.getOrDefault(name, 0L);
+                  }
+
+                  @Override
+                  public void storeUnfinished(long attempt) {
+                    unfinished.put(name, attempt);
                   }
 
                   @Override

@@ -14,7 +14,9 @@ public enum OutcomeRule {
   public Stream<String> violations(RunHistory history) {
     Stream<String> found =
         switch (this) {
-          case DATA -> new DataCheck(history).violations();
+          case DATA ->
+              Stream.concat(
+                  new RestoreCheck(history).violations(), new DataCheck(history).violations());
           case TRUTH -> new TruthCheck(history).violations();
           case NO_HARM -> new NoHarmCheck(history).violations();
           case ALERTS ->

@@ -22,6 +22,7 @@ public final class RunHistory {
 
   private final Map<Container.Write, Set<String>> destinations = new HashMap<>();
   private final List<Restore> restores = new ArrayList<>();
+  private final Map<String, Duration> joins = new HashMap<>();
   private final List<BackupFailure> backupFailures = new ArrayList<>();
   private final Map<String, List<String>> unfinishedMoves = new HashMap<>();
   private final Set<Container> withoutDaemon = new HashSet<>();
@@ -246,6 +247,16 @@ public final class RunHistory {
 
   Set<String> destinationsOf(Container.Write write) {
     return destinations.getOrDefault(write, Set.of());
+  }
+
+  public void joined(String node, Duration at) {
+    joins.put(node, at);
+  }
+
+  /** Whether the container's machine became a new node while the command ran. */
+  boolean joinedDuring(Operation command, Container container) {
+    Duration at = joins.get(container.task().getNodeId());
+    return at != null && command.overlaps(at, at);
   }
 
   /** A backup that was installed in a volume. */
