@@ -1,5 +1,6 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.volume.CopyUse;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.volume.HeldPaths;
@@ -335,8 +336,7 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
     boolean stays = other.node().equals(node.id());
     if (stays
         && !other.isUnresolved()
-        && other.state() != NodeVolume.State.MISSING
-        && UnfinishedInstalls.find(state, other.name(), node.id()).isEmpty()) {
+        && CopyUse.START.obstacle(state, other.name(), node.id()).isEmpty()) {
       BackupSteps.note(
           operation,
           "The same tasks use volume %s, which keeps its present data.".formatted(other.name()));

@@ -5,6 +5,7 @@ import dev.swarm.core.backup.BackupGaps;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupSteps;
+import dev.swarm.core.backup.LeftoverVolumes;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.model.NodeId;
@@ -16,6 +17,7 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupJob.Kind;
 import dev.swarm.v1.BackupJobStatus;
@@ -248,13 +250,29 @@ final class PhaseRun {
   }
 
   private RestoreJobs restoreJobs(List<VolumeRestore> restores) {
-    return new RestoreJobs(VolumeRestores.jobs(start, operation, restores), jobs, clock);
+    return new RestoreJobs(VolumeRestores.jobs(start, operation, UnfinishedInstalls.marked(start, restores)), jobs, clock);
   }
 
   private CompletionStage<Snapshot> install(List<VolumeRestore> restores) {
     return restoreJobs(restores)
         .install(() -> VolumeRestores.isQuiet(requests.snapshot(), operation.getId()))
         .thenCompose(kept -> record(VolumeRestores.installed(steps, restores, kept)));
+  }
+
+  private CompletionStage<?> moveLeftoversAside() {
+    return jobs.each(
+        LeftoverVolumes.of(requests.snapshot(), operation),
+        volumes -> volumes.getFirst().getNodeId(),
+        volumes ->
+            jobs.run(
+                    new NodeId(volumes.getFirst().getNodeId()),
+                    job(Kind.RESTORE_VOLUMES)
+                        .setName("leftovers")
+                        .addAllRestores(volumes)
+                        .setInstall(true)
+                        .build())
+                .thenCompose(
+                    status -> record(LeftoverVolumes.moved(steps, volumes, status.getKeptList()))));
   }
 
   /** One volume's failure does not keep the others from being restored. */
@@ -271,6 +289,7 @@ final class PhaseRun {
                                     cause ->
                                         "cannot restore %s: %s".formatted(HostData.describe(restore.getName()), Reason.of(cause)))
                                 .toList()))
+        .thenCompose(results -> moveLeftoversAside().thenApply(done -> results))
         .thenCompose(
             results -> {
               List<String> failures = results.stream().flatMap(List::stream).toList();

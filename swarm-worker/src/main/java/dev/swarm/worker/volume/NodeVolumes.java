@@ -216,6 +216,14 @@ final class NodeVolumes {
     long free = Files.getFileStore(directory).getUsableSpace();
     if (Long.compareUnsigned(free, bytes) < 0) {
       throw new IOException("the volume needs %d MiB, but only %d MiB are free".formatted(bytes >>> 20, free >> 20));
+}
+}
+
+  /** Marks a volume before a restore replaces it, and creates it if necessary. */
+  void markUnfinished(String name, Map<String, String> labels, long attempt) throws IOException {
+    MarkFile copy = new MarkFile(store.find(name).orElseGet(() -> store.create(name, labels)));
+    synchronized (marks) {
+      copy.storeUnfinished(attempt);
     }
   }
 
