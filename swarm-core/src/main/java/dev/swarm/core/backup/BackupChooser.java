@@ -1,6 +1,5 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.spec.HostData;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
@@ -8,6 +7,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.text.DurationAndSizeFormatter;
 import dev.swarm.core.volume.Volumes;
@@ -161,8 +161,12 @@ final class BackupChooser {
 
   private static boolean matches(VolumeBackup volume, RestoreVolumeRequest request) {
     // Another stack may have the same path on another node.
-boolean foreign = HostData.isPath(volume.getName()) && !request.getStack().isEmpty() && !volume.getStacksList().contains(request.getStack());
-return !foreign && (!request.hasAt() || volume.getTakenAt().getSeconds() <= request.getAt().getSeconds())
+    boolean foreign =
+        HostData.isPath(volume.getName())
+            && !request.getStack().isEmpty()
+            && !volume.getStacksList().contains(request.getStack());
+    return !foreign
+        && (!request.hasAt() || volume.getTakenAt().getSeconds() <= request.getAt().getSeconds())
         && (request.getFromNode().isEmpty() || isFrom(volume, request.getFromNode()));
   }
 

@@ -1,21 +1,20 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.model.NodeId;
-import dev.swarm.core.spec.HostData;
-import dev.swarm.core.volume.HeldPaths;
 import com.google.protobuf.UnknownFieldSet;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.move.VolumeGroup;
 import dev.swarm.core.spec.Durations;
-import dev.swarm.core.spec.Storage;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.CopyUse;
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
@@ -40,8 +39,7 @@ public final class BackupCoverage {
   /** Keeps a backup's record within a Raft entry. */
   private static final int VOLUMES_MAX = 1000;
 
-  static final List<Mode> SAFEST_FIRST =
-      List.of(Mode.STOP, Mode.PAUSE, Mode.LIVE, Mode.OFF);
+  static final List<Mode> SAFEST_FIRST = List.of(Mode.STOP, Mode.PAUSE, Mode.LIVE, Mode.OFF);
   private static final int ERROR_BYTES_MAX = 400;
   private static final Pattern SNAPSHOT_ID = Pattern.compile("[0-9a-f]{20}");
 
@@ -55,7 +53,7 @@ public final class BackupCoverage {
                 copy.isLatest()
                     || (copy.state() == NodeVolume.State.FOUND && !isChallenger(state, copy)))
         .filter(copy -> !Volumes.isShared(state, copy.name(), copy.node()))
-.filter(copy -> PathCoverage.boundPath(state, copy).isEmpty())
+        .filter(copy -> PathCoverage.boundPath(state, copy).isEmpty())
         .toList();
   }
 
@@ -131,7 +129,8 @@ public final class BackupCoverage {
   /** Returns the groups of volumes to save. A volume that cannot be saved has its error. */
   public static List<List<VolumeBackup>> groups(Snapshot state) {
     Map<String, VolumeBackup> left = new LinkedHashMap<>();
-    wanted(state).forEach(one -> left.put(NodeVolume.id(one.getName(), new NodeId(one.getNodeId())), one));
+    wanted(state)
+        .forEach(one -> left.put(NodeVolume.id(one.getName(), new NodeId(one.getNodeId())), one));
     if (left.size() > VOLUMES_MAX) {
       throw new IllegalStateException(
           "the swarm has more than %d volumes to back up: give some the label %s=off"
@@ -139,15 +138,24 @@ public final class BackupCoverage {
     }
     List<List<VolumeBackup>> groups = new ArrayList<>();
     // An older daemon saves no paths, which must not cost its volumes their backup.
-    List<PathCopy> paths = PathCoverage.covered(state).stream().filter(copy -> PathCoverage.nodeObstacle(state, copy.node()).isEmpty()).toList();
+    List<PathCopy> paths =
+        PathCoverage.covered(state).stream()
+            .filter(copy -> PathCoverage.nodeObstacle(state, copy.node()).isEmpty())
+            .toList();
     while (!left.isEmpty()) {
       VolumeBackup first = left.values().iterator().next();
       NodeId node = new NodeId(first.getNodeId());
       List<VolumeBackup> group =
-          Stream.concat(DataGroup.of(state, List.of(first.getName()), node, paths).names(), Stream.of(first.getName()))
+          Stream.concat(
+                  DataGroup.of(state, List.of(first.getName()), node, paths).names(),
+                  Stream.of(first.getName()))
               .flatMap(name -> Stream.ofNullable(left.remove(NodeVolume.id(name, node))))
               .toList();
-      String error = group.stream().flatMap(one -> obstacle(state, one.getName(), node).stream()).findFirst().orElse("");
+      String error =
+          group.stream()
+              .flatMap(one -> obstacle(state, one.getName(), node).stream())
+              .findFirst()
+              .orElse("");
       groups.add(group.stream().map(one -> one.toBuilder().setError(error).build()).toList());
     }
     return groups;
@@ -156,13 +164,18 @@ public final class BackupCoverage {
   private static Optional<String> obstacle(Snapshot state, String name, NodeId node) {
     return HostData.isPath(name)
         ? PathCoverage.nodeObstacle(state, node).or(() -> HeldPaths.obstacle(state, name, node))
-        : VolumeGroup.nodeObstacle(state, node).or(() -> CopyUse.BACK_UP.obstacle(state, name, node));
+        : VolumeGroup.nodeObstacle(state, node)
+            .or(() -> CopyUse.BACK_UP.obstacle(state, name, node));
   }
 
   static Optional<String> unfinishedRestore(Snapshot state, List<NodeVolume> copies) {
     return copies.stream()
         .filter(copy -> state.nodes().contains(copy.node()))
-        .flatMap(copy -> UnfinishedInstalls.obstacle(state, copy.name(), copy.node()).or(() -> HeldPaths.obstacle(state, copy.name(), copy.node())).stream())
+        .flatMap(
+            copy ->
+                UnfinishedInstalls.obstacle(state, copy.name(), copy.node())
+                    .or(() -> HeldPaths.obstacle(state, copy.name(), copy.node()))
+                    .stream())
         .findFirst();
   }
 

@@ -1,34 +1,34 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.spec.BackupPathsLabel;
-import dev.swarm.core.model.Node;
-import dev.swarm.v1.BackupOperation;
-import dev.swarm.core.model.Service;
-import dev.swarm.core.model.NodeVolume;
-import java.util.stream.Collectors;
-import java.util.List;
-import dev.swarm.core.spec.Storage;
-import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.model.FeatureLevel;
-import java.util.Set;
-import dev.swarm.core.spec.VolumeBackupLabel;
-import dev.swarm.core.spec.HostData;
-import dev.swarm.core.wire.Excerpt;
-import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import docker.swarmkit.v1.Mount;
-import dev.swarm.v1.ProjectState;
-import dev.swarm.core.volume.VolumeConflict;
-import java.util.Optional;
-import dev.swarm.v1.BackupPlan;
-import dev.swarm.core.spec.HostPathMount;
-import java.util.stream.Stream;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Decision;
-import dev.swarm.v1.UnsavedData;
-import java.util.Comparator;
+import dev.swarm.core.spec.BackupPathsLabel;
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.spec.HostPathMount;
+import dev.swarm.core.spec.Storage;
+import dev.swarm.core.spec.VolumeBackupLabel;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
+import dev.swarm.core.wire.Excerpt;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.ProjectState;
+import dev.swarm.v1.UnsavedData;
 import dev.swarm.v1.VolumeBackup.Mode;
+import docker.swarmkit.v1.Mount;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Names everything that backups leave out, and why. */
 public final class BackupGaps {
@@ -45,26 +45,40 @@ public final class BackupGaps {
 
   private BackupGaps(Snapshot state) {
     this.state = state;
-    skipped = BackupCatalog.latest(state).stream()
-        .flatMap(latest -> latest.getVolumesList().stream())
-        .filter(volume -> volume.getMode() == Mode.OFF)
-        .map(volume -> NodeVolume.id(volume.getName(), new NodeId(volume.getNodeId())))
-        .collect(Collectors.toSet());
+    skipped =
+        BackupCatalog.latest(state).stream()
+            .flatMap(latest -> latest.getVolumesList().stream())
+            .filter(volume -> volume.getMode() == Mode.OFF)
+            .map(volume -> NodeVolume.id(volume.getName(), new NodeId(volume.getNodeId())))
+            .collect(Collectors.toSet());
   }
 
   static List<String> of(Snapshot state) {
     BackupGaps gaps = new BackupGaps(state);
-    List<Service> services = state.services().stream().sorted(Comparator.comparing(Service::name)).toList();
-    return Stream.of(gaps.volumes(), gaps.conflicts(), gaps.paths(), services.stream().flatMap(gaps::mounts),
-            gaps.reported(), gaps.directories(), services.stream().flatMap(BackupGaps::image))
-        .flatMap(each -> each).distinct().toList();
+    List<Service> services =
+        state.services().stream().sorted(Comparator.comparing(Service::name)).toList();
+    return Stream.of(
+            gaps.volumes(),
+            gaps.conflicts(),
+            gaps.paths(),
+            services.stream().flatMap(gaps::mounts),
+            gaps.reported(),
+            gaps.directories(),
+            services.stream().flatMap(BackupGaps::image))
+        .flatMap(each -> each)
+        .distinct()
+        .toList();
   }
 
   static void note(Snapshot state, BackupOperation.Builder operation) {
     List<String> gaps = of(state);
-    gaps.stream().limit(NOTES_MAX).forEach(gap -> BackupSteps.note(operation, "Not backed up: " + gap));
+    gaps.stream()
+        .limit(NOTES_MAX)
+        .forEach(gap -> BackupSteps.note(operation, "Not backed up: " + gap));
     if (gaps.size() > NOTES_MAX) {
-      BackupSteps.note(operation, "Not backed up: %d more; see 'swarm backup ls'".formatted(gaps.size() - NOTES_MAX));
+      BackupSteps.note(
+          operation,
+          "Not backed up: %d more; see 'swarm backup ls'".formatted(gaps.size() - NOTES_MAX));
     }
   }
 
@@ -73,15 +87,25 @@ public final class BackupGaps {
   }
 
   private Stream<String> volumes() {
-    String unread = "it has driver options or the label " + VolumeBackupLabel.KEY + "=off, or does not exist";
+    String unread =
+        "it has driver options or the label " + VolumeBackupLabel.KEY + "=off, or does not exist";
     return BackupCoverage.withData(state).stream()
-        .flatMap(copy -> BackupCoverage.whyLeftOut(state, copy)
-            .or(() -> Optional.of(unread).filter(why -> skipped.contains(copy.id())))
-            .map(why -> gap(copy.name(), copy.node(), why)).stream());
+        .flatMap(
+            copy ->
+                BackupCoverage.whyLeftOut(state, copy)
+                    .or(() -> Optional.of(unread).filter(why -> skipped.contains(copy.id())))
+                    .map(why -> gap(copy.name(), copy.node(), why))
+                    .stream());
   }
 
   private Stream<String> conflicts() {
-    return VolumeConflict.open(state).stream().map(conflict -> gap(conflict.volume(), conflict.found().node(), "it conflicts with the copy in use"));
+    return VolumeConflict.open(state).stream()
+        .map(
+            conflict ->
+                gap(
+                    conflict.volume(),
+                    conflict.found().node(),
+                    "it conflicts with the copy in use"));
   }
 
   private Stream<String> paths() {
@@ -92,7 +116,8 @@ public final class BackupGaps {
 
   private Optional<String> whyLeftOut(PathCopy copy) {
     if (copy.isSaved()) {
-      return Optional.of("it does not exist, or is neither a directory nor a regular file").filter(why -> skipped.contains(NodeVolume.id(copy.path(), copy.node())));
+      return Optional.of("it does not exist, or is neither a directory nor a regular file")
+          .filter(why -> skipped.contains(NodeVolume.id(copy.path(), copy.node())));
     }
     if (copy.mode().isPresent()) {
       return Optional.of("its label says off");
@@ -100,15 +125,21 @@ public final class BackupGaps {
     if (copy.services().isEmpty()) {
       return Optional.of("no service mounts it");
     }
-    return Optional.of(PathCoverage.isInProjectDirectory(state, copy)
-        ? "to include it, run 'swarm backup update --project-paths'"
-        : "to include it, list it in the label %s of service %s".formatted(BackupPathsLabel.KEY, copy.services().getFirst().name()));
+    return Optional.of(
+        PathCoverage.isInProjectDirectory(state, copy)
+            ? "to include it, run 'swarm backup update --project-paths'"
+            : "to include it, list it in the label %s of service %s"
+                .formatted(BackupPathsLabel.KEY, copy.services().getFirst().name()));
   }
 
   private Stream<String> mounts(Service service) {
     return service.spec().getTask().getContainer().getMountsList().stream()
         .filter(mount -> !mount.getReadonly())
-        .flatMap(mount -> whatElse(service, mount).map(what -> writes(service.name(), what, mount.getTarget())).stream());
+        .flatMap(
+            mount ->
+                whatElse(service, mount)
+                    .map(what -> writes(service.name(), what, mount.getTarget()))
+                    .stream());
   }
 
   private static String writes(String service, String what, String target) {
@@ -117,10 +148,12 @@ public final class BackupGaps {
 
   private Optional<String> whatElse(Service service, Mount mount) {
     if (mount.getType() == Mount.Type.BIND) {
-      HostPathMount path = new HostPathMount(HostPathMount.normalize(mount.getSource()), true, false);
-      boolean untracked = HostData.isData(path)
-          ? path.isSharedBy(service.spec()) || state.featureLevel() < FeatureLevel.PROJECT_STATE
-          : path.path().contains("{{");
+      HostPathMount path =
+          new HostPathMount(HostPathMount.normalize(mount.getSource()), true, false);
+      boolean untracked =
+          HostData.isData(path)
+              ? path.isSharedBy(service.spec()) || state.featureLevel() < FeatureLevel.PROJECT_STATE
+              : path.path().contains("{{");
       return Optional.of("host path " + mount.getSource()).filter(what -> untracked);
     }
     if (mount.getType() == Mount.Type.VOLUME && mount.getSource().isEmpty()) {
@@ -128,24 +161,35 @@ public final class BackupGaps {
     }
     boolean shared =
         Storage.of(mount) == Storage.SHARED
-            || Volumes.named(state, mount.getSource()).stream().anyMatch(copy -> Volumes.isShared(state, copy.name(), copy.node()));
+            || Volumes.named(state, mount.getSource()).stream()
+                .anyMatch(copy -> Volumes.isShared(state, copy.name(), copy.node()));
     return Optional.of("a plugin or network volume").filter(what -> shared);
   }
 
   private Stream<String> reported() {
     return BackupCatalog.plan(state).getUnsavedList().stream()
         .filter(data -> isUndeclared(state, data))
-        .map(data -> data.getKind() == UnsavedData.Kind.BOUND_VOLUME
-            ? "service %s has a volume in host path %s: to include it, give the service's mount the volume's driver options".formatted(data.getService(), data.getName())
-            : writes(data.getService(), "its image's VOLUME", data.getName()) + ": to include it, mount a named volume there");
+        .map(
+            data ->
+                data.getKind() == UnsavedData.Kind.BOUND_VOLUME
+                    ? "service %s has a volume in host path %s: to include it, give the service's mount the volume's driver options"
+                        .formatted(data.getService(), data.getName())
+                    : writes(data.getService(), "its image's VOLUME", data.getName())
+                        + ": to include it, mount a named volume there");
   }
 
   private static boolean isUndeclared(Snapshot state, UnsavedData data) {
-    return state.serviceNamed(data.getService())
-        
-        .filter(service -> service.spec().getTask().getContainer().getMountsList().stream()
-            .map(mount -> data.getKind() == UnsavedData.Kind.BOUND_VOLUME ? HostData.boundPath(mount).orElse("") : HostPathMount.normalize(mount.getTarget()))
-            .noneMatch(data.getName()::equals))
+    return state
+        .serviceNamed(data.getService())
+        .filter(
+            service ->
+                service.spec().getTask().getContainer().getMountsList().stream()
+                    .map(
+                        mount ->
+                            data.getKind() == UnsavedData.Kind.BOUND_VOLUME
+                                ? HostData.boundPath(mount).orElse("")
+                                : HostPathMount.normalize(mount.getTarget()))
+                    .noneMatch(data.getName()::equals))
         .isPresent();
   }
 
@@ -153,15 +197,22 @@ public final class BackupGaps {
     return state.table(StoredKinds.PROJECTS).stream()
         .map(project -> project.state())
         .filter(ProjectState::hasDirectory)
-        .map(project -> "the files in %s that project %s does not mount, such as its Compose file and .env".formatted(project.getDirectory().getPath(), project.getStack()))
+        .map(
+            project ->
+                "the files in %s that project %s does not mount, such as its Compose file and .env"
+                    .formatted(project.getDirectory().getPath(), project.getStack()))
         .sorted();
   }
 
   /** A deploy adds the digest if a registry or the managers have the image. */
   private static Stream<String> image(Service service) {
     return Stream.of(service.spec().getTask().getContainer().getImage())
-        .filter(image -> !image.isEmpty() && !image.contains("@") && !PushedReference.isPushed(image))
-        .map("image %s, which may exist only on a node: if no registry has it, use 'swarm image push' and deploy again"::formatted);
+        .filter(
+            image -> !image.isEmpty() && !image.contains("@") && !PushedReference.isPushed(image))
+        .map(
+            image ->
+                "image %s, which may exist only on a node: if no registry has it, use 'swarm image push' and deploy again"
+                    .formatted(image));
   }
 
   /** Returns the nodes to ask for the data that only their engines know of. */
@@ -169,8 +220,12 @@ public final class BackupGaps {
     return state.nodes().stream()
         .filter(node -> state.featureLevel() >= FeatureLevel.PROJECT_STATE && node.isReady())
         .map(Node::id)
-        .filter(node -> PathCoverage.nodeObstacle(state, node).isEmpty() && state.tasksOnInOrder(node).findAny().isPresent())
-        .sorted().toList();
+        .filter(
+            node ->
+                PathCoverage.nodeObstacle(state, node).isEmpty()
+                    && state.tasksOnInOrder(node).findAny().isPresent())
+        .sorted()
+        .toList();
   }
 
   /** Stores the nodes' answers, which are not trusted. */
@@ -178,8 +233,16 @@ public final class BackupGaps {
     return steps.step(
         (draft, context, operation) -> {
           BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder().clearUnsaved();
-          answers.stream().filter(data -> isUndeclared(draft, data)).distinct().limit(REPORTED_MAX)
-              .forEach(data -> plan.addUnsavedBuilder().setService(data.getService()).setKindValue(data.getKindValue()).setName(Excerpt.of(data.getName(), NAME_BYTES_MAX)));
+          answers.stream()
+              .filter(data -> isUndeclared(draft, data))
+              .distinct()
+              .limit(REPORTED_MAX)
+              .forEach(
+                  data ->
+                      plan.addUnsavedBuilder()
+                          .setService(data.getService())
+                          .setKindValue(data.getKindValue())
+                          .setName(Excerpt.of(data.getName(), NAME_BYTES_MAX)));
           return List.of(BackupCatalog.put(plan));
         });
   }

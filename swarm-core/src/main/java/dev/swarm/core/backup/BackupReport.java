@@ -1,9 +1,8 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.spec.HostData;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.BackupOperation;
@@ -65,7 +64,10 @@ public final class BackupReport {
         .filter(volume -> !volume.getError().isEmpty())
         .filter(
             volume ->
-                HostData.isPath(volume.getName()) ? PathCoverage.covered(state).stream().anyMatch(copy -> copy.is(volume)) : Volumes.find(state, volume.getName(), new NodeId(volume.getNodeId())).isPresent())
+                HostData.isPath(volume.getName())
+                    ? PathCoverage.covered(state).stream().anyMatch(copy -> copy.is(volume))
+                    : Volumes.find(state, volume.getName(), new NodeId(volume.getNodeId()))
+                        .isPresent())
         .toList();
   }
 
@@ -86,7 +88,7 @@ public final class BackupReport {
             last.toBuilder().setNodeId(now.getNodeId()).setNodeName(now.getNodeName()).build());
       }
     }
-List<String> paths = PathCoverage.all(state).stream().map(PathCopy::path).toList();
+    List<String> paths = PathCoverage.all(state).stream().map(PathCopy::path).toList();
     snapshots.forEach(
         (name, saved) -> {
           if (Volumes.named(state, name).isEmpty() && !paths.contains(name)) {

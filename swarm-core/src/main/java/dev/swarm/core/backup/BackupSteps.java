@@ -1,12 +1,12 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.spec.HostData;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
@@ -164,7 +164,11 @@ public record BackupSteps(String id, Phase phase) {
                   .filter(volume -> !volume.getError().isEmpty())
                   .map(
                       volume ->
-                          "cannot back up %s on node %s: %s".formatted(HostData.describe(volume.getName()), volume.getNodeName(), volume.getError()))
+                          "cannot back up %s on node %s: %s"
+                              .formatted(
+                                  HostData.describe(volume.getName()),
+                                  volume.getNodeName(),
+                                  volume.getError()))
                   .toList();
           String gaps = summary(failures);
           BackupPlan plan = BackupCatalog.plan(draft);
@@ -253,7 +257,7 @@ public record BackupSteps(String id, Phase phase) {
                       "The backup lacks image %s, which no reachable manager has."
                           .formatted(image)));
           if (operation.getKind() == Kind.ENABLE) {
-BackupGaps.note(BackupCatalog.after(draft, changes), operation);
+            BackupGaps.note(BackupCatalog.after(draft, changes), operation);
             String gaps = operation.getWork().getGaps();
             return concat(
                 changes,

@@ -1,11 +1,11 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.model.FeatureLevel;
 import com.google.protobuf.TextFormat;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Cron;
@@ -83,9 +83,14 @@ public final class BackupTargets {
     BackupPlan plan = BackupCatalog.plan(state);
     // An upgrade must not start to upload a media disk, so earlier settings keep their choice.
     if (state.featureLevel() >= FeatureLevel.PROJECT_STATE) {
-      target.getSettingsBuilder().setProjectPaths(!plan.getEnabled() || plan.getTarget().getSettings().getProjectPaths());
+      target
+          .getSettingsBuilder()
+          .setProjectPaths(!plan.getEnabled() || plan.getTarget().getSettings().getProjectPaths());
     } else {
-      Refuse.ifPresent(Checks.refuseIf(given.hasProjectPaths(), "backups of host paths need feature level 10: upgrade all managers"));
+      Refuse.ifPresent(
+          Checks.refuseIf(
+              given.hasProjectPaths(),
+              "backups of host paths need feature level 10: upgrade all managers"));
     }
     boolean inherited = false;
     // A failed attempt leaves only its keys.

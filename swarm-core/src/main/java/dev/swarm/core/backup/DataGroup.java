@@ -1,20 +1,21 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.spec.HostData;
-import java.util.TreeSet;
-import java.util.List;
-import dev.swarm.core.model.NodeVolume;
-import java.util.ArrayDeque;
-import dev.swarm.core.model.Service;
 import dev.swarm.core.model.NodeId;
-import java.util.Collections;
-import java.util.Set;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.store.Snapshot;
-import java.util.Deque;
-import java.util.stream.Stream;
-import java.util.LinkedHashSet;
-import java.util.ArrayList;
 import dev.swarm.core.volume.Volumes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The volumes and host paths on one node that belong together, because services share them. */
 record DataGroup(List<String> volumes, List<PathCopy> paths) {
@@ -34,19 +35,29 @@ record DataGroup(List<String> volumes, List<PathCopy> paths) {
         NodeVolume copy = Volumes.find(state, name, node).orElse(NodeVolume.of(name, node));
         for (String volume : BackupCoverage.group(state, copy).volumes()) {
           volumes.add(volume);
-          Volumes.find(state, volume, node).ifPresent(one -> users.addAll(Volumes.services(state, one)));
+          Volumes.find(state, volume, node)
+              .ifPresent(one -> users.addAll(Volumes.services(state, one)));
         }
       }
       List<PathCopy> here = candidates.stream().filter(copy -> copy.node().equals(node)).toList();
       for (PathCopy copy : here) {
         if (copy.path().equals(name) && paths.add(copy)) {
           users.addAll(copy.services());
+          here.stream()
+              .map(PathCopy::path)
+              .filter(new HostPathMount(name, true, false)::overlaps)
+              .forEach(open::add);
           Volumes.on(state, node).stream()
-              .filter(one -> one.isLatest() && !Collections.disjoint(Volumes.services(state, one), copy.services()))
+              .filter(
+                  one ->
+                      one.isLatest()
+                          && !Collections.disjoint(Volumes.services(state, one), copy.services()))
               .forEach(one -> open.add(one.name()));
         }
       }
-      here.stream().filter(copy -> !Collections.disjoint(copy.services(), users)).forEach(copy -> open.add(copy.path()));
+      here.stream()
+          .filter(copy -> !Collections.disjoint(copy.services(), users))
+          .forEach(copy -> open.add(copy.path()));
     }
     return new DataGroup(List.copyOf(volumes), List.copyOf(paths));
   }

@@ -1,14 +1,14 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.v1.VolumeBackup;
-import dev.swarm.core.model.Service;
-import java.util.Optional;
-import dev.swarm.core.store.Snapshot;
-import java.util.List;
 import dev.swarm.core.model.NodeId;
-import java.util.stream.Stream;
-import java.util.Comparator;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeBackup.Mode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A host path's data on one node.
@@ -18,7 +18,13 @@ import dev.swarm.v1.VolumeBackup.Mode;
  * @param services those that mount it; none if its project is down
  * @param stacks those that write it, or have it in their directory
  */
-record PathCopy(String path, NodeId node, Optional<Mode> mode, boolean needed, List<Service> services, List<String> stacks) {
+record PathCopy(
+    String path,
+    NodeId node,
+    Optional<Mode> mode,
+    boolean needed,
+    List<Service> services,
+    List<String> stacks) {
   boolean isSaved() {
     return mode.isPresent() && mode.get() != Mode.OFF;
   }
@@ -30,7 +36,8 @@ record PathCopy(String path, NodeId node, Optional<Mode> mode, boolean needed, L
 
   /** Whether this copy stands for the other too. A backup of a path has the paths inside it. */
   boolean includes(PathCopy other) {
-    return node.equals(other.node) && (path.equals(other.path) || (isSaved() && other.path.startsWith(path + "/")));
+    return node.equals(other.node)
+        && (path.equals(other.path) || (isSaved() && other.path.startsWith(path + "/")));
   }
 
   /** If the labels disagree, the safest counts. */
@@ -38,7 +45,8 @@ record PathCopy(String path, NodeId node, Optional<Mode> mode, boolean needed, L
     return new PathCopy(
         path,
         node,
-        Stream.concat(mode.stream(), included.mode.stream()).min(Comparator.comparingInt(BackupCoverage.SAFEST_FIRST::indexOf)),
+        Stream.concat(mode.stream(), included.mode.stream())
+            .min(Comparator.comparingInt(BackupCoverage.SAFEST_FIRST::indexOf)),
         needed || included.needed,
         Stream.concat(services.stream(), included.services.stream()).distinct().toList(),
         Stream.concat(stacks.stream(), included.stacks.stream()).distinct().toList());
@@ -59,7 +67,11 @@ record PathCopy(String path, NodeId node, Optional<Mode> mode, boolean needed, L
         .setNodeName(state.nodeName(node))
         .setMode(mode.orElse(Mode.OFF))
         .addAllStacks(stacks)
-.setMayBeMissing(services.isEmpty() || BackupCatalog.latest(state).stream().flatMap(latest -> latest.getVolumesList().stream()).noneMatch(saved -> is(saved) && saved.hasSnapshot()))
+        .setMayBeMissing(
+            services.isEmpty()
+                || BackupCatalog.latest(state).stream()
+                    .flatMap(latest -> latest.getVolumesList().stream())
+                    .noneMatch(saved -> is(saved) && saved.hasSnapshot()))
         .build();
   }
 }

@@ -1,34 +1,34 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.model.Slot;
-import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.spec.BackupPathsLabel;
-import dev.swarm.core.store.HostPaths;
-import dev.swarm.core.store.Table;
 import dev.swarm.core.control.service.ProjectControl;
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import dev.swarm.core.move.VolumeGroup;
-import dev.swarm.core.volume.HostPathRule;
-import java.util.List;
-import java.util.TreeMap;
-import dev.swarm.core.spec.HostData;
-import dev.swarm.core.model.NodeVolume;
-import dev.swarm.v1.VolumeBackup;
-import dev.swarm.core.model.Service;
-import java.util.Optional;
 import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.spec.HostPathMount;
-import docker.swarmkit.v1.ServiceSpec;
 import dev.swarm.core.model.HostPath;
-import dev.swarm.core.store.StoredKinds;
-import java.util.Comparator;
-import java.util.Map;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.v1.BackupOperation;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.move.VolumeGroup;
+import dev.swarm.core.spec.BackupPathsLabel;
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.StackLabel;
-import dev.swarm.v1.VolumeBackup.Mode;
+import dev.swarm.core.store.HostPaths;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.Table;
+import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeBackup.Mode;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Finds the host paths with data, and decides which of them a backup has. */
 final class PathCoverage {
@@ -41,14 +41,20 @@ final class PathCoverage {
     }
     Map<String, PathCopy> exact = new TreeMap<>();
     Stream.concat(
-            state.services().stream().sorted(Comparator.comparing(Service::name)).flatMap(service -> mounted(state, service)),
+            state.services().stream()
+                .sorted(Comparator.comparing(Service::name))
+                .flatMap(service -> mounted(state, service)),
             recorded(state))
-        .forEach(copy -> exact.merge(copy.path() + "\0" + copy.node().value(), copy, PathCopy::with));
+        .forEach(
+            copy -> exact.merge(copy.path() + "\0" + copy.node().value(), copy, PathCopy::with));
     List<PathCopy> copies = new ArrayList<>();
     for (PathCopy labelled : exact.values()) {
       PathCopy copy = labelled.orElse(defaultMode(state, labelled));
-      copies.stream().filter(outer -> outer.includes(copy)).findFirst()
-          .ifPresentOrElse(outer -> copies.set(copies.indexOf(outer), outer.with(copy)), () -> copies.add(copy));
+      copies.stream()
+          .filter(outer -> outer.includes(copy))
+          .findFirst()
+          .ifPresentOrElse(
+              outer -> copies.set(copies.indexOf(outer), outer.with(copy)), () -> copies.add(copy));
     }
     return copies;
   }
@@ -58,19 +64,35 @@ final class PathCoverage {
   }
 
   static List<PathCopy> covered(Snapshot state) {
-    return all(state).stream().filter(copy -> copy.isSaved() && state.nodes().contains(copy.node())).toList();
+    return all(state).stream()
+        .filter(copy -> copy.isSaved() && state.nodes().contains(copy.node()))
+        .toList();
   }
 
   private static Stream<PathCopy> mounted(Snapshot state, Service service) {
     ServiceSpec spec = service.spec();
-    List<String> stacks = Stream.of(StackLabel.of(spec.getAnnotations())).filter(name -> !name.isEmpty()).toList();
+    List<String> stacks =
+        Stream.of(StackLabel.of(spec.getAnnotations())).filter(name -> !name.isEmpty()).toList();
     return HostData.mounts(spec.getTask())
-        .filter(mount -> !mount.isSharedBy(spec) && !HostPathRule.isSpecial(HostPaths.of(state, service).get(mount.path())))
-        .flatMap(mount -> nodes(state, service, mount).distinct()
-            .map(node -> new PathCopy(
-                mount.path(), node, BackupPathsLabel.of(spec, mount),
-                mount.writes() || (mount.creates() && !service.mode().isGlobal()), List.of(service),
- mount.writes() || isInDirectory(state, stacks, mount.path(), node) ? stacks : List.of())));
+        .filter(
+            mount ->
+                !mount.isSharedBy(spec)
+                    && !HostPathRule.isSpecial(HostPaths.of(state, service).get(mount.path())))
+        .flatMap(
+            mount ->
+                nodes(state, service, mount)
+                    .distinct()
+                    .map(
+                        node ->
+                            new PathCopy(
+                                mount.path(),
+                                node,
+                                BackupPathsLabel.of(spec, mount),
+                                mount.writes() || (mount.creates() && !service.mode().isGlobal()),
+                                List.of(service),
+                                mount.writes() || isInDirectory(state, stacks, mount.path(), node)
+                                    ? stacks
+                                    : List.of())));
   }
 
   private static Stream<NodeId> nodes(Snapshot state, Service service, HostPathMount mount) {
@@ -81,7 +103,8 @@ final class PathCoverage {
     }
     if (HostPathMount.binds(service.spec().getTask()).noneMatch(mount::equals)) {
       return Volumes.all(state).stream()
-          .filter(copy -> copy.isLatest() && boundPath(state, copy).equals(Optional.of(mount.path())))
+          .filter(
+              copy -> copy.isLatest() && boundPath(state, copy).equals(Optional.of(mount.path())))
           .map(NodeVolume::node);
     }
     // A replica that was scaled away has no task, and a global service has no record.
@@ -89,7 +112,11 @@ final class PathCoverage {
     return Stream.concat(
         recorded.stream(),
         state.tasksOf(service.id()).slots().keys().stream()
-            .flatMap(slot -> slot instanceof Slot.OnNode(NodeId node) ? Stream.of(node) : rule.lastNode(slot).stream()));
+            .flatMap(
+                slot ->
+                    slot instanceof Slot.OnNode(NodeId node)
+                        ? Stream.of(node)
+                        : rule.lastNode(slot).stream()));
   }
 
   /** A project's paths keep their data while the project is down. */
@@ -97,16 +124,31 @@ final class PathCoverage {
     return state.table(StoredKinds.HOST_PATHS).stream()
         .sorted(Comparator.comparing(HostPath::id))
         .map(HostPath::state)
-        .filter(path -> !HostPathRule.isSpecial(path) && HostData.isData(new HostPathMount(path.getPath(), true, false)))
-        .flatMap(path -> path.getUsesList().stream()
-            .filter(use -> state.serviceNamed(use.getService()).isEmpty())
-            .map(use -> new PathCopy(path.getPath(), new NodeId(use.getNodeId()), Optional.empty(), true, List.of(), List.of(path.getStack()))));
+        .filter(
+            path ->
+                !HostPathRule.isSpecial(path)
+                    && HostData.isData(new HostPathMount(path.getPath(), true, false)))
+        .flatMap(
+            path ->
+                path.getUsesList().stream()
+                    .filter(use -> state.serviceNamed(use.getService()).isEmpty())
+                    .map(
+                        use ->
+                            new PathCopy(
+                                path.getPath(),
+                                new NodeId(use.getNodeId()),
+                                Optional.empty(),
+                                true,
+                                List.of(),
+                                List.of(path.getStack()))));
   }
 
   /** Returns the host path that has a volume's data. Only a plain volume can have a mark. */
   static Optional<String> boundPath(Snapshot state, NodeVolume copy) {
     return Volumes.users(state, copy.name()).stream()
-        .filter(user -> copy.mark().getDataId() == 0 && state.featureLevel() >= FeatureLevel.PROJECT_STATE)
+        .filter(
+            user ->
+                copy.mark().getDataId() == 0 && state.featureLevel() >= FeatureLevel.PROJECT_STATE)
         .flatMap(user -> HostData.boundPath(user.mount()).stream())
         .findFirst();
   }
@@ -115,7 +157,10 @@ final class PathCoverage {
   static String nameInBackups(Snapshot state, String name) {
     return HostData.isPath(name)
         ? HostPathMount.normalize(name)
-        : Volumes.named(state, name).stream().flatMap(copy -> boundPath(state, copy).stream()).findFirst().orElse(name);
+        : Volumes.named(state, name).stream()
+            .flatMap(copy -> boundPath(state, copy).stream())
+            .findFirst()
+            .orElse(name);
   }
 
   /** The labels of a path leave with its services, so it is then saved as it was last. */
@@ -127,8 +172,10 @@ final class PathCoverage {
           .map(VolumeBackup::getMode)
           .findFirst();
     }
-    BackupOperation running = BackupCatalog.running(state).orElse(BackupOperation.getDefaultInstance());
-    return BackupSteps.target(state, running).getSettings().getProjectPaths() && isInProjectDirectory(state, copy)
+    BackupOperation running =
+        BackupCatalog.running(state).orElse(BackupOperation.getDefaultInstance());
+    return BackupSteps.target(state, running).getSettings().getProjectPaths()
+            && isInProjectDirectory(state, copy)
         ? Optional.of(Mode.PAUSE)
         : Optional.empty();
   }
@@ -137,17 +184,27 @@ final class PathCoverage {
     return isInDirectory(state, copy.stacks(), copy.path(), copy.node());
   }
 
-  private static boolean isInDirectory(Snapshot state, List<String> stacks, String path, NodeId node) {
+  private static boolean isInDirectory(
+      Snapshot state, List<String> stacks, String path, NodeId node) {
     return stacks.stream()
         .map(stack -> ProjectControl.find(state, stack).getDirectory())
-        .anyMatch(directory -> directory.getNodeId().equals(node.value()) && (path + "/").startsWith(directory.getPath() + "/"));
+        .anyMatch(
+            directory ->
+                directory.getNodeId().equals(node.value())
+                    && (path + "/").startsWith(directory.getPath() + "/"));
   }
 
   /** Returns why a node can neither save nor restore a host path. */
   static Optional<String> nodeObstacle(Snapshot state, NodeId id) {
     return VolumeGroup.nodeObstacle(state, id)
-        .or(() -> state.nodes().find(id)
-            .filter(node -> node.description().getFeatureLevel() < FeatureLevel.PROJECT_STATE)
-            .map(node -> "node %s runs an older daemon; upgrade it".formatted(node.name())));
+        .or(
+            () ->
+                state
+                    .nodes()
+                    .find(id)
+                    .filter(
+                        node -> node.description().getFeatureLevel() < FeatureLevel.PROJECT_STATE)
+                    .map(
+                        node -> "node %s runs an older daemon; upgrade it".formatted(node.name())));
   }
 }

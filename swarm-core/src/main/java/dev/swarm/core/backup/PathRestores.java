@@ -1,45 +1,56 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.move.VolumeGroup;
-import java.util.Comparator;
-import dev.swarm.v1.BackupOperation;
-import java.util.List;
-import dev.swarm.core.model.Meta;
-import dev.swarm.v1.VolumeBackup;
-import java.util.Optional;
-import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.VolumeUsers;
-import java.util.stream.Stream;
-import dev.swarm.core.store.Change;
-import java.util.ArrayList;
-import dev.swarm.core.control.volume.VolumeChanges;
-import dev.swarm.core.model.Task;
-import dev.swarm.core.model.NodeVolume;
-import dev.swarm.core.store.StoredKinds;
-import dev.swarm.v1.ProjectState;
-import dev.swarm.core.spec.HostPathMount;
-import java.util.Collections;
-import dev.swarm.core.model.NodeId;
-import dev.swarm.v1.VolumeRestore;
 import dev.swarm.core.control.service.ProjectControl;
+import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
-import dev.swarm.core.volume.HeldPaths;
-import dev.swarm.core.volume.Volumes;
-import dev.swarm.v1.HeldPath;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Project;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.move.VolumeGroup;
+import dev.swarm.core.spec.HostPathMount;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.HostPaths;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.HeldPaths;
+import dev.swarm.core.volume.RestoredNodes;
+import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.HeldPath;
+import dev.swarm.v1.HostPathContent;
+import dev.swarm.v1.HostPathState;
+import dev.swarm.v1.ProjectState;
+import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeRestore;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Records the restore of host paths. A path has no mark, so the files that a node has there are never
- * trusted: its tasks wait until a backup is installed, or the operator accepts them.
+ * Records the restore of host paths. A path has no mark, so the files that a node has there are
+ * never trusted: its tasks wait until a backup is installed, or the operator accepts them.
  */
 final class PathRestores {
   private PathRestores() {}
 
   /** Returns the node that has the data that continues a backup. */
   static NodeId home(Snapshot state, VolumeBackup saved) {
-    List<NodeId> nodes = PathCoverage.all(state).stream()
-        .filter(copy -> copy.path().equals(saved.getName()) && (saved.getStacksCount() == 0 || !Collections.disjoint(copy.stacks(), saved.getStacksList())))
-        .map(PathCopy::node).toList();
+    List<NodeId> nodes =
+        PathCoverage.all(state).stream()
+            .filter(
+                copy ->
+                    copy.path().equals(saved.getName())
+                        && (saved.getStacksCount() == 0
+                            || !Collections.disjoint(copy.stacks(), saved.getStacksList())))
+            .map(PathCopy::node)
+            .toList();
     return nodes.size() == 1 ? nodes.getFirst() : new NodeId(saved.getNodeId());
   }
 
@@ -50,8 +61,15 @@ final class PathRestores {
     if (!VolumeRestores.isLost(state, home)) {
       return group;
     }
-    List<String> stacks = group.paths().stream().filter(copy -> PathCoverage.isInProjectDirectory(state, copy)).flatMap(copy -> copy.stacks().stream()).toList();
-    Stream<String> others = paths.stream().filter(copy -> !Collections.disjoint(copy.stacks(), stacks)).map(PathCopy::path);
+    List<String> stacks =
+        group.paths().stream()
+            .filter(copy -> PathCoverage.isInProjectDirectory(state, copy))
+            .flatMap(copy -> copy.stacks().stream())
+            .toList();
+    Stream<String> others =
+        paths.stream()
+            .filter(copy -> !Collections.disjoint(copy.stacks(), stacks))
+            .map(PathCopy::path);
     return DataGroup.of(state, Stream.concat(Stream.of(name), others).toList(), home, paths);
   }
 
@@ -59,16 +77,28 @@ final class PathRestores {
   static Optional<NodeId> refuge(Snapshot state, List<PathCopy> paths) {
     return state.nodes().stream()
         .filter(node -> node.isReady() && node.isActive() && VolumeGroup.canRestore(node))
-        .filter(node -> paths.stream().allMatch(copy -> obstacle(state, copy.path(), copy.node(), node.id()).isEmpty()))
-        .min(Comparator.comparing((Node node) -> paths.stream().flatMap(copy -> copy.services().stream()).anyMatch(service -> !VolumeUsers.admits(service, node)))
-            .thenComparing(node -> state.tasksOnInOrder(node.id()).filter(Task::occupiesNode).count())
-            .thenComparing(Node::id))
+        .filter(
+            node ->
+                paths.stream()
+                    .allMatch(
+                        copy -> obstacle(state, copy.path(), copy.node(), node.id()).isEmpty()))
+        .min(
+            Comparator.comparing(
+                    (Node node) ->
+                        paths.stream()
+                            .flatMap(copy -> copy.services().stream())
+                            .anyMatch(service -> !VolumeUsers.admits(service, node)))
+                .thenComparingLong(
+                    node -> state.tasksOnInOrder(node.id()).filter(Task::occupiesNode).count())
+                .thenComparing(Node::id))
         .map(Node::id);
   }
 
   static Optional<String> obstacle(Snapshot state, String path, NodeId home, NodeId node) {
     if (!home.equals(node) && !VolumeRestores.isLost(state, home)) {
-      return Optional.of("host path %s stays on node %s; restore it there, or use --as".formatted(path, state.nodeName(home)));
+      return Optional.of(
+          "host path %s stays on node %s; restore it there, or use --as"
+              .formatted(path, state.nodeName(home)));
     }
     return PathCoverage.nodeObstacle(state, node).or(() -> collision(state, path, home, node));
   }
@@ -76,25 +106,48 @@ final class PathRestores {
   private static Optional<String> collision(Snapshot state, String path, NodeId home, NodeId node) {
     return PathCoverage.on(state, node).stream()
         .filter(own -> !home.equals(node) && own.needed())
-        .filter(own -> own.path().equals(path) || (own.isSaved() && new HostPathMount(path, true, false).overlaps(own.path())))
+        .filter(
+            own ->
+                own.path().equals(path)
+                    || (own.isSaved() && new HostPathMount(path, true, false).overlaps(own.path())))
         .findFirst()
-        .map(own -> "node %s has other data in host path %s".formatted(state.nodeName(node), own.path()));
+        .map(
+            own ->
+                "node %s has other data in host path %s"
+                    .formatted(state.nodeName(node), own.path()));
   }
 
   /** Plans the restore of all paths of a lost node, and gives their services its successor. */
-  static List<Change> handOver(Snapshot state, RestorePlanner planner, Node old, Node next, BackupOperation.Builder operation) {
+  static List<Change> handOver(
+      Snapshot state,
+      RestorePlanner planner,
+      Node old,
+      Node next,
+      BackupOperation.Builder operation) {
     List<Change> changes = new ArrayList<>();
     for (PathCopy copy : PathCoverage.on(state, old.id())) {
       Optional<String> collision = collision(state, copy.path(), old.id(), next.id());
       if (collision.isPresent()) {
         if (copy.isAwaited()) {
-          changes.add(HeldPaths.begin(copy.path(), old.id(), old.id(), HeldPath.Reason.NOT_RESTORED));
-          BackupSteps.note(operation, "Host path %s of node %s is not restored, because %s. Its tasks wait.%s".formatted(copy.path(), old.name(), collision.get(),
-              copy.isSaved() ? " Run 'swarm volume restore --from %s --node NODE %s'.".formatted(old.id().value(), copy.path()) : ""));
+          changes.add(
+              HeldPaths.begin(copy.path(), old.id(), old.id(), HeldPath.Reason.NOT_RESTORED));
+          BackupSteps.note(
+              operation,
+              "Host path %s of node %s is not restored, because %s. Its tasks wait.%s"
+                  .formatted(
+                      copy.path(),
+                      old.name(),
+                      collision.get(),
+                      copy.isSaved()
+                          ? " Run 'swarm volume restore --from %s --node NODE %s'."
+                              .formatted(old.id().value(), copy.path())
+                          : ""));
         }
         continue;
       }
-      Optional<VolumeBackup> saved = BackupCatalog.lastOf(copy.describe(state), BackupCatalog.snapshots(state)).filter(unused -> copy.isSaved());
+      Optional<VolumeBackup> saved =
+          BackupCatalog.lastOf(copy.describe(state), BackupCatalog.snapshots(state))
+              .filter(unused -> copy.isSaved());
       VolumeRestore restore = planner.pathRestore(copy.path(), old.id(), next.id(), saved);
       changes.addAll(begin(state, restore));
       if (saved.isPresent()) {
@@ -102,8 +155,63 @@ final class PathRestores {
       }
       BackupSteps.note(operation, planner.describe(restore, next));
     }
-    state.table(StoredKinds.PROJECTS).keys().stream().sorted().forEach(stack -> changes.addAll(moveDirectory(state, stack, old.id(), next.id())));
+    changes.addAll(moveDirectories(state, old.id(), next.id()));
     return changes;
+  }
+
+  /**
+   * Gives the paths of a state file's lost nodes to the same machines under their new IDs. A state
+   * file has no data, so the name of a machine decides, unless it has none of its projects' files.
+   */
+  static List<Change> onOwnDisks(Snapshot resumed) {
+    List<Change> changes = new ArrayList<>();
+    for (Node old : resumed.nodes().stream().sorted(Comparator.comparing(Node::id)).toList()) {
+      List<NodeId> namesakes =
+          resumed.nodes().stream()
+              .filter(
+                  next ->
+                      next.hostname().equals(old.hostname())
+                          && next.isReady()
+                          && RestoredNodes.mayReplace(resumed, old, next))
+              .map(Node::id)
+              .toList();
+      if (namesakes.size() != 1) {
+        continue;
+      }
+      NodeId next = namesakes.getFirst();
+      for (PathCopy copy : PathCoverage.on(resumed, old.id())) {
+        HeldPath.Reason reason =
+            copy.isSaved() ? HeldPath.Reason.UNFINISHED : HeldPath.Reason.NOT_RESTORED;
+        changes.addAll(transfer(resumed, copy.path(), old.id(), next, reason));
+        if (HeldPaths.obstacle(resumed, copy.path(), old.id()).isEmpty()
+            && !(copy.isAwaited() && lacksFiles(resumed, copy, next))) {
+          changes.add(HeldPaths.end(copy.path(), next));
+        }
+      }
+      changes.addAll(moveDirectories(resumed, old.id(), next));
+    }
+    return changes;
+  }
+
+  /**
+   * Only a project's paths are surveyed. The engine refuses to mount another path if it is missing.
+   */
+  private static boolean lacksFiles(Snapshot state, PathCopy copy, NodeId node) {
+    List<HostPathState> surveyed =
+        copy.stacks().stream()
+            .flatMap(stack -> new HostPaths(state.table(StoredKinds.HOST_PATHS), stack).all())
+            .filter(path -> path.getUsesCount() > 0)
+            .toList();
+    return !surveyed.isEmpty()
+        && (surveyed.stream()
+                .noneMatch(
+                    path -> HostPaths.nodesWith(path, HostPathContent.PATH_DATA).contains(node))
+            || surveyed.stream()
+                .anyMatch(
+                    path ->
+                        path.getPath().equals(copy.path())
+                            && HostPaths.nodesWith(path, HostPathContent.PATH_MISSING)
+                                .contains(node)));
   }
 
   /** Holds a path's tasks, and gives them the path's new node. */
@@ -112,19 +220,18 @@ final class PathRestores {
     NodeId from = new NodeId(restore.getSourceNodeId());
     NodeId to = new NodeId(restore.getNodeId());
     List<Change> changes = new ArrayList<>();
-    changes.add(HeldPaths.begin(path, from, to, restore.hasBackup() ? HeldPath.Reason.UNFINISHED : HeldPath.Reason.NOT_RESTORED));
+    changes.addAll(
+        transfer(
+            state,
+            path,
+            from,
+            to,
+            restore.hasBackup() ? HeldPath.Reason.UNFINISHED : HeldPath.Reason.NOT_RESTORED));
     if (!restore.hasBackup() && !isAwaited(state, restore)) {
       changes.add(HeldPaths.end(path, to));
     }
     if (from.equals(to)) {
       return changes;
-    }
-    changes.add(restore.hasBackup() ? HeldPaths.begin(path, from, from, HeldPath.Reason.SUPERSEDED) : HeldPaths.end(path, from));
-    for (NodeVolume volume : Volumes.on(state, from)) {
-      if (volume.isLatest() && PathCoverage.boundPath(state, volume).filter(bound -> bound.equals(path) || (restore.hasBackup() && bound.startsWith(path + "/"))).isPresent()) {
-        changes.addAll(VolumeChanges.moved(state, volume.name(), from, to));
-        changes.add(new Change.Remove(StoredKinds.VOLUMES, volume.id()));
-      }
     }
     source(state, restore).filter(copy -> PathCoverage.isInProjectDirectory(state, copy)).stream()
         .flatMap(copy -> copy.stacks().stream())
@@ -132,18 +239,52 @@ final class PathRestores {
     return changes;
   }
 
+  /**
+   * Stores a hold, which the path's services follow, and moves the volumes that are bound to it.
+   */
+  private static List<Change> transfer(
+      Snapshot state, String path, NodeId from, NodeId to, HeldPath.Reason reason) {
+    List<Change> changes = new ArrayList<>(List.of(HeldPaths.begin(path, from, to, reason)));
+    if (from.equals(to)) {
+      return changes;
+    }
+    // This also stops the tasks that still wait for the former node.
+    changes.add(
+        HeldPaths.begin(
+            path,
+            from,
+            from,
+            reason == HeldPath.Reason.UNFINISHED ? HeldPath.Reason.SUPERSEDED : reason));
+    Predicate<String> moves =
+        bound ->
+            bound.equals(path)
+                || (reason == HeldPath.Reason.UNFINISHED && bound.startsWith(path + "/"));
+    for (NodeVolume volume : Volumes.on(state, from)) {
+      if (volume.isLatest() && PathCoverage.boundPath(state, volume).filter(moves).isPresent()) {
+        changes.addAll(VolumeChanges.moved(state, volume.name(), from, to));
+        changes.add(new Change.Remove(StoredKinds.VOLUMES, volume.id()));
+      }
+    }
+    return changes;
+  }
+
   /** Releases the tasks of an installed path. {@code kept} is as for a volume. */
-  static List<Change> installed(Snapshot state, VolumeRestore restore, List<String> kept, BackupOperation.Builder operation) {
+  static List<Change> installed(
+      Snapshot state, VolumeRestore restore, List<String> kept, BackupOperation.Builder operation) {
     NodeId node = new NodeId(restore.getNodeId());
     if (kept.contains(NodeVolume.id(restore.getName(), node))) {
-      BackupSteps.note(operation, "The data that node %s had in host path %s is now in %s, beside that path or, for a mount point, inside it."
-          .formatted(state.nodeName(node), restore.getName(), restore.getKeepAs()));
+      BackupSteps.note(
+          operation,
+          "The data that node %s had in host path %s is now in %s, beside that path or, for a mount point, inside it."
+              .formatted(state.nodeName(node), restore.getName(), restore.getKeepAs()));
     }
     return restore.hasBackup() ? List.of(HeldPaths.end(restore.getName(), node)) : List.of();
   }
 
   private static Optional<PathCopy> source(Snapshot state, VolumeRestore restore) {
-    return PathCoverage.on(state, new NodeId(restore.getSourceNodeId())).stream().filter(copy -> copy.path().equals(restore.getName())).findFirst();
+    return PathCoverage.on(state, new NodeId(restore.getSourceNodeId())).stream()
+        .filter(copy -> copy.path().equals(restore.getName()))
+        .findFirst();
   }
 
   private static boolean isAwaited(Snapshot state, VolumeRestore restore) {
@@ -152,8 +293,17 @@ final class PathRestores {
 
   static String describeUnsaved(Snapshot state, VolumeRestore restore, Node node) {
     return isAwaited(state, restore)
-        ? "Host path %1$s has no backup, so its tasks wait. Put its files on node %2$s, or leave it empty, and run 'swarm volume resolve %1$s'.".formatted(restore.getName(), node.name())
-        : "Host path %s is not backed up, so its tasks use what node %s has there.".formatted(restore.getName(), node.name());
+        ? "Host path %1$s has no backup, so its tasks wait. Put its files on node %2$s, or leave it empty, and run 'swarm volume resolve %1$s'."
+            .formatted(restore.getName(), node.name())
+        : "Host path %s is not backed up, so its tasks use what node %s has there."
+            .formatted(restore.getName(), node.name());
+  }
+
+  private static List<Change> moveDirectories(Snapshot state, NodeId from, NodeId to) {
+    return state.table(StoredKinds.PROJECTS).keys().stream()
+        .sorted()
+        .flatMap(stack -> moveDirectory(state, stack, from, to).stream())
+        .toList();
   }
 
   private static List<Change> moveDirectory(Snapshot state, String stack, NodeId from, NodeId to) {

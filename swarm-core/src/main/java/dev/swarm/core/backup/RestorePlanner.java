@@ -1,10 +1,5 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.volume.CopyUse;
-import dev.swarm.core.spec.HostData;
-import dev.swarm.core.model.Service;
-import dev.swarm.core.volume.HeldPaths;
-import java.util.stream.Stream;
 import dev.swarm.core.Sha256;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
@@ -13,15 +8,19 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.move.VolumeGroup;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.core.volume.CopyUse;
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
@@ -49,6 +48,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides on which node each restored volume is installed, and which others must come with it. */
 final class RestorePlanner {
@@ -68,14 +68,12 @@ final class RestorePlanner {
 
   /** A chosen snapshot, and the copy on {@code home} that it succeeds. */
   private record Choice(
-      String name,
-      VolumeBackup backup,
-      Optional<NodeVolume> source,
-      NodeId home,
-      DataGroup group) {
-/** Whether the swarm still has a record of the data. */
-boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
-}
+      String name, VolumeBackup backup, Optional<NodeVolume> source, NodeId home, DataGroup group) {
+    /** Whether the swarm still has a record of the data. */
+    boolean isRecorded() {
+      return source.isPresent() || !group.paths().isEmpty();
+    }
+  }
 
   RestorePlanner(Snapshot state, Decision.Context context) {
     this.state = state;
@@ -134,7 +132,9 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
     checkCount(names.size());
     Refuse.ifPresent(
         Checks.each(
-            request.getNewName().isEmpty() ? names.stream().filter(name -> !HostData.isPath(name)).toList() : List.of(request.getNewName()),
+            request.getNewName().isEmpty()
+                ? names.stream().filter(name -> !HostData.isPath(name)).toList()
+                : List.of(request.getNewName()),
             name -> VolumeProtocol.nameProblem(name).map(Refuse::invalid)));
     return names.stream().map(name -> PathCoverage.nameInBackups(state, name)).distinct().toList();
   }
@@ -146,13 +146,11 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
   private Choice choice(VolumeBackup saved) {
     String name = StackVolumes.presentName(state, saved.getName());
     Optional<NodeVolume> source = source(saved.toBuilder().setName(name).build());
-    NodeId home = HostData.isPath(name) ? PathRestores.home(state, saved) : source.map(NodeVolume::node).orElse(new NodeId(saved.getNodeId()));
-    return new Choice(
-        name,
-        saved,
-        source,
-        home,
-        PathRestores.group(state, name, home));
+    NodeId home =
+        HostData.isPath(name)
+            ? PathRestores.home(state, saved)
+            : source.map(NodeVolume::node).orElse(new NodeId(saved.getNodeId()));
+    return new Choice(name, saved, source, home, PathRestores.group(state, name, home));
   }
 
   private Node destination(Choice choice, RestoreVolumeRequest request) throws RejectedException {
@@ -181,17 +179,18 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
         .nodes()
         .find(choice.home)
         .filter(home -> !home.isDown())
-        .filter(
-            home -> choice.isRecorded() || (home.isActive() && VolumeGroup.canRestore(home)))
+        .filter(home -> choice.isRecorded() || (home.isActive() && VolumeGroup.canRestore(home)))
         .isPresent()) {
       return Optional.of(choice.home);
     }
     // Without a record of the copies, only their former node shows that they belong together.
-    String group = choice.source.isEmpty() || !choice.group.paths().isEmpty() ? "" : choice.group.volumes().getFirst();
+    String group =
+        choice.source.isEmpty() || !choice.group.paths().isEmpty()
+            ? ""
+            : choice.group.volumes().getFirst();
     return Optional.ofNullable(
         refuges.computeIfAbsent(
-            NodeVolume.id(group, choice.home),
-            key -> refuge(choice).orElse(null)));
+            NodeVolume.id(group, choice.home), key -> refuge(choice).orElse(null)));
   }
 
   private Optional<NodeId> refuge(Choice choice) {
@@ -236,7 +235,12 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
       }
       Node node = destination(choice, request);
       placed.put(choice, node);
-      add(restores, HostData.isPath(choice.name) ? pathRestore(choice.name, choice.home, node.id(), Optional.of(choice.backup)) : restore(choice.name, node.id(), choice.backup, choice.source).build(), choice);
+      add(
+          restores,
+          HostData.isPath(choice.name)
+              ? pathRestore(choice.name, choice.home, node.id(), Optional.of(choice.backup))
+              : restore(choice.name, node.id(), choice.backup, choice.source).build(),
+          choice);
       explainName(choice, operation);
       explainPlacement(choice, node, operation);
     }
@@ -284,7 +288,8 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
   private Collection<NodeVolume> groupOf(Choice choice, Node node) {
     Map<String, NodeVolume> copies = interrupted(choice.name, node.id());
     for (NodeVolume other : BackupCoverage.withData(state)) {
-      if (choice.isRecorded() && other.node().equals(choice.home)
+      if (choice.isRecorded()
+          && other.node().equals(choice.home)
           && choice.group.volumes().contains(other.name())) {
         copies.put(other.name(), other);
       }
@@ -294,7 +299,10 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
 
   private static void refuse(String name, Optional<String> why) throws RejectedException {
     Refuse.ifPresent(
-        why.map(text -> Refuse.precondition("cannot restore %s: %s".formatted(HostData.describe(name), text))));
+        why.map(
+            text ->
+                Refuse.precondition(
+                    "cannot restore %s: %s".formatted(HostData.describe(name), text))));
   }
 
   /** Returns the copy that the restored one succeeds. */
@@ -362,19 +370,41 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
   }
 
   /** A path of the group comes along from a lost node, or if its own restore is unfinished. */
-  private void addCompanion(Map<String, VolumeRestore> restores, PathCopy other, Choice cause, Node node, BackupOperation.Builder operation) throws RejectedException {
-    Optional<VolumeBackup> saved = chooser.savedWith(cause.backup, NodeVolume.of(other.path(), other.node())).filter(unused -> other.isSaved());
-    boolean leaves = !other.node().equals(node.id()) && (other.isSaved() || VolumeRestores.isLost(state, other.node()));
-    if (leaves || (saved.isPresent() && HeldPaths.obstacle(state, other.path(), node.id()).isPresent())) {
+  private void addCompanion(
+      Map<String, VolumeRestore> restores,
+      PathCopy other,
+      Choice cause,
+      Node node,
+      BackupOperation.Builder operation)
+      throws RejectedException {
+    Optional<VolumeBackup> saved =
+        chooser
+            .savedWith(cause.backup, NodeVolume.of(other.path(), other.node()))
+            .filter(unused -> other.isSaved());
+    boolean leaves =
+        !other.node().equals(node.id())
+            && (other.isSaved() || VolumeRestores.isLost(state, other.node()));
+    if (leaves
+        || (saved.isPresent() && HeldPaths.obstacle(state, other.path(), node.id()).isPresent())) {
       add(restores, pathRestore(other.path(), other.node(), node.id(), saved), cause);
     } else {
-      BackupSteps.note(operation, "The same tasks use host path %s, which keeps its present data.".formatted(other.path()));
+      BackupSteps.note(
+          operation,
+          "The same tasks use host path %s, which keeps its present data.".formatted(other.path()));
     }
   }
 
   VolumeRestore pathRestore(String path, NodeId home, NodeId node, Optional<VolumeBackup> backup) {
-    VolumeRestore.Builder restore = VolumeRestore.newBuilder().setName(path).setNodeId(node.value()).setSourceNodeId(home.value());
-    backup.ifPresent(saved -> restore.setBackup(saved).setKeepAs(keptName(path.substring(path.lastIndexOf('/') + 1), context.now())));
+    VolumeRestore.Builder restore =
+        VolumeRestore.newBuilder()
+            .setName(path)
+            .setNodeId(node.value())
+            .setSourceNodeId(home.value());
+    backup.ifPresent(
+        saved ->
+            restore
+                .setBackup(saved)
+                .setKeepAs(keptName(path.substring(path.lastIndexOf('/') + 1), context.now())));
     return restore.build();
   }
 
@@ -416,7 +446,9 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
   }
 
   static String keptName(String name, Instant at) {
-    return name.substring(0, Math.min(name.length(), KEPT_NAME_CHARS_MAX)) + "-replaced-" + STAMP.format(at);
+    return name.substring(0, Math.min(name.length(), KEPT_NAME_CHARS_MAX))
+        + "-replaced-"
+        + STAMP.format(at);
   }
 
   private Optional<String> obstacle(VolumeRestore restore, Node node, NodeId home) {
@@ -438,7 +470,9 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
             .anyMatch(writer -> !writer.source().equals(name))) {
       return Optional.of("the name of volume %s depends on its node; use --as".formatted(name));
     }
-    return (HostData.isPath(name) ? PathRestores.obstacle(state, name, home, node.id()) : VolumeRestores.drained(state, restore))
+    return (HostData.isPath(name)
+            ? PathRestores.obstacle(state, name, home, node.id())
+            : VolumeRestores.drained(state, restore))
         .or(() -> OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks")))
         .or(() -> VolumeControl.busy(state, List.of(name), home, node.id()));
   }
@@ -465,8 +499,12 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
             .map(one -> NodeVolume.id(one.getName(), new NodeId(one.getSourceNodeId())))
             .collect(Collectors.toSet());
     for (PathCopy copy : PathCoverage.all(state)) {
-      if (!replaced.contains(NodeVolume.id(copy.path(), copy.node())) && copy.stacks().contains(stack)) {
-        BackupSteps.note(operation, "Host path %s on node %s is not restored, and keeps its present data.".formatted(copy.path(), state.nodeName(copy.node())));
+      if (!replaced.contains(NodeVolume.id(copy.path(), copy.node()))
+          && copy.stacks().contains(stack)) {
+        BackupSteps.note(
+            operation,
+            "Host path %s on node %s is not restored, and keeps its present data."
+                .formatted(copy.path(), state.nodeName(copy.node())));
       }
     }
     for (NodeVolume copy : BackupCoverage.withData(state)) {
@@ -481,8 +519,11 @@ boolean isRecorded() { return source.isPresent() || !group.paths().isEmpty(); }
   }
 
   private void explainPlacement(Choice choice, Node node, BackupOperation.Builder operation) {
-    Stream<Service> users = Stream.concat(Volumes.users(state, choice.name).stream().map(VolumeUsers.User::service), choice.group.paths().stream().flatMap(copy -> copy.services().stream()));
-for (Service service : users.toList()) {
+    Stream<Service> users =
+        Stream.concat(
+            Volumes.users(state, choice.name).stream().map(VolumeUsers.User::service),
+            choice.group.paths().stream().flatMap(copy -> copy.services().stream()));
+    for (Service service : users.toList()) {
       Filters.unmet(node, service.template().policy())
           .ifPresent(
               unmet ->
@@ -508,7 +549,9 @@ for (Service service : users.toList()) {
               .formatted(restore.getName(), node.name());
     }
     Instant taken = BackupChooser.time(restore.getBackup().getTakenAt());
-    return "Restoring %s on node %s from the backup of %s, which is %s old.%s%s".formatted(HostData.describe(restore.getName()),
+    return "Restoring %s on node %s from the backup of %s, which is %s old.%s%s"
+        .formatted(
+            HostData.describe(restore.getName()),
             node.name(),
             taken,
             DurationAndSizeFormatter.time(Duration.between(taken, context.now()).abs()),

@@ -1,8 +1,8 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.spec.HostData;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
@@ -26,7 +26,10 @@ final class StackVolumes {
       return List.of();
     }
     if (HostData.isPath(name)) {
-      return PathCoverage.all(state).stream().filter(copy -> copy.path().equals(name) && copy.isSaved()).flatMap(copy -> copy.stacks().stream()).toList();
+      return PathCoverage.all(state).stream()
+          .filter(copy -> copy.path().equals(name) && copy.isSaved())
+          .flatMap(copy -> copy.stacks().stream())
+          .toList();
     }
     List<VolumeUsers.User> users = Volumes.users(state, name);
     boolean written = users.stream().anyMatch(VolumeUsers.User::writes);
@@ -51,7 +54,8 @@ final class StackVolumes {
 
   /** Whether the volume is gone, as is the only replica that would mount it. */
   static boolean isScaledAway(Snapshot state, String name) {
-    return !HostData.isPath(name) && Volumes.named(state, name).isEmpty()
+    return !HostData.isPath(name)
+        && Volumes.named(state, name).isEmpty()
         && Volumes.users(state, name).stream()
             .allMatch(
                 user ->

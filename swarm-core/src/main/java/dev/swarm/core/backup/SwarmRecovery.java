@@ -126,7 +126,7 @@ public final class SwarmRecovery {
                             Checks.refuseIf(
                                 old.stream().noneMatch(node -> node.hostname().equals(name)),
                                 "the backup has no node " + name))));
-BackupGaps.note(draft, operation);
+    BackupGaps.note(draft, operation);
     work.setNodes(
         request.toBuilder().setNodes(request.getNodes() == 0 ? old.size() : request.getNodes()));
     BackupCatalog.latest(draft)
@@ -212,7 +212,7 @@ BackupGaps.note(draft, operation);
               changes.addAll(handOver(draft, restores, copy, next, operation));
             }
           }
-changes.addAll(PathRestores.handOver(draft, restores, old, next, operation));
+          changes.addAll(PathRestores.handOver(draft, restores, old, next, operation));
           return BackupSteps.concat(
               changes,
               NodeControl.removal(old, BackupCatalog.after(draft, changes), context.now()));
@@ -345,7 +345,14 @@ changes.addAll(PathRestores.handOver(draft, restores, old, next, operation));
   public static Decision<Boolean> finishing(Decision<Boolean> resume) {
     return (draft, context) -> {
       if (!isUnfinished(draft)) {
-        return resume.decide(draft, context);
+        Verdict<Boolean> verdict = resume.decide(draft, context);
+        return verdict instanceof Verdict.Accepted<Boolean> accepted
+            ? Verdict.accept(
+                BackupSteps.concat(
+                    accepted.changes(),
+                    PathRestores.onOwnDisks(BackupCatalog.after(draft, accepted.changes()))),
+                accepted.reply())
+            : verdict;
       }
       Optional<BackupOperation> last =
           lastAttempt(draft)

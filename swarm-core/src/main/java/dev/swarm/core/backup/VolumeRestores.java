@@ -1,6 +1,5 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.spec.HostData;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -9,12 +8,10 @@ import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.store.VolumeUsers;
-import dev.swarm.core.text.DurationAndSizeFormatter;
-import dev.swarm.core.volume.CopyUse;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
@@ -116,7 +113,9 @@ public final class VolumeRestores {
           operation.setPhase(Phase.INSTALLING);
           List<Change> changes = new ArrayList<>(UnfinishedInstalls.forgetRemovedNodes(draft));
           changes.addAll(beginInstall(draft, restores));
-restores.stream().filter(restore -> HostData.isPath(restore.getName())).forEach(restore -> changes.addAll(PathRestores.begin(draft, restore)));
+          restores.stream()
+              .filter(restore -> HostData.isPath(restore.getName()))
+              .forEach(restore -> changes.addAll(PathRestores.begin(draft, restore)));
           frozen.forEach(
               (node, names) ->
                   changes.add(
@@ -147,7 +146,10 @@ restores.stream().filter(restore -> HostData.isPath(restore.getName())).forEach(
             .isEmpty()) {
       return List.of();
     }
-    List<VolumeRestore> installs = restores.stream().filter(restore -> restore.hasBackup() && !HostData.isPath(restore.getName())).toList();
+    List<VolumeRestore> installs =
+        restores.stream()
+            .filter(restore -> restore.hasBackup() && !HostData.isPath(restore.getName()))
+            .toList();
     return installs.stream()
         .map(
             restore ->

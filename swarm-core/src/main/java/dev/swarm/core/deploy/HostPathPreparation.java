@@ -1,6 +1,5 @@
 package dev.swarm.core.deploy;
 
-import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.control.revision.StackMembers;
 import dev.swarm.core.control.revision.StagedChanges;
 import dev.swarm.core.control.volume.HostPathSurvey;
@@ -19,6 +18,7 @@ import dev.swarm.core.store.HostPaths;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.HostPathGroups;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.HostPathContent;
@@ -157,7 +157,11 @@ public final class HostPathPreparation {
             .toList();
     if (data.size() == 1
         && answered.containsAll(data)
-        && records.uses(outer).stream().allMatch(use -> HeldPaths.obstacle(snapshot, outer.path(), new NodeId(use.getNodeId())).isEmpty())
+        && records.uses(outer).stream()
+            .allMatch(
+                use ->
+                    HeldPaths.obstacle(snapshot, outer.path(), new NodeId(use.getNodeId()))
+                        .isEmpty())
         && records.uses(outer).stream()
             .allMatch(
                 use ->

@@ -1,8 +1,8 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.spec.HostData;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupPlan;
 import dev.swarm.v1.VolumeBackup;
@@ -51,7 +51,9 @@ final class BackupHealthRules {
                 problems.add(
                     ProblemKind.VOLUME_BACKUP_FAILED,
                     name,
-                    "the last backup lacks %s on node %s: %s".formatted(HostData.describe(name),
+                    "the last backup lacks %s on node %s: %s"
+                        .formatted(
+                            HostData.describe(name),
                             copies.stream()
                                 .map(VolumeBackup::getNodeName)
                                 .collect(Collectors.joining(", ")),

@@ -2,7 +2,10 @@ package dev.swarm.core.model;
 
 import dev.swarm.v1.BackupData;
 
-/** The backup plan, or one backup, operation, install or held path. The plan has credentials and keys. */
+/**
+ * The backup plan, or one backup, operation, install or held path. The plan has credentials and
+ * keys.
+ */
 public record BackupObject(Meta meta, BackupData data) {
   public static final String PLAN_ID = "plan";
 
@@ -12,7 +15,8 @@ public record BackupObject(Meta meta, BackupData data) {
       case OPERATION -> operationId(data.getOperation().getId());
       case INSTALL ->
           installId(data.getInstall().getName(), new NodeId(data.getInstall().getNodeId()));
-      case HELD_PATH -> heldPathId(data.getHeldPath().getPath(), new NodeId(data.getHeldPath().getNodeId()));
+      case HELD_PATH ->
+          heldPathId(data.getHeldPath().getPath(), new NodeId(data.getHeldPath().getNodeId()));
       case PLAN, KIND_NOT_SET -> PLAN_ID;
     };
   }

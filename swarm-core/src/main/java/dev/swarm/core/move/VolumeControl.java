@@ -1,8 +1,5 @@
 package dev.swarm.core.move;
 
-import dev.swarm.v1.BackupOperation;
-import dev.swarm.core.spec.HostData;
-import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.BackupObject;
@@ -15,6 +12,7 @@ import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.OrchestrationPause;
@@ -22,9 +20,11 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.CopyUse;
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.BackupOperation;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -97,7 +97,9 @@ public record VolumeControl(String name, NodeId node) {
     return snapshot
         .table(StoredKinds.BACKUPS)
         .find(BackupObject.operationId(operation.id().split("/", 2)[0]))
-.filter(object -> object.data().getOperation().getKind() == BackupOperation.Kind.RESTORE_VOLUME).isPresent();
+        .filter(
+            object -> object.data().getOperation().getKind() == BackupOperation.Kind.RESTORE_VOLUME)
+        .isPresent();
   }
 
   /**

@@ -149,7 +149,7 @@ final class VisibleFields {
             destination_node_name state ended message sent_bytes total_bytes started_at;
           BackupStatus: settings next_at backups volumes not_covered operation;
           BackupSettings: repository schedule time_zone keep_daily keep_weekly keep_monthly
-            pause_limit image;
+            pause_limit image project_paths;
           BackupSummary: taken_at volumes failed_volumes size_bytes added_bytes;
           VolumeBackup: name node_id node_name mode snapshot taken_at paused error
             lacks_earlier_data;

@@ -1,6 +1,5 @@
 package dev.swarm.core.scheduler;
 
-import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
@@ -23,6 +22,7 @@ import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeRemedy;

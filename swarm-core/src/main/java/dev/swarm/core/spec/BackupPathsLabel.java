@@ -1,15 +1,15 @@
 package dev.swarm.core.spec;
 
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
+import dev.swarm.v1.VolumeBackup.Mode;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;
-import dev.swarm.v1.VolumeBackup.Mode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * The label of a service or its containers that selects how host paths are backed up, such as {@code
- * /srv/pg,./uploads=live}.
+ * The label of a service or its containers that selects how host paths are backed up, such as
+ * {@code /srv/pg,./uploads=live}.
  */
 public final class BackupPathsLabel {
   public static final String KEY = "dev.swarm.backup.paths";
@@ -22,7 +22,9 @@ public final class BackupPathsLabel {
       int equals = text.lastIndexOf('=');
       return equals < 0
           ? new Entry(text, Optional.of(Mode.PAUSE))
-          : new Entry(text.substring(0, equals), VolumeBackupLabel.of(Map.of(VolumeBackupLabel.KEY, text.substring(equals + 1))));
+          : new Entry(
+              text.substring(0, equals),
+              VolumeBackupLabel.of(Map.of(VolumeBackupLabel.KEY, text.substring(equals + 1))));
     }
 
     public boolean isValid() {
@@ -32,7 +34,8 @@ public final class BackupPathsLabel {
     /** An absolute path names all mounts in it, and a relative one the mounts that end with it. */
     public boolean names(HostPathMount mount) {
       String normal = HostPathMount.normalize(path);
-      return isValid() && (HostData.isPath(path) ? mount.isInside(normal) : mount.path().endsWith(normal));
+      return isValid()
+          && (HostData.isPath(path) ? mount.isInside(normal) : mount.path().endsWith(normal));
     }
 
     private int precision() {

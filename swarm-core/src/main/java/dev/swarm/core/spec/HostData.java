@@ -1,12 +1,13 @@
 package dev.swarm.core.spec;
 
+import docker.swarmkit.v1.Driver;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.TaskSpec;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.List;
 import java.util.stream.Stream;
-import docker.swarmkit.v1.Driver;
-import docker.swarmkit.v1.TaskSpec;
-import docker.swarmkit.v1.Mount;
+
 /** Finds the host paths in which a task keeps data. Backups name such data by its absolute path. */
 public final class HostData {
   /** These trees have a machine's sockets and its engine's own files. */
@@ -28,7 +29,11 @@ public final class HostData {
   public static Stream<HostPathMount> mounts(TaskSpec task) {
     Stream<HostPathMount> bound =
         task.getContainer().getMountsList().stream()
-            .flatMap(mount -> boundPath(mount).map(path -> new HostPathMount(path, !mount.getReadonly(), false)).stream());
+            .flatMap(
+                mount ->
+                    boundPath(mount)
+                        .map(path -> new HostPathMount(path, !mount.getReadonly(), false))
+                        .stream());
     return Stream.concat(HostPathMount.binds(task), bound).filter(HostData::isData);
   }
 
@@ -48,7 +53,10 @@ public final class HostData {
   /** Returns the host path of a volume with the option {@code o: bind}. */
   public static Optional<String> boundPath(Mount mount) {
     Driver driver = mount.getVolumeOptions().getDriverConfig();
-    return boundPath(driver.getName(), driver.getOptionsOrDefault("o", ""), driver.getOptionsOrDefault("device", ""));
+    return boundPath(
+        driver.getName(),
+        driver.getOptionsOrDefault("o", ""),
+        driver.getOptionsOrDefault("device", ""));
   }
 
   public static Optional<String> boundPath(String driver, String options, String device) {

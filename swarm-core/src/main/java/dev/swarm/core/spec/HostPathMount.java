@@ -60,9 +60,7 @@ public record HostPathMount(String path, boolean writes, boolean creates) {
         || ServiceMode.parse(service).isGlobal()) {
       return List.of();
     }
-    return binds(task)
-        .filter(mount -> !mount.isExempt() && !mount.isSharedBy(service))
-        .toList();
+    return binds(task).filter(mount -> !mount.isExempt() && !mount.isSharedBy(service)).toList();
   }
 
   /** Returns all bind mounts, including the exempt ones. */
@@ -85,15 +83,15 @@ public record HostPathMount(String path, boolean writes, boolean creates) {
 
   /** Whether the service's label says that all nodes have the same files in this path. */
   public boolean isSharedBy(ServiceSpec service) {
-    return sharedPaths(service).stream().anyMatch(shared -> shared.startsWith("/") && isInside(normalize(shared)));
+    return sharedPaths(service).stream()
+        .anyMatch(shared -> shared.startsWith("/") && isInside(normalize(shared)));
   }
 
   static List<String> labelItems(ServiceSpec service, String key) {
     return Stream.of(
             service.getAnnotations().getLabelsMap(),
             service.getTask().getContainer().getLabelsMap())
-        .flatMap(
-            labels -> Stream.of(labels.getOrDefault(key, "").split(",")))
+        .flatMap(labels -> Stream.of(labels.getOrDefault(key, "").split(",")))
         .map(String::strip)
         .filter(path -> !path.isEmpty())
         .toList();

@@ -1,19 +1,19 @@
 package dev.swarm.core.store;
 
-import dev.swarm.v1.HeldPath;
-import dev.swarm.core.spec.HostData;
-import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.HostPath;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.HostPathUse;
@@ -137,15 +137,27 @@ final class HostPathRecorder {
       return;
     }
     store.services().stream()
-        .filter(service -> HostData.mounts(service.spec().getTask()).anyMatch(mount -> mount.writes() && HostPaths.concerns(held, mount)))
+        .filter(
+            service ->
+                HostData.mounts(service.spec().getTask())
+                    .anyMatch(mount -> mount.writes() && HostPaths.concerns(held, mount)))
         .forEach(service -> store.moveHostPaths(service.id(), new NodeId(from), new NodeId(to)));
-    for (HostPath record : store.table(StoredKinds.HOST_PATHS).stream().sorted(Comparator.comparing(HostPath::id)).toList()) {
+    for (HostPath record :
+        store.table(StoredKinds.HOST_PATHS).stream()
+            .sorted(Comparator.comparing(HostPath::id))
+            .toList()) {
       HostPathState old = record.state();
       if (HostPaths.concerns(held, new HostPathMount(old.getPath(), true, false))) {
-        HostPathState.Builder next = old.toBuilder().clearGroups().clearStaleNodes().addStaleNodes(from);
-        old.getStaleNodesList().stream().filter(node -> !node.equals(to) && !node.equals(from)).forEach(next::addStaleNodes);
-        next.getUsesBuilderList().stream().filter(use -> use.getNodeId().equals(from)).forEach(use -> use.setNodeId(to));
-        store.apply(new Change.Put<>(StoredKinds.HOST_PATHS, new HostPath(Meta.NONE, next.build())));
+        HostPathState.Builder next =
+            old.toBuilder().clearGroups().clearStaleNodes().addStaleNodes(from);
+        old.getStaleNodesList().stream()
+            .filter(node -> !node.equals(to) && !node.equals(from))
+            .forEach(next::addStaleNodes);
+        next.getUsesBuilderList().stream()
+            .filter(use -> use.getNodeId().equals(from))
+            .forEach(use -> use.setNodeId(to));
+        store.apply(
+            new Change.Put<>(StoredKinds.HOST_PATHS, new HostPath(Meta.NONE, next.build())));
       }
     }
   }

@@ -1,14 +1,14 @@
 package dev.swarm.core.store;
 
-import dev.swarm.v1.HeldPath;
-import dev.swarm.core.spec.HostData;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.HostPathUse;

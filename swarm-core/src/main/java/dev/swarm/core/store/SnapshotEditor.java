@@ -260,7 +260,9 @@ final class SnapshotEditor {
   /** Gives another node the service's replicas that last wrote their host paths on {@code from}. */
   void moveHostPaths(ServiceId service, NodeId from, NodeId to) {
     Table<Slot, NodeId> slots = volumeNodes.build().getOrDefault(service, Table.empty());
-    slots.keys().stream().filter(slot -> from.equals(slots.get(slot))).forEach(slot -> volumeNodes.put(service, slot, to));
+    slots.keys().stream()
+        .filter(slot -> from.equals(slots.get(slot)))
+        .forEach(slot -> volumeNodes.put(service, slot, to));
   }
 
   VolumeUsers volumeUsers() {

@@ -1,26 +1,26 @@
 package dev.swarm.core.volume;
 
-import java.util.Optional;
-import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.HostPaths;
-import dev.swarm.core.spec.HostPathMount;
-import dev.swarm.core.model.BackupObject;
-import java.util.stream.Stream;
-import dev.swarm.core.store.StoredKinds;
-import dev.swarm.v1.BackupData;
-import dev.swarm.core.model.Meta;
-import dev.swarm.core.model.Task;
-import dev.swarm.core.store.VolumeNodes;
-import java.util.Comparator;
-import dev.swarm.core.store.Delta;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.plan.Verdict;
-import java.util.List;
-import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.store.Change;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.HostData;
+import dev.swarm.core.spec.HostPathMount;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.HostPaths;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeNodes;
+import dev.swarm.v1.BackupData;
 import dev.swarm.v1.HeldPath;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Tracks the host paths that no task may use on a node, because of a backup or a restore. */
 public final class HeldPaths {
@@ -40,7 +40,8 @@ public final class HeldPaths {
   /** Returns the status of a task that must wait for a path on the node, which may be removed. */
   public static Optional<String> hold(Snapshot state, Task task, NodeId node) {
     return HostData.mounts(task.template().spec())
-        .flatMap(mount -> frozen(state, mount, node).or(() -> obstacle(state, mount, node)).stream())
+        .flatMap(
+            mount -> frozen(state, mount, node).or(() -> obstacle(state, mount, node)).stream())
         .findFirst()
         .map(why -> VolumeNodes.WAITING + state.nodeName(node) + ", where " + why);
   }
@@ -60,7 +61,10 @@ public final class HeldPaths {
   }
 
   private static Optional<String> obstacle(Snapshot state, HostPathMount mount, NodeId node) {
-    return on(state, node).filter(held -> HostPaths.concerns(held, mount)).findFirst().map(held -> explain(state, held));
+    return on(state, node)
+        .filter(held -> HostPaths.concerns(held, mount))
+        .findFirst()
+        .map(held -> explain(state, held));
   }
 
   private static String explain(Snapshot state, HeldPath held) {
@@ -68,17 +72,24 @@ public final class HeldPaths {
     String node = state.nodeName(new NodeId(held.getNodeId()));
     return switch (held.getReason()) {
       case UNFINISHED, UNRECOGNIZED ->
-          "the restore of host path %s is unfinished".formatted(path) + VolumeRemedy.REPEAT_RESTORE.suffix(path, node);
-      case NOT_RESTORED -> "host path %s was not restored".formatted(path) + VolumeRemedy.FILL_PATH.suffix(path);
+          "the restore of host path %s is unfinished".formatted(path)
+              + VolumeRemedy.REPEAT_RESTORE.suffix(path, node);
+      case NOT_RESTORED ->
+          "host path %s was not restored".formatted(path) + VolumeRemedy.FILL_PATH.suffix(path);
       case SUPERSEDED ->
-          "host path %s is older than its restore on another node".formatted(path) + VolumeRemedy.REUSE_PATH.suffix(path, node);
+          "host path %s is older than its restore on another node".formatted(path)
+              + VolumeRemedy.REUSE_PATH.suffix(path, node);
     };
   }
 
   /** {@code former} is the node whose services follow the path; {@code node} itself if none do. */
   public static Change begin(String path, NodeId former, NodeId node, HeldPath.Reason reason) {
     BackupData.Builder data = BackupData.newBuilder();
-    data.getHeldPathBuilder().setPath(path).setNodeId(node.value()).setFormerNodeId(former.value()).setReason(reason);
+    data.getHeldPathBuilder()
+        .setPath(path)
+        .setNodeId(node.value())
+        .setFormerNodeId(former.value())
+        .setReason(reason);
     return new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, data.build()));
   }
 
@@ -94,13 +105,19 @@ public final class HeldPaths {
   public static Verdict<String> resolve(Snapshot state, String name, NodeId keep) {
     String path = HostPathMount.normalize(name);
     List<Change> changes =
-        (keep.isNone() ? all(state).filter(held -> held.getReason() == HeldPath.Reason.NOT_RESTORED) : on(state, keep))
+        (keep.isNone()
+                ? all(state).filter(held -> held.getReason() == HeldPath.Reason.NOT_RESTORED)
+                : on(state, keep))
             .filter(held -> held.getPath().equals(path))
             .map(held -> end(path, new NodeId(held.getNodeId())))
             .toList();
     return changes.isEmpty()
-        ? Verdict.reject(Refuse.missing("host path %s has nothing to resolve %s; see 'swarm health'".formatted(path, keep.isNone() ? "without --keep" : "on that node")))
-        : Verdict.accept(changes, unused -> "tasks may use the files that are now in host path " + path);
+        ? Verdict.reject(
+            Refuse.missing(
+                "host path %s has nothing to resolve %s; see 'swarm health'"
+                    .formatted(path, keep.isNone() ? "without --keep" : "on that node")))
+        : Verdict.accept(
+            changes, unused -> "tasks may use the files that are now in host path " + path);
   }
 
   static Stream<NodeId> changedNodes(Delta delta) {

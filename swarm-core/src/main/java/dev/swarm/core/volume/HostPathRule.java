@@ -1,9 +1,5 @@
 package dev.swarm.core.volume;
 
-import docker.swarmkit.v1.Annotations;
-import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.spec.StackLabel;
-import dev.swarm.v1.ProjectDirectory;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Node;
@@ -13,9 +9,11 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.HostPaths;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.HostPathLimits.Kind;
@@ -23,6 +21,8 @@ import dev.swarm.core.volume.HostPathLimits.Limit;
 import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.HostPathUse;
+import dev.swarm.v1.ProjectDirectory;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.Comparator;
 import java.util.List;
@@ -214,17 +214,21 @@ public final class HostPathRule {
   }
 
   /**
-   * Returns the node that {@link ProjectLabels#NODE} names. If that is lost, a restore may have given
-   * the project's directory another node.
+   * Returns the node that {@link ProjectLabels#NODE} names. If that is lost, a restore may have
+   * given the project's directory another node.
    */
   static Optional<Node> declaredNode(Snapshot snapshot, Service service) {
     Annotations annotations = service.spec().getAnnotations();
     return Optional.ofNullable(annotations.getLabelsMap().get(ProjectLabels.NODE))
-        .map(node -> snapshot.table(StoredKinds.PROJECTS).find(StackLabel.of(annotations))
-            .map(project -> project.state().getDirectory())
-            .filter(directory -> directory.getFormerNodeIdsList().contains(node))
-            .map(ProjectDirectory::getNodeId)
-            .orElse(node))
+        .map(
+            node ->
+                snapshot
+                    .table(StoredKinds.PROJECTS)
+                    .find(StackLabel.of(annotations))
+                    .map(project -> project.state().getDirectory())
+                    .filter(directory -> directory.getFormerNodeIdsList().contains(node))
+                    .map(ProjectDirectory::getNodeId)
+                    .orElse(node))
         .map(NodeId::new)
         .flatMap(snapshot.nodes()::find);
   }

@@ -54,7 +54,9 @@ public final class VolumeRule {
     perNode = new PerNodeHomes(snapshot);
   }
 
-  /** Returns why the task may not use a volume or a host path on the node, for the task's status. */
+  /**
+   * Returns why the task may not use a volume or a host path on the node, for the task's status.
+   */
   public static Optional<String> hold(Snapshot snapshot, Task task, Node node) {
     return VolumeHolds.of(snapshot, task, node).or(() -> HeldPaths.hold(snapshot, task, node.id()));
   }
@@ -230,7 +232,7 @@ public final class VolumeRule {
             delta.of(StoredKinds.VOLUME_OPERATIONS).stream()
                 .map(changed -> changed.latest().source()),
             HeldPaths.changedNodes(delta),
-VolumeEvents.changedCopies(delta).map(NodeVolume::node),
+            VolumeEvents.changedCopies(delta).map(NodeVolume::node),
             UnfinishedInstalls.changedNodes(delta))
         .flatMap(nodes -> nodes)
         .distinct()

@@ -1,6 +1,5 @@
 package dev.swarm.core.volume;
 
-import dev.swarm.core.spec.HostData;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -10,6 +9,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.model.VolumeWriter;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.store.Snapshot;
@@ -168,13 +168,20 @@ public final class Volumes {
         .toList();
   }
 
-  /** Returns the node's tasks that mount the volume or host path, even read-only, and have not ended. */
+  /**
+   * Returns the node's tasks that mount the volume or host path, even read-only, and have not
+   * ended.
+   */
   public static List<Task> tasksUsing(Snapshot snapshot, String name, NodeId id) {
     Node node = snapshot.nodes().get(id);
     return snapshot
         .tasksOnInOrder(id)
         .filter(Task::occupiesNode)
-        .filter(task -> HostData.isPath(name) ? HostData.uses(task.template().spec(), name) : VolumeNames.mounted(task.template(), task.slot(), node).contains(name))
+        .filter(
+            task ->
+                HostData.isPath(name)
+                    ? HostData.uses(task.template().spec(), name)
+                    : VolumeNames.mounted(task.template(), task.slot(), node).contains(name))
         .toList();
   }
 

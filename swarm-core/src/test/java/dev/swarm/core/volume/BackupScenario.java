@@ -1,5 +1,12 @@
 package dev.swarm.core.volume;
 
+import dev.swarm.v1.VolumeRestore;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.control.node.Restoration;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import dev.swarm.core.backup.SwarmRecovery;
+import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.v1.ContinueRestoreRequest;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.swarm.core.backup.BackupCatalog;
@@ -36,6 +43,8 @@ import java.util.stream.Collectors;
 /** Takes the leader's steps for backups, with nodes that save whatever they are asked to. */
 abstract class BackupScenario extends VolumeScenario {
   static final BackupControl CONTROL = new BackupControl("");
+  static final Decision<Boolean> FINISH =
+      SwarmRecovery.finishing(Restoration.finish(List.of()));
   static final BackupTarget FRESH =
       BackupTarget.newBuilder()
           .setPassword("the-password")
@@ -167,4 +176,29 @@ abstract class BackupScenario extends VolumeScenario {
     cluster.state(node, Node.State.DOWN);
     cluster.run();
   }
+
+  void loseAll(ContinueRestoreRequest.Builder nodes) throws RejectedException {
+    cluster.restore(
+        SwarmRecovery.opened(savedState, stateSnapshot, BackupTargets.parse(recoveryFile)),
+        new NodeId("manager"));
+    accept(CONTROL.continueRestore(nodes.build()));
+    accept(steps().advance(Phase.AWAITING_NODES));
+  }
+
+  void replaceNodes() {
+    accept(SwarmRecovery.mapNodes(steps()));
+    while (operation().getPhase() == Phase.REPLACING_NODES) {
+      accept(SwarmRecovery.replaceNode(steps()));
+    }
+  }
+
+  void installAndResume() {
+    for (VolumeRestore restore : operation().getWork().getRestoresList()) {
+      accept(VolumeRestores.installed(steps(), List.of(restore), List.of()));
+    }
+    accept(steps().advance(Phase.RESUMING));
+    accept(FINISH);
+    assertEquals(Phase.DONE, operation().getPhase());
+  }
+
 }

@@ -50,8 +50,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RepositoryRestoreTest extends BackupScenario {
-  private static final Decision<Boolean> FINISH =
-      SwarmRecovery.finishing(Restoration.finish(List.of()));
 
   private static Decision<BackupOperation> restore(String node) {
     return CONTROL.restoreVolume(
@@ -387,30 +385,6 @@ class RepositoryRestoreTest extends BackupScenario {
   }
 
   /** Restores the last backup's state, and takes the steps until the restore waits for nodes. */
-  private void loseAll(ContinueRestoreRequest.Builder nodes) throws RejectedException {
-    cluster.restore(
-        SwarmRecovery.opened(savedState, stateSnapshot, BackupTargets.parse(recoveryFile)),
-        new NodeId("manager"));
-    accept(CONTROL.continueRestore(nodes.build()));
-    accept(steps().advance(Phase.AWAITING_NODES));
-  }
-
-  private void replaceNodes() {
-    accept(SwarmRecovery.mapNodes(steps()));
-    while (operation().getPhase() == Phase.REPLACING_NODES) {
-      accept(SwarmRecovery.replaceNode(steps()));
-    }
-  }
-
-  private void installAndResume() {
-    for (VolumeRestore restore : operation().getWork().getRestoresList()) {
-      accept(VolumeRestores.installed(steps(), List.of(restore), List.of()));
-    }
-    accept(steps().advance(Phase.RESUMING));
-    accept(FINISH);
-    assertEquals(Phase.DONE, operation().getPhase());
-  }
-
   @Test
   void newNodesInheritLabelsAndVolumesAndConstraintsAreExplained() throws RejectedException {
     cluster.label(a, "disk", "ssd");

@@ -1,5 +1,9 @@
 package dev.swarm.worker.volume;
 
+import java.util.Set;
+import dev.swarm.core.spec.HostData;
+import java.util.HashSet;
+import java.nio.file.Path;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.wire.VolumeProtocol;
@@ -22,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Downloads volumes' snapshots to staging, and installs them. Used once; blocks. */
+/** Downloads the snapshots of volumes and host paths to staging, and installs them. Used once; blocks. */
 final class VolumeRestorer implements AutoCloseable {
   private static final Map<String, String> KEPT_LABELS =
       Map.of(VolumeBackupLabel.KEY, VolumeBackupLabel.OFF);
@@ -30,6 +34,9 @@ final class VolumeRestorer implements AutoCloseable {
   private final NodeVolumes volumes;
   private final Restic restic;
   private final Map<VolumeRestore, NodeVolumes.Staging> staged = new LinkedHashMap<>();
+private final Map<VolumeRestore, HostPathStaging> stagedPaths = new LinkedHashMap<>();
+private final Set<VolumeRestore> keptPaths = new HashSet<>();
+private final List<Runnable> pathLocks = new ArrayList<>();
 
   VolumeRestorer(NodeVolumes volumes, Restic restic) {
     this.volumes = volumes;
@@ -44,7 +51,8 @@ final class VolumeRestorer implements AutoCloseable {
         restic.progress().accept("reading back " + restore.getName());
         restic.readBack(restore.getBackup().getSnapshot());
       } else {
-        download(List.of(restore));
+        restic.reach();
+downloadVolume(restore);
       }
     }
   }
@@ -64,24 +72,40 @@ final class VolumeRestorer implements AutoCloseable {
                   .mark()
                   .filter(mark -> restore.hasMark() && mark.equals(finalMark(restore)))
                   .isPresent();
-      if (restore.hasBackup() && !installed) {
-        ResticSnapshot snapshot = restore.getBackup().getSnapshot();
-        NodeVolumes.Staging staging = volumes.reserve(name, snapshot.getDiskBytes());
-        staged.put(restore, staging);
-        new Restic(
-                restic.tools(),
-                restic.repository(),
-                done -> restic.progress().accept("downloading %s: %s".formatted(name, done)))
-            .restore(snapshot, staging.scratch());
-        // Another node has made the snapshot, and a link could lead to this node's own files.
-        if (!Files.isDirectory(staging.data(), LinkOption.NOFOLLOW_LINKS)
-            || !Files.isRegularFile(
-                staging.scratch().resolve(VolumeSaver.PROPERTIES), LinkOption.NOFOLLOW_LINKS)) {
-          throw new IOException("snapshot %s is not that of a volume".formatted(snapshot.getId()));
-        }
-        TreeCopy.flush(staging.scratch());
+      if (restore.hasBackup() && HostData.isPath(name)) {
+        downloadPath(restore);
+      } else if (restore.hasBackup() && !installed) {
+        downloadVolume(restore);
       }
     }
+  }
+
+  private void downloadVolume(VolumeRestore restore) throws IOException {
+    NodeVolumes.Staging staging = volumes.reserve(restore.getName(), restore.getBackup().getSnapshot().getDiskBytes());
+    staged.put(restore, staging);
+    downloadTo(staging.scratch(), restore);
+  }
+
+  private void downloadPath(VolumeRestore restore) throws IOException {
+    Path target = volumes.hostPath(restore.getName());
+    // All restores of a path have the same staging directory.
+    pathLocks.add(volumes.lock(target.toString()));
+    HostPathStaging staging = new HostPathStaging(target, HostFiles.isMountPoint(target), restore.getBackup().getSnapshot().getDiskBytes());
+    stagedPaths.put(restore, staging);
+    downloadTo(staging.root(), restore);
+  }
+
+  private void downloadTo(Path directory, VolumeRestore restore) throws IOException {
+    ResticSnapshot snapshot = restore.getBackup().getSnapshot();
+    new Restic(restic.tools(), restic.repository(),
+            done -> restic.progress().accept("downloading %s: %s".formatted(restore.getName(), done)))
+        .restore(snapshot, directory);
+    // Another node has made the snapshot, and a link could lead to this node's own files.
+    if (!Files.isDirectory(directory.resolve("data"), LinkOption.NOFOLLOW_LINKS)
+        || !Files.isRegularFile(directory.resolve(VolumeSaver.PROPERTIES), LinkOption.NOFOLLOW_LINKS)) {
+      throw new IOException("snapshot %s is not that of a volume".formatted(snapshot.getId()));
+    }
+    TreeCopy.flush(directory);
   }
 
   /** Returns the volumes whose earlier data is now in another volume. */
@@ -93,11 +117,17 @@ final class VolumeRestorer implements AutoCloseable {
         releases.add(volumes.lock(restore.getName()));
         volumes.requireUnused(restore.getName(), unused -> true);
       }
+      for (VolumeRestore restore : stagedPaths.keySet()) {
+        List<String> users = restic.tools().usersOf(restore.getName());
+        if (!users.isEmpty()) {
+          throw new IOException("container %s is running with host path %s; stop it first".formatted(users.getFirst(), restore.getName()));
+        }
+      }
       for (Map.Entry<VolumeRestore, NodeVolumes.Staging> entry : staged.entrySet()) {
         long attempt = entry.getKey().getMark().getUnfinished();
         if (attempt != 0) {
           volumes.markUnfinished(
-              entry.getKey().getName(), properties(entry.getValue()).getLabelsMap(), attempt);
+              entry.getKey().getName(), properties(entry.getValue().scratch()).getLabelsMap(), attempt);
         }
       }
       swap();
@@ -120,9 +150,15 @@ final class VolumeRestorer implements AutoCloseable {
   }
 
   private void swap() throws IOException {
+    for (Map.Entry<VolumeRestore, HostPathStaging> entry : stagedPaths.entrySet()) {
+      HostPathStaging staging = entry.getValue();
+      if (staging.install(properties(staging.root()).getSingleFile(), entry.getKey().getKeepAs())) {
+        keptPaths.add(entry.getKey());
+      }
+    }
     for (Map.Entry<VolumeRestore, NodeVolumes.Staging> entry : staged.entrySet()) {
       NodeVolumes.Staging staging = entry.getValue();
-      VolumeProperties properties = properties(staging);
+      VolumeProperties properties = properties(staging.scratch());
       staging.keepExisting(entry.getKey().getKeepAs(), KEPT_LABELS);
       staging.install(
           properties.getLabelsMap(),
@@ -131,8 +167,8 @@ final class VolumeRestorer implements AutoCloseable {
     }
   }
 
-  private static VolumeProperties properties(NodeVolumes.Staging staging) throws IOException {
-    try (InputStream in = Files.newInputStream(staging.scratch().resolve(VolumeSaver.PROPERTIES))) {
+  private static VolumeProperties properties(Path download) throws IOException {
+    try (InputStream in = Files.newInputStream(download.resolve(VolumeSaver.PROPERTIES))) {
       return VolumeProperties.parseFrom(in.readNBytes(2 * VolumeProtocol.SYNC_BYTES_MAX));
     }
   }
@@ -160,11 +196,13 @@ final class VolumeRestorer implements AutoCloseable {
     return restores.stream()
         .filter(
             restore ->
-                !restore.getKeepAs().isEmpty() && volumes.find(restore.getKeepAs()).isPresent());
+                HostData.isPath(restore.getName()) ? keptPaths.contains(restore) : !restore.getKeepAs().isEmpty() && volumes.find(restore.getKeepAs()).isPresent());
   }
 
   @Override
   public void close() {
     staged.values().forEach(NodeVolumes.Staging::close);
+stagedPaths.values().forEach(HostPathStaging::close);
+pathLocks.forEach(Runnable::run);
   }
 }

@@ -76,7 +76,7 @@ final class HostPathRestoreIT {
     Host old = machine("old", before);
     Path checkout = ComposeFixture.write(lab.directory().resolve("shop"), SHOP);
     shell(old, "swarm init --advertise-addr " + old.address());
-    shell(old, "cp -r " + checkout + " .; cd shop; mkdir bound; install -d -o999 -m700 data; docker-compose up --wait");
+    shell(old, "cp -r " + checkout + " .; mkdir media; cd shop; mkdir bound; install -d -o999 -m700 data; docker-compose up --wait");
     shell(old, "cd shop; swarm compose up --adopt --yes");
     shell(old, "swarm service create -q --no-resolve-image --name plain --init --mount target=/anonymous busybox sleep 9999");
     sql(old, "create table rows as select generate_series(1, 50000)");

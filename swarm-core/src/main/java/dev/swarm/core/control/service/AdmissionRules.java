@@ -32,7 +32,7 @@ final class AdmissionRules {
           change -> SchedulingLabelValidator.check(change.spec(), change.state()),
           DomainAdmission::check,
           HostPathAdmission::check,
-HostPathAdmission::checkBackupLabel,
+          HostPathAdmission::checkBackupLabel,
           VolumeAdmission::check);
 
   private AdmissionRules() {}

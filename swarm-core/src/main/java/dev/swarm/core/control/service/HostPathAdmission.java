@@ -1,21 +1,21 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.spec.HostData;
-import java.util.List;
-import java.util.ArrayList;
-import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.volume.HostPathLosses;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.BackupPathsLabel;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.HostPaths;
 import dev.swarm.core.volume.HostPathRule;
 import docker.swarmkit.v1.ServiceSpec;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Checks the labels about host paths, and keeps a rollback from leaving a path. */
@@ -41,12 +41,16 @@ final class HostPathAdmission {
     change.old().ifPresent(old -> added.removeAll(BackupPathsLabel.entries(old.spec())));
     for (BackupPathsLabel.Entry entry : added) {
       if (!entry.isValid()) {
-        return Optional.of(Refuse.invalid(
-            "the label %s must list host paths, separated by commas; each may end with =pause, =stop, =live or =off".formatted(BackupPathsLabel.KEY)));
+        return Optional.of(
+            Refuse.invalid(
+                "the label %s must list host paths, separated by commas; each may end with =pause, =stop, =live or =off"
+                    .formatted(BackupPathsLabel.KEY)));
       }
       if (HostData.mounts(change.spec().getTask()).noneMatch(entry::names)) {
-        change.warn("the label %s of service %s has no effect on %s, because the service does not mount it as a host path."
-            .formatted(BackupPathsLabel.KEY, change.spec().getAnnotations().getName(), entry.path()));
+        change.warn(
+            "the label %s of service %s has no effect on %s, because the service does not mount it as a host path."
+                .formatted(
+                    BackupPathsLabel.KEY, change.spec().getAnnotations().getName(), entry.path()));
       }
     }
     return Checks.OK;

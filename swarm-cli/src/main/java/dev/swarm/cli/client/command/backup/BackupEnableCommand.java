@@ -81,6 +81,7 @@ public final class BackupEnableCommand {
             "pause-limit",
             "duration",
             "Longest pause of a volume's writers" + remark.apply("default 30s")),
+Flag.toggle("project-paths", "Back up the host paths in the directories of Compose projects" + remark.apply("default true, unless backups are enabled without them")),
         Flag.value(
                 "recovery-file",
                 "file",
@@ -102,7 +103,7 @@ public final class BackupEnableCommand {
     if (!flags.has("recovery-file")) {
       throw UsageError.conflict("'swarm backup enable' requires --recovery-file");
     }
-    BackupSettings.Builder settings = settings(flags).setRepository(operands.getFirst());
+    BackupSettings.Builder settings = settings(context, flags).setRepository(operands.getFirst());
     if (settings.getRepository().isEmpty()) {
       throw UsageError.conflict("'swarm backup enable' requires a repository");
     }
@@ -113,7 +114,7 @@ public final class BackupEnableCommand {
   }
 
   private static int runUpdate(CommandContext context, ParsedFlags flags) throws IOException {
-    BackupSettings.Builder settings = settings(flags);
+    BackupSettings.Builder settings = settings(context, flags);
     if (flags.on("s3-keys")) {
       BackupCredentials keys = S3Variables.read(context);
       if (keys.getS3AccessKeyId().isEmpty() || keys.getS3SecretAccessKey().isEmpty()) {
@@ -204,12 +205,16 @@ public final class BackupEnableCommand {
     return flags.has(name) ? read(Path.of(flags.text(name))) : "";
   }
 
-  private static BackupSettings.Builder settings(ParsedFlags flags) throws IOException {
+  private static BackupSettings.Builder settings(CommandContext context, ParsedFlags flags) throws IOException {
     BackupSettings.Builder settings =
         BackupSettings.newBuilder()
             .setSchedule(flags.text("schedule"))
             .setTimeZone(flags.text("time-zone"))
             .setImage(flags.text("image"));
+    if (flags.has("project-paths")) {
+      context.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "back up host paths");
+      settings.setProjectPaths(flags.on("project-paths"));
+    }
     flags.value("keep-daily", BackupEnableCommand::count).ifPresent(settings::setKeepDaily);
     flags.value("keep-weekly", BackupEnableCommand::count).ifPresent(settings::setKeepWeekly);
     flags.value("keep-monthly", BackupEnableCommand::count).ifPresent(settings::setKeepMonthly);

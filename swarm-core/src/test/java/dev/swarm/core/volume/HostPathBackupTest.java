@@ -1,0 +1,286 @@
+package dev.swarm.core.volume;
+
+import dev.swarm.core.backup.BackupCatalog;
+import docker.swarmkit.v1.ServiceSpec;
+import dev.swarm.v1.HostPathContent;
+import dev.swarm.v1.UpdateProjectRequest;
+import dev.swarm.core.control.service.ProjectControl;
+import dev.swarm.core.backup.VolumeRestores;
+import dev.swarm.core.backup.BackupStop;
+import java.util.stream.Collectors;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.backup.BackupCoverage;
+import dev.swarm.v1.EnableBackupsRequest;
+import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.store.Change;
+import dev.swarm.v1.ContinueRestoreRequest;
+import dev.swarm.v1.UnsavedData;
+import java.util.List;
+import dev.swarm.v1.VolumeRestore;
+import dev.swarm.v1.BackupSettings;
+import org.junit.jupiter.params.provider.CsvSource;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import org.junit.jupiter.params.provider.EnumSource;
+import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.core.spec.BackupPathsLabel;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Collections;
+import org.junit.jupiter.api.Test;
+import dev.swarm.core.model.Meta;
+import dev.swarm.v1.BackupData;
+import dev.swarm.core.move.VolumeControl;
+import dev.swarm.v1.VolumeBackup;
+import docker.swarmkit.v1.NodeSpec.Availability;
+import dev.swarm.core.control.volume.HostPathSurvey;
+import dev.swarm.core.spec.ProjectLabels;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import dev.swarm.core.backup.BackupGaps;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import dev.swarm.core.model.BackupObject;
+import dev.swarm.v1.HostPathsResponse;
+import dev.swarm.v1.RunBackupRequest;
+import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
+import static dev.swarm.core.stage.ServiceSpecFixtures.label;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import dev.swarm.v1.BackupOperation.Phase;
+import dev.swarm.v1.VolumeBackup.Mode;
+
+/** Backs up and restores host paths. All services start on node a. */
+class HostPathBackupTest extends BackupScenario {
+  private static final String PATH = "/srv/shop/data";
+  private static final ServiceSpec PLAIN = mounting(replicated("pg", 1), PATH);
+
+  /** The ways in which a service keeps data in a path. */
+  enum Way {
+    BIND_MOUNT,
+    PROJECT,
+    BOUND_VOLUME;
+
+    ServiceSpec spec() {
+      return switch (this) {
+        case BIND_MOUNT -> PLAIN;
+        case PROJECT -> label(label(PLAIN, ProjectLabels.PROJECT, "true"), StackLabel.KEY, "shop");
+        case BOUND_VOLUME -> lastMount(writing(replicated("pg", 1), "bound"),
+            mount -> mount.getVolumeOptionsBuilder().getDriverConfigBuilder().putOptions("o", "bind").putOptions("device", PATH + "/"));
+      };
+    }
+
+    ServiceSpec saved() {
+      return label(spec(), BackupPathsLabel.KEY, PATH);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void savedPathAndItsTasksGoToTheSuccessor(Way way) throws RejectedException {
+    start(way.saved());
+    enable();
+    NodeId z = loseAllForThreeNodes();
+    assertContains("Restoring host path " + PATH + " on node z", allNotes());
+    installAndResume();
+    assertRunOn(z, "pg");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void unsavedPathIsNamedAndItsTasksWaitForTheOperator(Way way) throws RejectedException {
+    start(way.spec());
+    enable();
+    assertContains("Not backed up: host path " + PATH + " on node a", allNotes());
+    NodeId z = loseAllForThreeNodes();
+    installAndResume();
+    assertContains("swarm volume resolve " + PATH, allNotes());
+    assertWaits("pg", PATH + " was not restored");
+    assertContains("swarm volume resolve " + PATH, problems());
+    accept(VolumeControl.resolve(PATH + "/", NodeId.NONE));
+    assertRunOn(z, "pg");
+  }
+
+  @Test
+  void pathThatIsSwitchedOffHoldsNothing() throws RejectedException {
+    start(label(Way.PROJECT.spec(), BackupPathsLabel.KEY, "/srv, ./data=off"));
+    enable();
+    NodeId z = loseAllForThreeNodes();
+    installAndResume();
+    assertRunOn(z, "pg");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void failedInstallHoldsTasksAndBackupsUntilItIsRepeated(Way way) {
+    start(way.saved());
+    enable();
+    beginRestore(PATH);
+    assertTrue(VolumeRestores.isQuiet(cluster.snapshot(), operation().getId()));
+    accept(steps().fail("the disk is full"));
+    assertWaits("pg", "is unfinished");
+    assertContains("is unfinished", backUp().getMessage());
+    beginRestore(way == Way.BOUND_VOLUME ? "bound" : PATH);
+    install();
+    assertRunOn(a, "pg");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PROJECT,wal", "PROJECT," + PATH, "BIND_MOUNT," + PATH, "BOUND_VOLUME,wal"})
+  void pathAndVolumeOfOneTaskAreSavedAndLeaveALostNodeTogether(Way way, String named) {
+    start(writing(way.saved(), "wal"));
+    enable();
+    assertEquals(List.of(List.of("data"), List.of("wal", PATH)), groups());
+    lose(a);
+    beginRestore(named);
+    List<VolumeRestore> restores = operation().getWork().getRestoresList();
+    assertEquals(2, restores.size());
+    install();
+    NodeId refuge = new NodeId(restores.getFirst().getNodeId());
+    assertRunOn(refuge, "pg");
+    cluster.state(a, Node.State.READY);
+    assertRunOn(refuge, "pg");
+    assertContains("older", HeldPaths.obstacle(cluster.snapshot(), PATH, a).orElseThrow());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void stoppedTaskReturnsToItsPath(Way way) {
+    start(label(way.spec(), BackupPathsLabel.KEY, PATH + "=stop"));
+    enable();
+    accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
+    BackupStop stop = new BackupStop(steps(), BackupCoverage.groups(cluster.snapshot()).getLast());
+    accept(stop.begin());
+    assertWaits("pg", "is being backed up");
+    accept(stop.end());
+    assertRunOn(a, "pg");
+  }
+
+  @Test
+  void projectDirectoryIsSavedByDefaultAlsoWhileTheProjectIsDown() throws RejectedException {
+    adopt(mounting(Way.PROJECT.spec(), "/mnt/media"));
+    enable();
+    cluster.apply(new Change.RemoveService(service("pg").id()));
+    assertEquals(List.of(List.of("data"), List.of(PATH)), groups());
+    assertEquals(Phase.DONE, backUp().getPhase());
+    NodeId z = loseAllForThreeNodes();
+    installAndResume();
+    assertEquals(z.value(), ProjectControl.find(cluster.snapshot(), "shop").getDirectory().getNodeId());
+    cluster.submit(Way.PROJECT.spec());
+    assertRunOn(z, "pg");
+  }
+
+  @Test
+  void settingsOfAnEarlierVersionSaveNoPathUntilTheOwnerOptsIn() {
+    enable();
+    BackupData.Builder old = BackupData.newBuilder().setPlan(BackupCatalog.plan(cluster.snapshot()));
+    old.getPlanBuilder().getTargetBuilder().getSettingsBuilder().clearProjectPaths();
+    cluster.apply(new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, old.build())));
+    adopt(Way.PROJECT.spec());
+    enable();
+    assertEquals(List.of(List.of("data")), groups());
+    assertContains("--project-paths", status().getNotCoveredList().toString());
+    accept(CONTROL.enable(EnableBackupsRequest.newBuilder().setSettings(BackupSettings.newBuilder().setProjectPaths(true)).build(), FRESH));
+    assertEquals(List.of(List.of("data"), List.of(PATH)), groups());
+  }
+
+  @Test
+  void outerPathHasTheInnerOneAndItsSaferMode() {
+    start(label(mounting(PLAIN, "/srv/shop"), BackupPathsLabel.KEY, "/srv=live," + PATH));
+    assertEquals(List.of(List.of("data"), List.of("/srv/shop")), groups());
+    assertEquals(Mode.PAUSE, BackupCoverage.groups(cluster.snapshot()).getLast().getFirst().getMode());
+  }
+
+  @Test
+  void pathsOfTwoLostNodesAreNeverMerged() throws RejectedException {
+    start(Way.BIND_MOUNT.saved());
+    cluster.submit(label(mounting(replicated("other", 1), PATH), BackupPathsLabel.KEY, PATH));
+    assertRunOn(b, "other");
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    NodeId x = node("x");
+    replaceNodes();
+    installAndResume();
+    assertRunOn(x, "pg");
+    assertWaits("other", "was not restored");
+    NodeId y = node("y");
+    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName(PATH).setFromNode(b.value()).build()));
+    accept(VolumeRestores.freeze(steps()));
+    install();
+    assertRunOn(y, "other");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PATH_DATA", "PATH_MISSING"})
+  void stateFileGivesThePathToTheSameMachineIfThatHasItsFiles(HostPathContent content) {
+    adopt(Way.PROJECT.spec());
+    cluster.restore(cluster.snapshot(), new NodeId("manager"));
+    NodeId again = node("again");
+    Node node = cluster.node(again);
+    cluster.apply(new Change.PutNode(node.withDescription(node.description().toBuilder().setHostname("a").build())));
+    survey(content);
+    accept(FINISH);
+    lose(a);
+    if (content == HostPathContent.PATH_DATA) {
+      assertRunOn(again, "pg");
+    } else {
+      assertWaits("pg", "was not restored");
+    }
+  }
+
+  @Test
+  void imageVolumeAndUnconfirmedImageAreNamed() {
+    enable();
+    accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
+    accept(BackupGaps.record(steps(), List.of(UnsavedData.newBuilder().setService("load").setName("/cache").build())));
+    String gaps = status().getNotCoveredList().toString();
+    assertContains("service load writes its image's VOLUME at /cache", gaps);
+    assertContains("may exist only on a node", gaps);
+  }
+
+  private static ServiceSpec mounting(ServiceSpec spec, String path) {
+    return lastMount(bind(spec, path), mount -> mount.setTarget(path));
+  }
+
+  private void adopt(ServiceSpec spec) {
+    UpdateProjectRequest.Builder request = UpdateProjectRequest.newBuilder().setStack("shop");
+    request.getDirectoryBuilder().setNodeId(a.value()).setPath("/srv/shop");
+    accept(ProjectControl.update(request.build()));
+    start(label(spec, ProjectLabels.NODE, a.value()));
+  }
+
+  private void start(ServiceSpec spec) {
+    List.of(b, c).forEach(node -> cluster.availability(node, Availability.PAUSE));
+    cluster.submit(spec);
+    survey(HostPathContent.PATH_MISSING);
+    assertRunOn(a, "pg");
+    List.of(b, c).forEach(node -> cluster.availability(node, Availability.ACTIVE));
+  }
+
+  private void survey(HostPathContent content) {
+    for (HostPathSurvey survey : HostPathSurvey.due(cluster.snapshot())) {
+      HostPathsResponse answer = HostPathsResponse.newBuilder().addAllContents(Collections.nCopies(survey.paths().size(), content)).build();
+      accept(survey.record(survey.nodes().stream().collect(Collectors.toMap(node -> node, node -> answer))));
+    }
+  }
+
+  /** Returns the successor of node a. */
+  private NodeId loseAllForThreeNodes() throws RejectedException {
+    loseAll(ContinueRestoreRequest.newBuilder().putNodeMap("a", "z"));
+    node("x");
+    node("y");
+    NodeId z = node("z");
+    replaceNodes();
+    return z;
+  }
+
+  private void beginRestore(String name) {
+    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName(name).build()));
+    accept(VolumeRestores.freeze(steps()));
+  }
+
+  private List<List<String>> groups() {
+    return BackupCoverage.groups(cluster.snapshot()).stream().map(group -> group.stream().map(VolumeBackup::getName).toList()).toList();
+  }
+
+  private String allNotes() {
+    return String.join("\n", operation().getNotesList());
+  }
+}

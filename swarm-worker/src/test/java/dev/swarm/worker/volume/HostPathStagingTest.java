@@ -1,0 +1,48 @@
+package dev.swarm.worker.volume;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import java.nio.file.attribute.PosixFilePermissions;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.nio.file.Files;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.io.IOException;
+import java.util.List;
+class HostPathStagingTest {
+  @TempDir Path root = Path.of("");
+
+  private static boolean install(Path target, boolean mountPoint, boolean singleFile, String text) throws IOException {
+    try (HostPathStaging staging = new HostPathStaging(target, mountPoint, 0)) {
+      Path data = Files.createDirectory(staging.root().resolve("data"));
+      Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-x---"));
+      Files.writeString(data.resolve(HostFiles.FILE), text);
+      return staging.install(singleFile, "kept");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void repeatedInstallsKeepAllEarlierFiles(boolean mountPoint) throws IOException {
+    Path target = root.resolve("shop/data");
+    assertFalse(install(target, mountPoint, false, "1"));
+    assertTrue(install(target, mountPoint, false, "2"));
+    assertTrue(install(target, mountPoint, false, "3"));
+    assertEquals("3", Files.readString(target.resolve("file")));
+    assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(target)));
+    Path second = (mountPoint ? target : root.resolve("shop")).resolve("kept-2");
+    assertEquals("2", Files.readString(second.resolve("file")));
+    assertEquals("1", Files.readString((mountPoint ? second : root.resolve("shop")).resolve("kept/file")));
+  }
+
+  @Test
+  void singleFileReplacesTheEmptyDirectoryThatAnEngineMade() throws IOException {
+    Path target = Files.createDirectory(root.resolve("app.db"));
+    assertFalse(install(target, false, true, "1"));
+    assertEquals("1", Files.readString(target));
+    assertEquals(List.of("app.db"), List.of(root.toFile().list()));
+  }
+}
