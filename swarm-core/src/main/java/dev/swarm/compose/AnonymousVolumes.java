@@ -7,6 +7,7 @@ import dev.swarm.v1.ImageVolumes;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
+import dev.swarm.v1.VolumeCopy;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
@@ -37,6 +38,7 @@ final class AnonymousVolumes {
   private final Map<String, ServiceSpec> deployed;
   private final Set<String> renewed;
   private final List<AdoptedContainer> adopted;
+  private final List<VolumeCopy> copies;
   private final Set<String> notes = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -48,7 +50,8 @@ final class AnonymousVolumes {
       StackNamespace stack,
       Map<String, ServiceSpec> deployed,
       Set<String> renewed,
-      List<AdoptedContainer> adopted) {
+      List<AdoptedContainer> adopted,
+      List<VolumeCopy> copies) {
     // A repeated adoption must find the volumes to which an interrupted one has given the data.
     Random random =
         adopted.isEmpty() ? new SecureRandom() : new Random(adopted.getFirst().id().hashCode());
@@ -58,6 +61,7 @@ final class AnonymousVolumes {
             .mapToObj(Character::toString)
             .collect(Collectors.joining());
     this.adopted = adopted;
+    this.copies = copies;
     this.stack = stack;
     this.deployed = deployed;
     this.renewed = renewed;
@@ -176,10 +180,16 @@ final class AnonymousVolumes {
     String part = (stack.descope(name) + mount.getTarget()).replaceAll("[^\\w.]+", "-");
     // Two paths can have the same short form.
     String unique = part.substring(0, Math.min(part.length(), NAME_PART_MAX));
-    while (isTaken(service, stack.scope(PREFIX + unique + "-" + token))) {
+    while (isTaken(service, stem(name, unique))) {
       unique += "-x";
     }
-    mount.setSource(stack.scope(PREFIX + unique + "-" + token + (global ? "" : SLOT)));
+    String stem = stem(name, unique);
+    mount.setSource(stem + (global ? "" : SLOT));
+    if (!stem.endsWith(token)) {
+      notes.add(
+          "%s: %s has the restored data of %s"
+              .formatted(stack.descope(name), mount.getTarget(), stem));
+    }
     mount
         .getVolumeOptionsBuilder()
         .putAllLabels(stack.labelled(Map.of()))
@@ -197,6 +207,20 @@ final class AnonymousVolumes {
                     ? ""
                     : ". If its node fails, the replica waits 5 minutes by default, and then starts"
                         + " without that data; to wait indefinitely, name the volume"));
+  }
+
+  /** Returns a name without its replica. A new service takes a volume that was restored for it. */
+  private String stem(String service, String part) {
+    String prefix = stack.scope(PREFIX + part + "-");
+    if (deployed.containsKey(service) || renewed.contains(service) || !adopted.isEmpty()) {
+      return prefix + token;
+    }
+    return copies.stream()
+        .filter(copy -> copy.getState() == VolumeCopy.State.CURRENT && copy.getServicesCount() == 0)
+        .map(copy -> copy.getName().replaceFirst("-[0-9]+\\z", ""))
+        .filter(name -> name.matches(Pattern.quote(prefix) + "[a-z]{" + TOKEN_LENGTH + "}"))
+        .findFirst()
+        .orElse(prefix + token);
   }
 
   private static boolean isTaken(ServiceSpec.Builder service, String prefix) {

@@ -107,7 +107,11 @@ public final class ProjectDeploy {
     recreated.addAll(options.recreate() ? named : Set.of());
     anonymous =
         new AnonymousVolumes(
-            stack, deployed, options.renew() ? named : Set.of(), origin.replaced());
+            stack,
+            deployed,
+            options.renew() ? named : Set.of(),
+            origin.replaced(),
+            listing.getCopiesList());
     files = new WritableFiles(project, stack, deployed, existing, options);
     translator = new ProjectTranslator(project, stack, files.readOnly(), existing);
     base = withImages(translator.toSpec(), when);

@@ -14,6 +14,7 @@ import dev.swarm.testing.ComposeFixture;
 import dev.swarm.testing.FakeProjectCluster;
 import dev.swarm.v1.ImageVolumes;
 import dev.swarm.v1.SyncVolumeRequest;
+import dev.swarm.v1.VolumeCopy;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
@@ -129,6 +130,18 @@ class ProjectDeployTest {
     assertFalse(ProjectLabels.inherits(renewed));
     cluster.deployed.clear();
     assertNotEquals(first.getFirst(), mountsAfterUp(service).getFirst());
+  }
+
+  @Test
+  void newServiceTakesARestoredAnonymousVolumeButNotADetachedOne() throws IOException {
+    String stem = "app_anon-web-cache-abcdef-";
+    var copy =
+        cluster.listing.addCopiesBuilder().setName(stem + 1).setState(VolumeCopy.State.CURRENT);
+    assertEquals(
+        stem + "{{.Task.Slot}}", mountsAfterUp("volumes: [/cache]").getFirst().getSource());
+    cluster.deployed.clear();
+    copy.addServices("app_web");
+    assertFalse(mountsAfterUp("volumes: [/cache]").getFirst().getSource().startsWith(stem));
   }
 
   @Test
