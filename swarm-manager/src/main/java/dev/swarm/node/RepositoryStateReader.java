@@ -1,5 +1,7 @@
 package dev.swarm.node;
 
+import dev.swarm.core.backup.BackupHistory;
+import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.BackupTargets;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.plan.Rejection;
@@ -12,6 +14,7 @@ import dev.swarm.host.NodeThreads;
 import dev.swarm.manager.backup.BackupFile;
 import dev.swarm.manager.backup.BackupKey;
 import dev.swarm.manager.backup.ManagerBackupHost;
+import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.worker.api.InvalidRequestException;
@@ -27,6 +30,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -44,8 +48,16 @@ record RepositoryStateReader(
     }
   }
 
+  BackupStatus list(String recoveryFile, Instant at, String volume) {
+    try {
+      return BackupReport.ofSaved(read(BackupTargets.parse(recoveryFile), at), volume);
+    } catch (IOException | Rejection.RejectedException e) {
+      throw new InvalidRequestException("cannot list the backups: " + Reason.of(e));
+    }
+  }
+
   /** Returns the state of the last backup up to {@code at}. */
-  Snapshot read(RecoveryKeys keys, Instant at) throws IOException {
+  synchronized Snapshot read(RecoveryKeys keys, Instant at) throws IOException {
     Path engine =
         socket.orElseThrow(() -> new IOException("the node has no Docker Engine to run restic"));
     FileTrees.delete(directory);
@@ -58,11 +70,12 @@ record RepositoryStateReader(
               progress -> {});
       ResticSnapshot saved =
           restic.restoreState(at, directory.toAbsolutePath(), ManagerBackupHost.STATE_FILE);
+      Map<String, Boolean> listed = restic.list("");
       try (InputStream in =
           Files.newInputStream(
               directory.resolve(ManagerBackupHost.STATE_FILE), LinkOption.NOFOLLOW_LINKS)) {
-        return SwarmRecovery.opened(
-            BackupFile.read(in, BackupKey.parse(keys.getStateKey()), random), saved, keys);
+        Snapshot state = BackupFile.read(in, BackupKey.parse(keys.getStateKey()), random);
+        return BackupHistory.withoutExpired(SwarmRecovery.opened(state, saved, keys), listed);
       } catch (IOException e) {
         throw new IOException(
             "snapshot %s is unusable (%s); choose an earlier backup with --at"

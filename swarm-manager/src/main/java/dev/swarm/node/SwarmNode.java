@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.backup.DrillRestore;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.health.Advice;
@@ -457,6 +458,30 @@ public final class SwarmNode implements AutoCloseable {
       String listenAddr,
       String advertiseAddr,
       String dataPathAddr) {
+    return restoreState(recoveryFile, at, listenAddr, advertiseAddr, dataPathAddr, false);
+  }
+
+  /**
+   * Like {@link #restoreFrom(String, Instant, String, String, String)}, for practice while the
+   * original swarm runs. The restored swarm has no alert receivers, starts no scheduled runs,
+   * orders no certificates and takes no backups. Its services still have their real secrets.
+   */
+  public String restoreDrill(
+      String recoveryFile,
+      Instant at,
+      String listenAddr,
+      String advertiseAddr,
+      String dataPathAddr) {
+    return restoreState(recoveryFile, at, listenAddr, advertiseAddr, dataPathAddr, true);
+  }
+
+  private String restoreState(
+      String recoveryFile,
+      Instant at,
+      String listenAddr,
+      String advertiseAddr,
+      String dataPathAddr,
+      boolean drill) {
     Arguments.notNull(
         "recoveryFile",
         recoveryFile,
@@ -473,13 +498,31 @@ public final class SwarmNode implements AutoCloseable {
     if (manager()
         .filter(running -> SwarmRecovery.isAttemptOf(running.requests().snapshot(), keys, at))
         .isPresent()) {
+      Optional<String> mismatch =
+          DrillRestore.mismatch(requireManager().requests().snapshot(), drill);
+      if (mismatch.isPresent()) {
+        throw new InvalidRequestException("cannot restore the swarm: " + mismatch.get());
+      }
       return status().nodeId();
     }
+    BackupCodec.Source saved = () -> repositories.read(keys, at);
     return initializer.restore(
         listenAddr,
         advertiseAddr,
         dataPathAddr,
-        () -> backupCodec.open(() -> repositories.read(keys, at)));
+        () -> backupCodec.open(drill ? () -> DrillRestore.prepare(saved.read()) : saved));
+  }
+
+  /**
+   * Lists the backups in a recovery file's repository. Requires a Docker Engine, but no swarm.
+   *
+   * @param at omits later backups; {@link Instant#MAX} for all
+   * @param volume if not empty, the result has all its backups instead of each volume's last one
+   * @throws InvalidRequestException if the file is damaged, or the repository cannot be read
+   */
+  public BackupStatus listBackups(String recoveryFile, Instant at, String volume) {
+    Arguments.notNull("recoveryFile", recoveryFile, "at", at, "volume", volume);
+    return repositories.list(recoveryFile, at, volume);
   }
 
   /** The backups in the swarm's repository. Requires a running manager, but no leader. */

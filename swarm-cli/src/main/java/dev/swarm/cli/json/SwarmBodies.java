@@ -90,6 +90,14 @@ public final class SwarmBodies {
     }
   }
 
+  /** The body of {@code POST /swarm/backups/from}. {@code at} is in seconds since 1970. */
+  public record BackupsFrom(String recoveryFile, Optional<String> at, String volume) {
+    @Override
+    public String toString() {
+      return "BackupsFrom[volume=" + volume + "]";
+    }
+  }
+
   /** The body of {@code POST /swarm/restore/from}. {@code at} is in seconds since 1970. */
   public record RestoreFrom(
       String recoveryFile,

@@ -13,6 +13,7 @@ import dev.swarm.v1.EnableBackupsRequest;
 import dev.swarm.v1.EnableBackupsResponse;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -52,7 +53,9 @@ record BackupCommands(SimClient client) {
               client.call(
                   BackupsGrpc.getRestoreVolumeMethod(),
                   RestoreVolumeRequest.newBuilder()
-                      .setName(line.target())
+                      .setName(line.operands().size() == 1 ? line.target() : "")
+                      .addAllNames(line.operands().size() == 1 ? List.of() : line.operands())
+                      .setStack(line.value("stack").orElse(""))
                       .setNode(line.value("node").map(client::nodeId).orElse(""))
                       .setFromNode(line.value("from").orElse(""))
                       .setNewName(line.value("as").orElse(""))

@@ -6,12 +6,33 @@ import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.VolumeBackup;
+import java.util.List;
 import java.util.Optional;
 
 /** Adds backups and restores before a run's other requests. */
 record BackupGenerator(Choices choose) {
   static String restoreSwarm(Setup setup) {
     return "swarm restore --from=swarm.recovery --nodes=" + setup.workers();
+  }
+
+  /** Returns a stack, or the names of all single volumes with a backup. */
+  private Optional<String> severalVolumes(Snapshot state) {
+    List<VolumeBackup> saved =
+        BackupReport.status(state, "").getVolumesList().stream()
+            .filter(VolumeBackup::hasSnapshot)
+            .toList();
+    List<String> names =
+        saved.stream()
+            .map(VolumeBackup::getName)
+            .filter(name -> Volumes.isSingle(state, name))
+            .distinct()
+            .toList();
+    return names.size() > 1 && choose.random().oneIn(2)
+        ? Optional.of(String.join(" ", names))
+        : choose.among(
+            saved.stream()
+                .flatMap(one -> one.getStacksList().stream())
+                .map(stack -> "--stack=" + stack));
   }
 
   String before(Snapshot state) {
@@ -33,6 +54,10 @@ record BackupGenerator(Choices choose) {
           + restoreSwarm(choose.setup())
           + choose.maybe(50, "&")
           + "\n";
+    }
+    Optional<String> several = severalVolumes(state).filter(_ -> choose.random().oneIn(4));
+    if (several.isPresent()) {
+      return "swarm volume restore " + several.get() + choose.maybe(50, "&") + "\n";
     }
     Optional<String> saved =
         choose.among(

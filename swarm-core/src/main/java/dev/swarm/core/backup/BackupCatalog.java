@@ -61,8 +61,15 @@ public final class BackupCatalog {
     return operation.getPhase() == Phase.DONE || operation.getPhase() == Phase.FAILED;
   }
 
-  /** Returns all backups, newest first. */
+  /** Returns the backups in the present repository, newest first. */
   static List<StoredBackup> backups(Snapshot state) {
+    return stored(state).stream()
+        .filter(backup -> BackupHistory.earlierRepository(state, backup).isEmpty())
+        .toList();
+  }
+
+  /** Returns the backups in all repositories, newest first. */
+  static List<StoredBackup> stored(Snapshot state) {
     return state.table(StoredKinds.BACKUPS).stream()
         .filter(object -> object.data().hasBackup())
         .map(object -> object.data().getBackup())
@@ -74,10 +81,14 @@ public final class BackupCatalog {
     return backups(state).stream().filter(StoredBackup::hasState).findFirst();
   }
 
-  /** Returns the snapshots of each volume name, newest first. */
+  /** Returns the snapshots of each volume name in the present repository, newest first. */
   static Map<String, List<VolumeBackup>> snapshots(Snapshot state) {
+    return snapshots(backups(state));
+  }
+
+  static Map<String, List<VolumeBackup>> snapshots(List<StoredBackup> backups) {
     Set<String> seen = new HashSet<>();
-    return backups(state).stream()
+    return backups.stream()
         .flatMap(backup -> backup.getVolumesList().stream())
         .filter(volume -> volume.hasSnapshot() && seen.add(volume.getSnapshot().getId()))
         .map(volume -> volume.toBuilder().clearError().build())
@@ -86,7 +97,7 @@ public final class BackupCatalog {
 
   /** Returns a volume's newest snapshot that has its earlier data, if there is one. */
   public static Optional<VolumeBackup> lastGood(Snapshot state, String name) {
-    return snapshots(state).getOrDefault(name, List.of()).stream()
+    return BackupHistory.snapshots(state).getOrDefault(name, List.of()).stream()
         .filter(volume -> !volume.getLacksEarlierData())
         .findFirst();
   }

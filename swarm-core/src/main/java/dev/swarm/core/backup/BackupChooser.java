@@ -61,7 +61,7 @@ final class BackupChooser {
 
   BackupChooser(Snapshot state) {
     this.state = state;
-    backups = BackupCatalog.backups(state);
+    backups = BackupHistory.backups(state);
     for (StoredBackup backup : backups) {
       for (VolumeBackup volume : backup.getVolumesList()) {
         if (volume.hasSnapshot()) {

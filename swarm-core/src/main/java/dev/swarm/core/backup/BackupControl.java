@@ -10,6 +10,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -85,7 +86,7 @@ public record BackupControl(String requestId) {
               OrchestrationPause.of(draft)
                   .map(pause -> Refuse.precondition(pause.refusal("take a backup"))));
           BackupTargets.refuseIfInherited(BackupCatalog.isReadOnly(draft));
-          Map<String, List<VolumeBackup>> saved = BackupCatalog.snapshots(draft);
+          Map<String, List<VolumeBackup>> saved = BackupHistory.snapshots(draft);
           Refuse.ifPresent(
               Checks.each(
                   request.getForgetVolumesList(),
@@ -209,6 +210,7 @@ public record BackupControl(String requestId) {
           old.toBuilder().clearEnabled().clearCandidate().clearFailure().clearFailures();
       plan.setTarget(
           BackupSteps.withoutSettings(old.getTarget()).toBuilder().clearPassword().clearStateKey());
+      changes.addAll(BackupHistory.forgetAll(draft, plan));
       if (!draft.table(StoredKinds.BACKUPS).isEmpty()) {
         changes.add(BackupCatalog.put(plan));
       }
@@ -289,6 +291,9 @@ public record BackupControl(String requestId) {
     }
     if (kind != Kind.ENABLE && !BackupCatalog.plan(draft).getEnabled()) {
       return Optional.of("backups are not enabled: run 'swarm backup enable' first");
+    }
+    if (Drill.isOn(draft) && (kind == Kind.ENABLE || kind == Kind.BACKUP)) {
+      return Optional.of("cannot take backups: " + Drill.REASON);
     }
     return BackupCatalog.running(draft)
         .filter(

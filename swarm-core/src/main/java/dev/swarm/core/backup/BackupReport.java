@@ -7,6 +7,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupSettings;
 import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.BackupSummary;
 import dev.swarm.v1.ResticSnapshot;
@@ -40,17 +41,31 @@ public final class BackupReport {
     }
     status.setSettings(plan.getTarget().getSettings().toBuilder().clearCredentials());
     BackupControl.due(state).map(Durations::toWire).ifPresent(status::setNextAt);
-    BackupCatalog.backups(state).stream()
+    BackupCatalog.stored(state).stream()
         .filter(StoredBackup::hasState)
-        .map(BackupReport::summary)
+        .map(
+            backup ->
+                summary(backup).toBuilder()
+                    .setEarlierRepository(BackupHistory.earlierRepository(state, backup)))
         .forEach(status::addBackups);
-    Map<String, List<VolumeBackup>> snapshots = BackupCatalog.snapshots(state);
+    Map<String, List<VolumeBackup>> snapshots = BackupHistory.snapshots(state);
     return status
         .addAllVolumes(
             volume.isEmpty()
                 ? lastOfEach(state, snapshots)
                 : snapshots.getOrDefault(volume, List.of()))
         .addAllNotCovered(BackupCoverage.gaps(state))
+        .build();
+  }
+
+  /** Like {@link #status}, for a state from a repository. Such a state has nothing scheduled. */
+  public static BackupStatus ofSaved(Snapshot saved, String volume) {
+    BackupStatus status = status(saved, volume);
+    return status.toBuilder()
+        .clearOperation()
+        .clearNextAt()
+        .setSettings(
+            BackupSettings.newBuilder().setRepository(status.getSettings().getRepository()))
         .build();
   }
 

@@ -39,9 +39,9 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
 
   List<Change> apply(Decision.Context context) {
     BackupPlan.Builder plan = BackupCatalog.plan(state).toBuilder();
-    List<StoredBackup> stored = BackupCatalog.backups(state);
+    List<StoredBackup> stored = BackupCatalog.stored(state);
     long missing =
-        stored.stream()
+        BackupCatalog.backups(state).stream()
             .flatMap(BackupRetention::snapshots)
             .filter(id -> !listed.containsKey(id))
             .distinct()
@@ -62,6 +62,7 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
         });
     stored.stream().flatMap(BackupRetention::snapshots).forEach(unused::add);
     List<Change> changes = new ArrayList<>();
+    List<StoredBackup> remaining = new ArrayList<>(stored);
     for (int i = 0; i < stored.size(); i++) {
       StoredBackup.Builder backup = present.get(i).toBuilder();
       if (missing == 0 && !kept.contains(backup.getId())) {
@@ -82,10 +83,12 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
       snapshots(backup.build()).forEach(unused::remove);
       if (!backup.hasState() && backup.getVolumesCount() == 0) {
         changes.add(BackupCatalog.remove(stored.get(i)));
+        remaining.remove(stored.get(i));
       } else if (!backup.build().equals(stored.get(i))) {
         changes.add(BackupCatalog.put(backup));
       }
     }
+    BackupHistory.retainRepositoriesOf(remaining, plan);
     if (missing > 0) {
       plan.setDamage("%d of its snapshots were deleted".formatted(missing));
     }
@@ -112,7 +115,10 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
         .filter(id -> !id.isEmpty());
   }
 
-  private StoredBackup withoutMissing(StoredBackup backup) {
+  StoredBackup withoutMissing(StoredBackup backup) {
+    if (!BackupHistory.earlierRepository(state, backup).isEmpty()) {
+      return backup;
+    }
     StoredBackup.Builder present = backup.toBuilder();
     if (!listed.containsKey(backup.getState().getId())) {
       present.clearState();

@@ -229,7 +229,7 @@ public record BackupSteps(String id, Phase phase) {
     List<Change> changes = new ArrayList<>();
     if (operation.getKind() == Kind.ENABLE) {
       if (!BackupTargets.isFor(plan.getTarget(), target.getSettings())) {
-        BackupCatalog.backups(draft).forEach(old -> changes.add(BackupCatalog.remove(old)));
+        changes.addAll(BackupHistory.leave(draft, plan, target));
         plan.clearDamage().clearExpiredSnapshots();
       }
       plan.setEnabled(true).setTarget(target).clearCandidate().clearFailures();

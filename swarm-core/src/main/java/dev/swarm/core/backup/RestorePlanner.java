@@ -418,7 +418,7 @@ final class RestorePlanner {
         && Volumes.users(state, choice.name).isEmpty()) {
       BackupSteps.note(
           operation,
-          "No service mounts the anonymous volume %s. To use its data, repeat the restore after 'swarm compose up'."
+          "No service mounts the anonymous volume %s. The next 'swarm compose up' that creates its service uses it."
               .formatted(choice.name));
     }
   }

@@ -41,6 +41,10 @@ import java.util.Optional;
  * ends.
  */
 public final class SwarmRecovery {
+  public static final String UNLOCK_KEY_NOTE =
+      "Autolock is on, so a restarted manager needs the unlock key from the time of the backup. Run"
+          + " 'swarm unlock-key' now, and keep the key outside the swarm.";
+
   private SwarmRecovery() {}
 
   /**
@@ -116,6 +120,13 @@ public final class SwarmRecovery {
                             Checks.refuseIf(
                                 old.stream().noneMatch(node -> node.hostname().equals(name)),
                                 "the backup has no node " + name))));
+    if (BackupCatalog.plan(draft).getDrill()) {
+      BackupSteps.note(operation, DrillRestore.NOTE);
+    }
+    if (draft.cluster().stream()
+        .anyMatch(one -> one.object().getSpec().getEncryptionConfig().getAutoLockManagers())) {
+      BackupSteps.note(operation, UNLOCK_KEY_NOTE);
+    }
     work.setNodes(
         request.toBuilder().setNodes(request.getNodes() == 0 ? old.size() : request.getNodes()));
     BackupCatalog.latest(draft)
@@ -316,9 +327,12 @@ public final class SwarmRecovery {
                 draft,
                 last.get().toBuilder(),
                 Phase.DONE,
-                "The swarm is restored, and its tasks are starting. It takes no backups until you "
-                    + BackupCatalog.READ_ONLY_REMEDY
-                    + ".",
+                BackupCatalog.plan(draft).getDrill()
+                    ? "The swarm is restored as a drill, and its tasks are starting."
+                    : "The swarm is restored, and its tasks are starting. It takes no backups until"
+                        + " you "
+                        + BackupCatalog.READ_ONLY_REMEDY
+                        + ".",
                 context.now()));
       }
       return Verdict.accept(changes, accepted.reply());

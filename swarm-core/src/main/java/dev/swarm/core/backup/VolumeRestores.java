@@ -36,16 +36,17 @@ import java.util.stream.Stream;
 public final class VolumeRestores {
   private VolumeRestores() {}
 
-  /** Returns one job for each node. */
+  /** Returns one job for each node and repository. */
   public static List<BackupJob> jobs(
       Snapshot state, BackupOperation operation, List<VolumeRestore> restores) {
     Map<String, BackupJob.Builder> jobs = new LinkedHashMap<>();
     for (VolumeRestore restore : restores) {
       jobs.computeIfAbsent(
-              restore.getNodeId(),
+              restore.getNodeId() + " " + restore.getBackup().getEarlierRepository(),
               key ->
                   BackupSteps.job(state, operation).toBuilder()
                       .setKind(BackupJob.Kind.RESTORE_VOLUMES)
+                      .setRepository(BackupHistory.repositoryOf(state, restore.getBackup()))
                       .setName("restore/" + restore.getName()))
           .addRestores(restore);
     }
@@ -218,7 +219,11 @@ public final class VolumeRestores {
                 operation.getKind() == BackupOperation.Kind.RESTORE_SWARM
                     ? recordedSource(draft, restore)
                     : source(draft, restore);
-            changes.addAll(succeed(draft, restore, source, restore.getMark()));
+            changes.addAll(
+                operation.getKind() == BackupOperation.Kind.RESTORE_VOLUME
+                        && source.filter(copy -> isDetached(draft, copy)).isPresent()
+                    ? succeedDetached(draft, restore, source.orElseThrow())
+                    : succeed(draft, restore, source, restore.getMark()));
             changes.addAll(UnfinishedInstalls.end(draft, restore.getName(), node));
             if (kept.contains(NodeVolume.id(restore.getName(), node))) {
               BackupSteps.note(
@@ -244,6 +249,20 @@ public final class VolumeRestores {
           }
           return changes;
         });
+  }
+
+  private static boolean isDetached(Snapshot state, NodeVolume copy) {
+    return StackVolumes.isAnonymous(copy.name()) && !Volumes.isMounted(state, copy);
+  }
+
+  /** A project's next deploy takes an anonymous volume only if no service has written it. */
+  private static List<Change> succeedDetached(
+      Snapshot state, VolumeRestore restore, NodeVolume copy) {
+    return BackupSteps.concat(
+        succeed(state, restore, Optional.of(copy.withServices(List.of())), restore.getMark()),
+        Volumes.writers(state, copy).stream()
+            .<Change>map(writer -> new Change.Remove(StoredKinds.VOLUME_WRITERS, writer.id()))
+            .toList());
   }
 
   /** A single volume's tasks may have started elsewhere without their data, since the plan. */

@@ -2,6 +2,7 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupPlan;
 import dev.swarm.v1.VolumeBackup;
@@ -16,6 +17,16 @@ final class BackupHealthRules {
 
   static void check(Snapshot state, ProblemList problems) {
     BackupPlan plan = BackupCatalog.plan(state);
+    if (plan.getDrill()) {
+      problems.add(
+          ProblemKind.BACKUP_FAILED,
+          "",
+          Drill.REASON
+              + ", so it takes no backups, starts no scheduled runs and orders no certificates",
+          "; ",
+          "for a real recovery, run 'swarm leave --force', and restore without --drill");
+      return;
+    }
     if (!plan.getEnabled()) {
       return;
     }

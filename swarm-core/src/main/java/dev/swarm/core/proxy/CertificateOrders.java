@@ -11,6 +11,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.DomainRecord;
@@ -38,6 +39,7 @@ public final class CertificateOrders {
   private static final Duration WEEK = Duration.ofDays(7);
   private static final List<Duration> RETRIES =
       Stream.of(1, 5, 15, 30, 60, 60, 120, 240, 480).map(Duration::ofMinutes).toList();
+  static final String NONE_IN_DRILL = "cannot order a certificate: " + Drill.REASON;
   private static final int ERROR_CHARS_MAX = 500;
 
   /**
@@ -72,7 +74,7 @@ public final class CertificateOrders {
         }
       } else if (at.isAfter(now)) {
         next = at.isBefore(next) ? at : next;
-      } else if (running) {
+      } else if (running && !Drill.isOn(state)) {
         orders.add(name);
       }
       if (!updating && !domain.getVerified() && proxy.includes(name)) {

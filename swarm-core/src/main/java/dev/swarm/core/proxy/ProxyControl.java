@@ -11,6 +11,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.AcmeAccount;
@@ -170,6 +171,10 @@ public final class ProxyControl {
                   if (!Backend.byDomain(draft).containsKey(name)) {
                     throw new RejectedException(
                         Refuse.missing("no service has the domain " + name));
+                  }
+                  if (Drill.isOn(draft)) {
+                    throw new RejectedException(
+                        Refuse.precondition(CertificateOrders.NONE_IN_DRILL));
                   }
                   CertificateOrders.requireRoom(domain.build(), context.now());
                   return List.of(ProxyCatalog.put(domain.setOrdering(true)));

@@ -1,6 +1,7 @@
 package dev.swarm.core.proxy;
 
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DomainRecord;
 import dev.swarm.v1.DomainStatus;
@@ -55,7 +56,8 @@ public final class ProxyReport {
     if (has) {
       domain.setExpiresAt(stored.getNotAfter());
     }
-    if (!ProxyCatalog.isSupplied(stored) && !stored.getOrdering()) {
+    boolean drill = Drill.isOn(state) && !ProxyCatalog.isSupplied(stored);
+    if (drill || (!ProxyCatalog.isSupplied(stored) && !stored.getOrdering())) {
       domain.setNextOrderAt(
           Durations.toWire(
               Collections.max(List.of(now, CertificateOrders.nextOrder(state, stored)))));
@@ -70,6 +72,8 @@ public final class ProxyReport {
                 .orElse(""));
     if (valid && stored.getVerified()) {
       domain.setState(DomainStatus.State.SERVING);
+    } else if (drill && !valid) {
+      domain.setState(DomainStatus.State.FAILED).setError(CertificateOrders.NONE_IN_DRILL);
     } else if (!stored.getOrdering()
         && (valid ? !stored.getHandshakeError().isEmpty() : !domain.getError().isEmpty())) {
       domain.setState(DomainStatus.State.FAILED);

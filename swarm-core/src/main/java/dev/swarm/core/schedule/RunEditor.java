@@ -5,6 +5,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.JobRun;
@@ -95,8 +96,10 @@ public final class RunEditor {
     }
     if (!late) {
       ScheduledTimes.use(schedule, status, latest);
-      if (active().isPresent() && !schedule.replaces()) {
-        skip(latest);
+      if (Drill.isOn(snapshot)) {
+        skip(latest, Drill.REASON);
+      } else if (active().isPresent() && !schedule.replaces()) {
+        skip(latest, "the previous run had not ended");
       } else {
         var unused = queue(JobRun.newBuilder().setScheduledAt(Durations.toWire(latest)).build());
       }
@@ -108,13 +111,13 @@ public final class RunEditor {
     status.setCheckedUntil(Durations.toWire(now)).setGeneration(JobRuns.generation(snapshot));
   }
 
-  private void skip(Instant time) {
+  private void skip(Instant time, String why) {
     int last = status.getRunsCount() - 1;
-    JobRun previous = status.getRuns(last);
-    if (previous.getState() == State.SKIPPED) {
+    JobRun previous = last < 0 ? JobRun.getDefaultInstance() : status.getRuns(last);
+    if (previous.getState() == State.SKIPPED && previous.getMessage().equals(why)) {
       status.setRuns(last, previous.toBuilder().setTimes(previous.getTimes() + 1));
     } else {
-      add(omitted(State.SKIPPED, time, 1).setMessage("the previous run had not ended"));
+      add(omitted(State.SKIPPED, time, 1).setMessage(why));
     }
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
+import dev.swarm.core.backup.DrillRestore;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
@@ -178,6 +179,19 @@ class ProxyTest {
     issue(SHOP);
     settle();
     assertTrue(config().matches(".*\"/api/v2\".*:80\".*\"/api\".*:9000\".*:8000\".*"), config());
+  }
+
+  @Test
+  void drillNeitherOrdersNorRenewsCertificates() {
+    cluster.submit(site("shop", "web", SHOP));
+    cluster.submit(site("blog", "web", "blog.example.com"));
+    issue(SHOP);
+    settle();
+    cluster.advanceTime(Duration.ofDays(70));
+    assertEquals(2, due().orders().size());
+    cluster.startFrom(DrillRestore.prepare(cluster.snapshot()));
+    assertEquals(List.of(), due().orders());
+    assertTrue(progress("blog.example.com").toString().contains("drill"));
   }
 
   @Test

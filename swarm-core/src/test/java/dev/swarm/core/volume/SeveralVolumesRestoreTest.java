@@ -191,6 +191,18 @@ class SeveralVolumesRestoreTest extends BackupScenario {
   }
 
   @Test
+  void detachedAnonymousVolumeHasNoServiceFromItsRestoreUntilItIsUsedAgain() {
+    deployAnonymous(OLD);
+    enable();
+    cluster.apply(new Change.RemoveService(service("app").id()));
+    plan(shop());
+    finish();
+    assertEquals(List.of(), Volumes.named(cluster.snapshot(), OLD).getFirst().services());
+    deployAnonymous(OLD);
+    assertEquals(List.of("app"), Volumes.named(cluster.snapshot(), OLD).getFirst().services());
+  }
+
+  @Test
   void backupOfARenewedAnonymousVolumeNamesTheOneBefore() {
     deployAnonymous(OLD);
     enable();

@@ -346,7 +346,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   }
 
   /** Returns the IDs of the swarm's snapshots, and whether each has {@code tag}. */
-  Map<String, Boolean> list(String tag) throws IOException {
+  public Map<String, Boolean> list(String tag) throws IOException {
     Run listing = snapshots();
     Map<String, Boolean> listed = new TreeMap<>();
     listing.unreadable.forEach(id -> listed.put(id, false));

@@ -14,6 +14,8 @@ public final class BackupFormatter {
     JsonNode settings = status.path("Settings");
     if (settings.isMissingNode()) {
       text.line("Backups are not enabled. To enable them, run 'swarm backup enable'.");
+    } else if (!settings.has("Schedule")) {
+      text.line("Repository: " + settings.path("Repository").asText());
     } else {
       text.line("Repository: " + settings.path("Repository").asText())
           .line(
@@ -48,9 +50,11 @@ public final class BackupFormatter {
               Integer.toString(backup.path("Volumes").asInt()),
               bytes(backup.path("SizeBytes")),
               bytes(backup.path("AddedBytes")),
-              failed == 0
-                  ? "Complete"
-                  : "Lacks %d %s".formatted(failed, failed == 1 ? "volume" : "volumes")));
+              withRepository(
+                  backup,
+                  failed == 0
+                      ? "Complete"
+                      : "Lacks %d %s".formatted(failed, failed == 1 ? "volume" : "volumes"))));
     }
     addCoverage(text, status, now);
     return ColumnAligner.align(text.toString());
@@ -92,9 +96,15 @@ public final class BackupFormatter {
               cell(volume.path("NodeName")),
               cell(volume.at("/Snapshot/ID")),
               bytes(volume.at("/Snapshot/SizeBytes")),
-              note(volume)));
+              withRepository(volume, note(volume))));
     }
     return ColumnAligner.align(text.toString());
+  }
+
+  private static String withRepository(JsonNode backup, String text) {
+    return backup.has("EarlierRepository")
+        ? "%s (in %s)".formatted(text, cell(backup.path("EarlierRepository"))).strip()
+        : text;
   }
 
   private static String note(JsonNode volume) {

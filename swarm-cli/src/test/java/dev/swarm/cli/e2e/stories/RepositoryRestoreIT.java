@@ -202,7 +202,7 @@ final class RepositoryRestoreIT {
     Poller.await(
         "the swarm is healthy", SwarmDriver.LIMIT, () -> first.swarm("health").succeeded());
     BackupStore.swarm(first, "backup", "run").ok();
-    assertEquals(2, first.swarm("backup", "ls", "bank_data").ok().lines().skip(1).count());
+    assertEquals(4, first.swarm("backup", "ls", "bank_data").ok().lines().skip(1).count());
     for (Host host : List.of(manager, old.getLast(), first)) {
       assertFalse(Files.readString(host.log("swarm")).contains(BackupStore.SECRET));
     }

@@ -167,6 +167,8 @@ class ApiAuthorizationTest {
           POST /swarm/rejoin
           POST /swarm/restore
           POST /swarm/restore/from
+          POST /swarm/restore/drill
+          POST /swarm/backups/from
           POST /swarm/adopt/check
           POST /swarm/adopt
           GET /swarm/adopt

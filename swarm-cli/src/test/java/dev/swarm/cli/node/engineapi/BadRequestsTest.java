@@ -84,6 +84,8 @@ class BadRequestsTest {
       POST /swarm/backup | /swarm/backup | {"Key":["k"]} | 400 | Key: expected a string
       POST /swarm/restore | /swarm/restore?listenAddr=a%20b | no backup | 400 | listenAddr
       POST /swarm/restore/from | /swarm/restore/from | {"RecoveryFile":"x","ListenAddr":"a b"} | 400 | ListenAddr
+      POST /swarm/restore/drill | /swarm/restore/drill | {"RecoveryFile":"x","ListenAddr":"a b"} | 400 | ListenAddr
+      POST /swarm/backups/from | /swarm/backups/from | {"RecoveryFile":"x","At":"noon"} | 400 | At
       POST /swarm/restore/continue | /swarm/restore/continue | {"Nodes":"all"} | 400 | Nodes
       GET /swarm/proxy | /v1.9/swarm/proxy | | 400 | client version 1.9 is too old
       POST /swarm/proxy/enable | /swarm/proxy/enable | {"Email":"ops"} | 400 | the email address must be like

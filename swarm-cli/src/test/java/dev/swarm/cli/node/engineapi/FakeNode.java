@@ -167,7 +167,17 @@ final class FakeNode implements LocalSwarmOperations {
 
   @Override
   public String restoreFrom(
-      String recoveryFile, Instant at, String listen, String advertise, String dataPath) {
+      String recoveryFile,
+      Instant at,
+      String listen,
+      String advertise,
+      String dataPath,
+      boolean drill) {
+    throw new ApiErrorException(400, "the node has no Docker Engine to run restic");
+  }
+
+  @Override
+  public BackupStatus listBackups(String recoveryFile, Instant at, String volume) {
     throw new ApiErrorException(400, "the node has no Docker Engine to run restic");
   }
 }

@@ -8,15 +8,19 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.service.ServiceLogFormatter;
 import dev.swarm.cli.client.render.BackupFormatter;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
+import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.BackupJsonMappings;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.BackupsFrom;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -84,13 +88,13 @@ public final class RepositoryBackupCommands {
         0,
         1,
         "List the backups in the repository, or those of one volume",
-        List.of(Flag.value("format", "string", "\"json\" or a Go template")),
+        List.of(
+            Flag.value("at", "time", "With --from: omit the backups after this time").notEmpty(),
+            Flag.value("format", "string", "\"json\" or a Go template"),
+            Flag.value("from", "file", "Recovery file of the repository to list; needs no swarm")
+                .notEmpty()),
         (context, flags, operands) -> {
-          RequestTarget target = target(context, "");
-          JsonNode status =
-              context
-                  .api()
-                  .get(operands.isEmpty() ? target : target.with("volume", operands.getFirst()));
+          JsonNode status = status(context, flags, operands.isEmpty() ? "" : operands.getFirst());
           String format = flags.text("format");
           if (format.equals("json")) {
             context.line(Json.text(status));
@@ -104,6 +108,36 @@ public final class RepositoryBackupCommands {
           }
           return 0;
         });
+  }
+
+  private static JsonNode status(CommandContext context, ParsedFlags flags, String volume)
+      throws IOException {
+    if (flags.has("from")) {
+      String file = BackupEnableCommand.read(Path.of(flags.text("from")));
+      return readRepository(
+          context,
+          RequestTarget.of("swarm", "backups", "from"),
+          RecordJson.write(new BackupsFrom(file, at(context, flags), volume)));
+    }
+    if (flags.has("at")) {
+      throw UsageError.conflict("--at requires --from");
+    }
+    RequestTarget target = target(context, "");
+    return context.api().get(volume.isEmpty() ? target : target.with("volume", volume));
+  }
+
+  /** Sends a request with a recovery file. Outside a swarm, no feature level shows support. */
+  static JsonNode readRepository(CommandContext context, RequestTarget target, JsonNode request)
+      throws IOException {
+    try {
+      return context.api().postWithoutTimeout(target, request);
+    } catch (DaemonErrorException e) {
+      if (e.status() == 404) {
+        throw new IOException(
+            "cannot read the repository: this command requires a newer Swarm daemon", e);
+      }
+      throw e;
+    }
   }
 
   public static Command disable() {

@@ -35,10 +35,10 @@ final class RepositoryRestore {
             flags.text("data-path-addr"));
     context.line("Reading the swarm's state from the repository.");
     String id =
-        context
-            .api()
-            .postWithoutTimeout(
-                RequestTarget.of("swarm", "restore", "from"), RecordJson.write(request))
+        RepositoryBackupCommands.readRepository(
+                context,
+                RequestTarget.of("swarm", "restore", flags.on("drill") ? "drill" : "from"),
+                RecordJson.write(request))
             .asText();
     OperationFollower follower = new OperationFollower(context);
     BackupOperation started =

@@ -15,6 +15,7 @@ import dev.swarm.cli.http.RequestBody;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.SwarmBodies.RestoreStatus;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeStatus;
@@ -49,6 +50,9 @@ public final class RestoreCommand {
             RepositoryBackupCommands.AT,
             Flag.value(
                 "data-path-addr", "string", "Address or interface for overlay network traffic"),
+            Flag.toggle(
+                "drill",
+                "With --from: practice, without scheduled jobs, alerts or certificate orders"),
             Flag.toggle(
                 "finish",
                 "Resume orchestration after a restore and reschedule the tasks of missing nodes"),
@@ -85,8 +89,8 @@ public final class RestoreCommand {
       }
       return RepositoryRestore.run(commandContext, parsedFlags);
     }
-    if (parsedFlags.hasAny("at", "map", "nodes")) {
-      throw UsageError.conflict("--at, --map and --nodes require --from");
+    if (parsedFlags.hasAny("at", "drill", "map", "nodes")) {
+      throw UsageError.conflict("--at, --drill, --map and --nodes require --from");
     }
     if (parsedFlags.on("finish")) {
       if (!operands.isEmpty()
@@ -137,6 +141,9 @@ public final class RestoreCommand {
         When 'swarm node ls' shows all surviving nodes as Ready, run 'swarm restore --finish'.
         """
             .formatted(id, address, address));
+    if (ApiObjects.isAutolocked(commandContext.api().get(RequestTarget.of("swarm")))) {
+      commandContext.line(SwarmRecovery.UNLOCK_KEY_NOTE);
+    }
     commandContext.print(users(commandContext));
   }
 

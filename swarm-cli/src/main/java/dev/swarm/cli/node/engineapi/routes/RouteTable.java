@@ -178,6 +178,12 @@ public final class RouteTable {
             "/swarm/restore/from",
             ADMIN,
             local(watched(backups::restoreFrom, swarmEventWatcher))),
+        Route.extension(
+            "POST",
+            "/swarm/restore/drill",
+            ADMIN,
+            local(watched(backups::restoreDrill, swarmEventWatcher))),
+        Route.extension("POST", "/swarm/backups/from", ADMIN, local(backups::listFrom)),
         Route.extension("POST", "/swarm/restore/continue", ADMIN, backups::continueRestore),
         Route.extension("GET", "/swarm/backups", VIEWER, backups::status),
         Route.extension("POST", "/swarm/backups/enable", ADMIN, backups::enable),

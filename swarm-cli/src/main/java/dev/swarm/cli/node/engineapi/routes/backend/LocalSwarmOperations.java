@@ -63,7 +63,15 @@ public interface LocalSwarmOperations extends LocalSwarmStatus {
    * @return the node's id
    */
   String restoreFrom(
-      String recoveryFile, Instant at, String listen, String advertise, String dataPath);
+      String recoveryFile,
+      Instant at,
+      String listen,
+      String advertise,
+      String dataPath,
+      boolean drill);
+
+  /** Lists the backups in a repository, up to {@code at}. Works in any state of the node. */
+  BackupStatus listBackups(String recoveryFile, Instant at, String volume);
 
   /** Returns the backups that accompany {@link #health}. */
   BackupStatus backups();

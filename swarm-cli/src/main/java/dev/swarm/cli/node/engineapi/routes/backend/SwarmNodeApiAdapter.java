@@ -137,8 +137,22 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
 
   @Override
   public String restoreFrom(
-      String recoveryFile, Instant at, String listen, String advertise, String dataPath) {
-    return call(() -> node.restoreFrom(recoveryFile, at, listen, advertise, dataPath));
+      String recoveryFile,
+      Instant at,
+      String listen,
+      String advertise,
+      String dataPath,
+      boolean drill) {
+    return call(
+        () ->
+            drill
+                ? node.restoreDrill(recoveryFile, at, listen, advertise, dataPath)
+                : node.restoreFrom(recoveryFile, at, listen, advertise, dataPath));
+  }
+
+  @Override
+  public BackupStatus listBackups(String recoveryFile, Instant at, String volume) {
+    return call(() -> node.listBackups(recoveryFile, at, volume));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.swarm.cli.node.engineapi.routes.cluster;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.swarm.cli.json.BackupJsonMappings;
 import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.BackupsFrom;
 import dev.swarm.cli.json.SwarmBodies.RestoreFrom;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.UnixTimestampCodec;
@@ -22,6 +23,7 @@ import dev.swarm.v1.RunBackupRequest;
 import dev.swarm.worker.address.AddressRules;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Serves {@code /swarm/backups}, and the restores from its repository. */
 public final class RepositoryBackupRoutes extends LeaderRoutes<BackupsBlockingStub> {
@@ -77,15 +79,37 @@ public final class RepositoryBackupRoutes extends LeaderRoutes<BackupsBlockingSt
     reply(exchange, leader().restoreVolume(request));
   }
 
+  public void listFrom(ApiExchange exchange) throws IOException {
+    BackupsFrom request = RecordJson.read(BackupsFrom.class, exchange.body());
+    exchange.reply(
+        200,
+        BackupJsonMappings.STATUS.write(
+            node.listBackups(request.recoveryFile(), limit(request.at()), request.volume())));
+  }
+
+  private static Instant limit(Optional<String> at) {
+    return at.map(text -> UnixTimestampCodec.parse("At", text)).orElse(Instant.MAX);
+  }
+
   public void restoreFrom(ApiExchange exchange) throws IOException {
+    restoreState(exchange, false);
+  }
+
+  /** Has its own route, because an older daemon would ignore a field and do a real restore. */
+  public void restoreDrill(ApiExchange exchange) throws IOException {
+    restoreState(exchange, true);
+  }
+
+  private void restoreState(ApiExchange exchange, boolean drill) throws IOException {
     RestoreFrom request = RecordJson.read(RestoreFrom.class, exchange.body());
     String id =
         node.restoreFrom(
             request.recoveryFile(),
-            request.at().map(at -> UnixTimestampCodec.parse("At", at)).orElse(Instant.MAX),
+            limit(request.at()),
             AddressRules.require("ListenAddr", request.listenAddr()),
             AddressRules.specific("AdvertiseAddr", "advertise address", request.advertiseAddr()),
-            AddressRules.specific("DataPathAddr", "data path address", request.dataPathAddr()));
+            AddressRules.specific("DataPathAddr", "data path address", request.dataPathAddr()),
+            drill);
     exchange.reply(200, TextNode.valueOf(id));
   }
 

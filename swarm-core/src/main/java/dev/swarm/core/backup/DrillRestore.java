@@ -1,0 +1,70 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.schedule.RunEditor;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Drill;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.JobRun;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Turns a saved state into a {@link Drill}, before any manager runs with it. */
+public final class DrillRestore {
+  static final String NOTE =
+      "This is a drill: the swarm has no alert receivers, starts no scheduled runs and orders no"
+          + " certificates. Its services still have their real secrets, so they can reach and"
+          + " change external systems.";
+
+  private DrillRestore() {}
+
+  /** Also raises the feature level, because an older manager would not know the drill. */
+  public static Snapshot prepare(Snapshot saved) {
+    List<Change> changes = new ArrayList<>();
+    changes.add(BackupCatalog.put(BackupCatalog.plan(saved).toBuilder().setDrill(true)));
+    saved
+        .cluster()
+        .filter(cluster -> cluster.featureLevel() < FeatureLevel.PROJECT_STATE)
+        .map(
+            cluster ->
+                cluster.withObject(
+                    cluster.object().toBuilder()
+                        .setFeatureLevel(FeatureLevel.PROJECT_STATE)
+                        .clearFeatureLevelMax()
+                        .build()))
+        .ifPresent(cluster -> changes.add(new Change.PutCluster(cluster)));
+    saved.table(StoredKinds.ALERT_RECEIVERS).stream()
+        .forEach(one -> changes.add(new Change.Remove(StoredKinds.ALERT_RECEIVERS, one.id())));
+    saved.services().stream()
+        .filter(job -> JobRuns.active(job).isPresent())
+        .forEach(job -> changes.addAll(abandonRun(saved, job)));
+    return BackupCatalog.after(saved, changes);
+  }
+
+  /** The run that was active during the backup would start again on a new node. */
+  private static List<Change> abandonRun(Snapshot saved, Service job) {
+    RunEditor runs = new RunEditor(saved, job, saved.at());
+    runs.end(JobRun.State.REPLACED, Drill.REASON);
+    return Stream.concat(
+            Stream.of(runs.change(saved.index() + 1)),
+            saved.tasks().stream()
+                .filter(task -> task.serviceId().equals(job.id()) && task.isRunnable())
+                .<Change>map(task -> new Change.RemoveTask(task.id())))
+        .toList();
+  }
+
+  /** Returns why a request cannot continue the restore that {@code running} comes from. */
+  public static Optional<String> mismatch(Snapshot running, boolean drill) {
+    if (Drill.isOn(running) == drill) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "this node's restore was started %1$s --drill: repeat it %1$s that flag, or run 'swarm leave --force' first"
+            .formatted(drill ? "without" : "with"));
+  }
+}
