@@ -146,7 +146,7 @@ final class PathRestores {
         continue;
       }
       Optional<VolumeBackup> saved =
-          BackupCatalog.lastOf(copy.describe(state), BackupCatalog.snapshots(state))
+          BackupCatalog.lastOf(copy.describe(state), BackupHistory.snapshots(state))
               .filter(unused -> copy.isSaved());
       VolumeRestore restore = planner.pathRestore(copy.path(), old.id(), next.id(), saved);
       changes.addAll(begin(state, restore));
