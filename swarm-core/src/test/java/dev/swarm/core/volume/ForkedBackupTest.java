@@ -93,7 +93,8 @@ class ForkedBackupTest extends BackupScenario {
   }
 
   @Test
-  void lostManagersVolumeIsRestoredBeforeTheRepositoryChanges() {
+  void lostManagersVolumeIsRestoredBeforeTheRepositoryChangesAtLevel9() {
+cluster.cluster(FeatureLevel.BACKUPS, 5);
     enable();
     lose(a);
     fork();
@@ -115,5 +116,17 @@ class ForkedBackupTest extends BackupScenario {
     cluster.cluster(FeatureLevel.BACKUPS - 1, 5);
     fork();
     assertTrue(cluster.snapshot().table(StoredKinds.BACKUPS).isEmpty());
+  }
+
+  @Test
+  void lostManagersVolumeIsRestoredAfterTheRepositoryHasChanged() {
+    enable();
+    lose(a);
+    fork();
+    accept(enabling("second", ""));
+    save();
+    assertEquals("s3:https://store/second", status().getSettings().getRepository());
+    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName("data").build()));
+    assertEquals("s3:https://store/bucket", operation().getWork().getRestores(0).getBackup().getEarlierRepository());
   }
 }

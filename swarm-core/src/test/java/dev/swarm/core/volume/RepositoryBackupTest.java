@@ -115,8 +115,7 @@ class RepositoryBackupTest extends BackupScenario {
     enable();
     BackupTarget other = FRESH.toBuilder().setPassword("second").build();
     accept(CONTROL.enable(request("s3:https://other/bucket").build(), other));
-    lose(a);
-    save();
+    accept(steps().fail("the store is unreachable"));
     assertEquals(Phase.FAILED, operation().getPhase());
     assertEquals("s3:https://store/bucket", status().getSettings().getRepository());
     assertEquals(1, backupsOfData().size());
