@@ -78,11 +78,17 @@ final class SingleFaultScenario {
   private Set<String> running() {
     Set<String> running = new TreeSet<>();
     simulation.hosts().forEach(host -> running.addAll(host.engine().running()));
-    // These tasks ask to be stopped during a partition.
+    // These tasks ask to be stopped during a partition, or for a backup.
     simulation.invariants().newest().tasks().stream()
-        .filter(task -> OnDisconnect.of(task.template().service()).isPresent())
+        .filter(
+            task -> OnDisconnect.of(task.template().service()).isPresent() || stopsForBackup(task))
         .forEach(task -> running.remove(task.id().value()));
     return running;
+  }
+
+  private static boolean stopsForBackup(Task task) {
+    return task.template().spec().getContainer().getMountsList().stream()
+        .anyMatch(mount -> mount.getVolumeOptions().getLabelsMap().containsValue("stop"));
   }
 
   private void changePeriod() {

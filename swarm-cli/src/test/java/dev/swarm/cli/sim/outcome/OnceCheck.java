@@ -51,6 +51,7 @@ record OnceCheck(RunHistory history) {
             .toList();
     if (!outages.stream().allMatch(Outage::isBrief)
         || wasRequested(first, decided, outages)
+        || mayHaveStoppedForBackup(first)
         || followsWriter(first, second)) {
       return Optional.empty();
     }
@@ -74,6 +75,15 @@ record OnceCheck(RunHistory history) {
         : Optional.of(
             "a brief outage stops a task: %s, after %.1f s"
                 .formatted(first, outages.getLast().length().toMillis() / 1e3));
+  }
+
+  private boolean mayHaveStoppedForBackup(Container first) {
+    return first.end() == End.STOPPED
+        && first.task().getSpec().getContainer().getMountsList().stream()
+            .anyMatch(mount -> mount.getVolumeOptions().getLabelsMap().containsValue("stop"))
+        && history
+            .events(Duration.ZERO, first.ended())
+            .anyMatch(one -> one.is("swarm backup enable"));
   }
 
   /** Whether a reader was stopped because its volume's writer has just started on another node. */
