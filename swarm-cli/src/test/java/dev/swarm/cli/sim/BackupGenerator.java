@@ -1,5 +1,7 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.v1.HeldPath;
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.store.Generations;
@@ -38,6 +40,10 @@ record BackupGenerator(Choices choose) {
   String before(Snapshot state) {
     if (choose.random().percent(45)) {
       return "";
+    }
+    List<String> held = state.nodes().keys().stream().flatMap(node -> HeldPaths.on(state, node)).map(HeldPath::getPath).sorted().toList();
+    if (!held.isEmpty() && choose.random().oneIn(2)) {
+      return "swarm volume resolve " + held.getFirst() + "\n";
     }
     if (!BackupCatalog.plan(state).getEnabled() || BackupCatalog.isReadOnly(state)) {
       return "swarm backup enable s3:https://store/bucket-"

@@ -106,7 +106,7 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
       if (old.filter(Task::occupiesNode).isEmpty()
           && !nodes.isEmpty()
           && !nodes.contains(task.node())
-          && !restored) {
+          && !restored && !wasAccepted(path)) {
         simulation.reportViolation(
             "task %s of %s %s: %s is on %s"
                 .formatted(task.id(), service.name(), LEFT_PATH, path, nodes));
@@ -115,5 +115,10 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
         homes.computeIfAbsent(writer, _ -> new TreeSet<>()).add(task.node());
       }
     }
+  }
+
+  /** After a restore, the operator can let a path's tasks start without its data. */
+  private boolean wasAccepted(String path) {
+    return simulation.history().operations().anyMatch(one -> one.is("swarm volume resolve") && one.mentions(path) && one.mayHaveEffect());
   }
 }

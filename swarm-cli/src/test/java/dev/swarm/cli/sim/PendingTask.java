@@ -28,6 +28,7 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
     MOVE_UNFINISHED("is incomplete"),
     RESTORE_UNFINISHED("is unfinished"),
     HOST_PATH("which has host path"),
+    PATH_NOT_RESTORED("was not restored"),
     RIVAL_PATHS("which each have data in host path"),
     PREVIOUS_TASK("previous task"),
     VOLUME("which has volume");
@@ -43,7 +44,8 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
   Optional<Reason> falseReason() {
     return Stream.of(Reason.values())
         .filter(reason -> reason != Reason.HOST_PATH || !waitsForRemovedPath())
-        .filter(reason -> states(reason) && namedNodes().noneMatch(node -> isTrue(reason, node)))
+        .filter(reason -> reason != Reason.PATH_NOT_RESTORED || !waitsForLostPath())
+.filter(reason -> states(reason) && namedNodes().noneMatch(node -> isTrue(reason, node)))
         .findFirst();
   }
 
@@ -64,7 +66,7 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
 
   /** Whether a project's host path rightly keeps the task off the node. */
   boolean needsPathElsewhere(Node node) {
-    return waitsForRemovedPath()
+    return waitsForRemovedPath() || waitsForLostPath()
         || namedNodes()
             .anyMatch(
                 holder ->
@@ -83,6 +85,13 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
             .hostPaths()
             .assignedNodes(task)
             .anyMatch(node -> !now.nodes().contains(node));
+  }
+
+  /** No simulated host path is backed up, so a restore leaves it on its lost node. */
+  private boolean waitsForLostPath() {
+    return states(Reason.PATH_NOT_RESTORED)
+        && events("swarm restore").findAny().isPresent()
+        && Mounts.written(task.template().spec()).anyMatch(mount -> task.status().err().contains("host path " + mount.getSource() + " "));
   }
 
   private boolean mayHaveProjectPath(NodeId node) {
@@ -135,6 +144,7 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
       case HOST_PATH ->
           simulation.history().hasRun(task.serviceId().value(), node.name())
               || mayHaveProjectPath(node.id());
+case PATH_NOT_RESTORED -> waitsForLostPath();
       case RIVAL_PATHS -> namedNodes().filter(one -> mayHaveProjectPath(one.id())).count() > 1;
       case PREVIOUS_TASK ->
           engine(node).stream()

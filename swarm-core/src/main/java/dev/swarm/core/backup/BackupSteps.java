@@ -45,7 +45,9 @@ public record BackupSteps(String id, Phase phase) {
 
   private static final int PARTS_MAX = 30;
 
-  /** Below feature level 10, a new repository replaces the catalog, so the restores must come first. */
+  /**
+   * Below feature level 10, a new repository replaces the catalog, so the restores must come first.
+   */
   private static final String LOST_NODE_REMEDY =
       "; only the present repository has a backup of that data, so fix the cause, or restore a lost"
           + " node's volumes with 'swarm volume restore', or give up the repository with 'swarm"
@@ -175,7 +177,8 @@ public record BackupSteps(String id, Phase phase) {
           Map<String, List<VolumeBackup>> older = BackupCatalog.snapshots(draft);
           boolean sameRepository =
               BackupTargets.isFor(plan.getTarget(), target(draft, operation.build()).getSettings());
-          if (!sameRepository && draft.featureLevel() < FeatureLevel.PROJECT_STATE
+          if (!sameRepository
+              && draft.featureLevel() < FeatureLevel.PROJECT_STATE
               && plan.getEnabled()
               && results.stream()
                   .filter(volume -> !volume.getError().isEmpty())

@@ -25,6 +25,7 @@ import dev.swarm.v1.DataKind;
 import docker.swarmkit.v1.NodeRole;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -419,7 +420,17 @@ final class SnapshotEditor {
     } else if (before < FeatureLevel.VOLUME_MARKS) {
       new VolumeTakeover(this).convert();
     }
-    if (before < FeatureLevel.PROJECT_STATE) {
+    if (before < FeatureLevel.PROJECT_STATE && featureLevel() >= FeatureLevel.PROJECT_STATE) {
+      // A task that started below level 8 has no record.
+      tasks.tasks().stream()
+          .filter(
+              task ->
+                  task.isRunnable()
+                      && VolumeNodes.hasHeldHostPath(task)
+                      && services.contains(task.serviceId()))
+          .filter(task -> !volumeNodes.contains(task.serviceId(), task.slot()))
+          .sorted(Comparator.comparing(Task::id))
+          .forEach(task -> volumeNodes.put(task.serviceId(), task.slot(), task.node()));
       hostPaths.convert();
     }
   }

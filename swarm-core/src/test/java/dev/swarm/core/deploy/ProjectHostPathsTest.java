@@ -389,6 +389,17 @@ class ProjectHostPathsTest {
   }
 
   @Test
+  void taskFromBeforeHostPathsWereRecordedKeepsItsNode() {
+    cluster.cluster(FeatureLevel.VOLUMES, 0);
+    up(WORKER);
+    NodeId home = tasks("worker").getFirst().node();
+    cluster.cluster(FeatureLevel.PROJECT_STATE, 0);
+    survey();
+    cluster.availability(home, Availability.DRAIN);
+    assertWaits("worker", "--availability active");
+  }
+
+  @Test
   void deployerCannotSurveyAPathThatItMayNotMount() {
     stack.actAs(Permissions.of(new Principal("ci", Role.DEPLOYER, List.of("shop"), List.of())));
     ServiceSpec web = writing(replicated("shop_web", 1), PATH);

@@ -1,12 +1,6 @@
 package dev.swarm.core.volume;
 
-import dev.swarm.v1.VolumeRestore;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.control.node.Restoration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import dev.swarm.core.backup.SwarmRecovery;
-import dev.swarm.core.backup.BackupTargets;
-import dev.swarm.v1.ContinueRestoreRequest;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.swarm.core.backup.BackupCatalog;
@@ -14,12 +8,16 @@ import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.BackupSteps;
+import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
+import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.VolumeBackupLabel;
@@ -29,11 +27,13 @@ import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.BackupTarget;
+import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.EnableBackupsRequest;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.RunBackupRequest;
 import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeMark;
+import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +43,7 @@ import java.util.stream.Collectors;
 /** Takes the leader's steps for backups, with nodes that save whatever they are asked to. */
 abstract class BackupScenario extends VolumeScenario {
   static final BackupControl CONTROL = new BackupControl("");
-  static final Decision<Boolean> FINISH =
-      SwarmRecovery.finishing(Restoration.finish(List.of()));
+  static final Decision<Boolean> FINISH = SwarmRecovery.finishing(Restoration.finish(List.of()));
   static final BackupTarget FRESH =
       BackupTarget.newBuilder()
           .setPassword("the-password")
@@ -200,5 +199,4 @@ abstract class BackupScenario extends VolumeScenario {
     accept(FINISH);
     assertEquals(Phase.DONE, operation().getPhase());
   }
-
 }

@@ -94,7 +94,7 @@ class ForkedBackupTest extends BackupScenario {
 
   @Test
   void lostManagersVolumeIsRestoredBeforeTheRepositoryChangesAtLevel9() {
-cluster.cluster(FeatureLevel.BACKUPS, 5);
+    cluster.cluster(FeatureLevel.BACKUPS, 5);
     enable();
     lose(a);
     fork();
@@ -127,6 +127,8 @@ cluster.cluster(FeatureLevel.BACKUPS, 5);
     save();
     assertEquals("s3:https://store/second", status().getSettings().getRepository());
     accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName("data").build()));
-    assertEquals("s3:https://store/bucket", operation().getWork().getRestores(0).getBackup().getEarlierRepository());
+    assertEquals(
+        "s3:https://store/bucket",
+        operation().getWork().getRestores(0).getBackup().getEarlierRepository());
   }
 }

@@ -1,51 +1,52 @@
 package dev.swarm.core.volume;
 
-import dev.swarm.core.backup.BackupCatalog;
-import docker.swarmkit.v1.ServiceSpec;
-import dev.swarm.v1.HostPathContent;
-import dev.swarm.v1.UpdateProjectRequest;
-import dev.swarm.core.control.service.ProjectControl;
-import dev.swarm.core.backup.VolumeRestores;
-import dev.swarm.core.backup.BackupStop;
-import java.util.stream.Collectors;
-import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.model.Node;
-import dev.swarm.core.model.NodeId;
-import dev.swarm.core.backup.BackupCoverage;
-import dev.swarm.v1.EnableBackupsRequest;
-import dev.swarm.core.spec.StackLabel;
-import dev.swarm.core.store.Change;
-import dev.swarm.v1.ContinueRestoreRequest;
-import dev.swarm.v1.UnsavedData;
-import java.util.List;
-import dev.swarm.v1.VolumeRestore;
-import dev.swarm.v1.BackupSettings;
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import org.junit.jupiter.params.provider.EnumSource;
-import dev.swarm.v1.RestoreVolumeRequest;
-import dev.swarm.core.spec.BackupPathsLabel;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Collections;
-import org.junit.jupiter.api.Test;
-import dev.swarm.core.model.Meta;
-import dev.swarm.v1.BackupData;
-import dev.swarm.core.move.VolumeControl;
-import dev.swarm.v1.VolumeBackup;
-import docker.swarmkit.v1.NodeSpec.Availability;
-import dev.swarm.core.control.volume.HostPathSurvey;
-import dev.swarm.core.spec.ProjectLabels;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import dev.swarm.core.backup.BackupGaps;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import dev.swarm.core.model.BackupObject;
-import dev.swarm.v1.HostPathsResponse;
-import dev.swarm.v1.RunBackupRequest;
 import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupCoverage;
+import dev.swarm.core.backup.BackupGaps;
+import dev.swarm.core.backup.BackupStop;
+import dev.swarm.core.backup.VolumeRestores;
+import dev.swarm.core.control.service.ProjectControl;
+import dev.swarm.core.control.volume.HostPathSurvey;
+import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.move.VolumeControl;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.BackupPathsLabel;
+import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.BackupData;
 import dev.swarm.v1.BackupOperation.Phase;
+import dev.swarm.v1.BackupSettings;
+import dev.swarm.v1.ContinueRestoreRequest;
+import dev.swarm.v1.EnableBackupsRequest;
+import dev.swarm.v1.HostPathContent;
+import dev.swarm.v1.HostPathsResponse;
+import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.v1.UnsavedData;
+import dev.swarm.v1.UpdateProjectRequest;
+import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeBackup.Mode;
+import dev.swarm.v1.VolumeRestore;
+import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Backs up and restores host paths. All services start on node a. */
 class HostPathBackupTest extends BackupScenario {
@@ -62,8 +63,15 @@ class HostPathBackupTest extends BackupScenario {
       return switch (this) {
         case BIND_MOUNT -> PLAIN;
         case PROJECT -> label(label(PLAIN, ProjectLabels.PROJECT, "true"), StackLabel.KEY, "shop");
-        case BOUND_VOLUME -> lastMount(writing(replicated("pg", 1), "bound"),
-            mount -> mount.getVolumeOptionsBuilder().getDriverConfigBuilder().putOptions("o", "bind").putOptions("device", PATH + "/"));
+        case BOUND_VOLUME ->
+            lastMount(
+                writing(replicated("pg", 1), "bound"),
+                mount ->
+                    mount
+                        .getVolumeOptionsBuilder()
+                        .getDriverConfigBuilder()
+                        .putOptions("o", "bind")
+                        .putOptions("device", PATH + "/"));
       };
     }
 
@@ -162,7 +170,8 @@ class HostPathBackupTest extends BackupScenario {
     assertEquals(Phase.DONE, backUp().getPhase());
     NodeId z = loseAllForThreeNodes();
     installAndResume();
-    assertEquals(z.value(), ProjectControl.find(cluster.snapshot(), "shop").getDirectory().getNodeId());
+    assertEquals(
+        z.value(), ProjectControl.find(cluster.snapshot(), "shop").getDirectory().getNodeId());
     cluster.submit(Way.PROJECT.spec());
     assertRunOn(z, "pg");
   }
@@ -170,14 +179,20 @@ class HostPathBackupTest extends BackupScenario {
   @Test
   void settingsOfAnEarlierVersionSaveNoPathUntilTheOwnerOptsIn() {
     enable();
-    BackupData.Builder old = BackupData.newBuilder().setPlan(BackupCatalog.plan(cluster.snapshot()));
+    BackupData.Builder old =
+        BackupData.newBuilder().setPlan(BackupCatalog.plan(cluster.snapshot()));
     old.getPlanBuilder().getTargetBuilder().getSettingsBuilder().clearProjectPaths();
     cluster.apply(new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, old.build())));
     adopt(Way.PROJECT.spec());
     enable();
     assertEquals(List.of(List.of("data")), groups());
     assertContains("--project-paths", status().getNotCoveredList().toString());
-    accept(CONTROL.enable(EnableBackupsRequest.newBuilder().setSettings(BackupSettings.newBuilder().setProjectPaths(true)).build(), FRESH));
+    accept(
+        CONTROL.enable(
+            EnableBackupsRequest.newBuilder()
+                .setSettings(BackupSettings.newBuilder().setProjectPaths(true))
+                .build(),
+            FRESH));
     assertEquals(List.of(List.of("data"), List.of(PATH)), groups());
   }
 
@@ -185,7 +200,8 @@ class HostPathBackupTest extends BackupScenario {
   void outerPathHasTheInnerOneAndItsSaferMode() {
     start(label(mounting(PLAIN, "/srv/shop"), BackupPathsLabel.KEY, "/srv=live," + PATH));
     assertEquals(List.of(List.of("data"), List.of("/srv/shop")), groups());
-    assertEquals(Mode.PAUSE, BackupCoverage.groups(cluster.snapshot()).getLast().getFirst().getMode());
+    assertEquals(
+        Mode.PAUSE, BackupCoverage.groups(cluster.snapshot()).getLast().getFirst().getMode());
   }
 
   @Test
@@ -201,7 +217,9 @@ class HostPathBackupTest extends BackupScenario {
     assertRunOn(x, "pg");
     assertWaits("other", "was not restored");
     NodeId y = node("y");
-    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName(PATH).setFromNode(b.value()).build()));
+    accept(
+        CONTROL.restoreVolume(
+            RestoreVolumeRequest.newBuilder().setName(PATH).setFromNode(b.value()).build()));
     accept(VolumeRestores.freeze(steps()));
     install();
     assertRunOn(y, "other");
@@ -214,7 +232,9 @@ class HostPathBackupTest extends BackupScenario {
     cluster.restore(cluster.snapshot(), new NodeId("manager"));
     NodeId again = node("again");
     Node node = cluster.node(again);
-    cluster.apply(new Change.PutNode(node.withDescription(node.description().toBuilder().setHostname("a").build())));
+    cluster.apply(
+        new Change.PutNode(
+            node.withDescription(node.description().toBuilder().setHostname("a").build())));
     survey(content);
     accept(FINISH);
     lose(a);
@@ -229,7 +249,10 @@ class HostPathBackupTest extends BackupScenario {
   void imageVolumeAndUnconfirmedImageAreNamed() {
     enable();
     accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
-    accept(BackupGaps.record(steps(), List.of(UnsavedData.newBuilder().setService("load").setName("/cache").build())));
+    accept(
+        BackupGaps.record(
+            steps(),
+            List.of(UnsavedData.newBuilder().setService("load").setName("/cache").build())));
     String gaps = status().getNotCoveredList().toString();
     assertContains("service load writes its image's VOLUME at /cache", gaps);
     assertContains("may exist only on a node", gaps);
@@ -256,8 +279,13 @@ class HostPathBackupTest extends BackupScenario {
 
   private void survey(HostPathContent content) {
     for (HostPathSurvey survey : HostPathSurvey.due(cluster.snapshot())) {
-      HostPathsResponse answer = HostPathsResponse.newBuilder().addAllContents(Collections.nCopies(survey.paths().size(), content)).build();
-      accept(survey.record(survey.nodes().stream().collect(Collectors.toMap(node -> node, node -> answer))));
+      HostPathsResponse answer =
+          HostPathsResponse.newBuilder()
+              .addAllContents(Collections.nCopies(survey.paths().size(), content))
+              .build();
+      accept(
+          survey.record(
+              survey.nodes().stream().collect(Collectors.toMap(node -> node, node -> answer))));
     }
   }
 
@@ -277,7 +305,9 @@ class HostPathBackupTest extends BackupScenario {
   }
 
   private List<List<String>> groups() {
-    return BackupCoverage.groups(cluster.snapshot()).stream().map(group -> group.stream().map(VolumeBackup::getName).toList()).toList();
+    return BackupCoverage.groups(cluster.snapshot()).stream()
+        .map(group -> group.stream().map(VolumeBackup::getName).toList())
+        .toList();
   }
 
   private String allNotes() {

@@ -15,7 +15,6 @@ import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.NodeDecisions;
-import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.health.Diagnoses;
