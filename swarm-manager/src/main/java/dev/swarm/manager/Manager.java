@@ -250,7 +250,7 @@ public final class Manager implements AutoCloseable {
     }
     control.listen(dispatcher.heard());
     control.listen(broker);
-    execs = new ExecBroker(logEvents, clock, ids, control, dispatcher.requests());
+    execs = new ExecBroker(logEvents, ids, control, dispatcher.requests());
     control.listen(execs);
     String self = options.identity().current().nodeId();
     leader = new LeaderChannel(log.log(), self, log::dial, log::dialBulk);

@@ -21,20 +21,12 @@ import dev.swarm.v1.Deployment.State;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.v1.Progress;
 import docker.swarmkit.v1.UpdateStatus;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
 /** Decides whether an exec can run in a service's newest version, must wait for it, or fails. */
 public final class NewestVersion {
-  /**
-   * After this time, a failed update no longer keeps commands such as a nightly dump from the old
-   * tasks.
-   */
-  private static final Duration FAILURE_PERIOD = Duration.ofMinutes(10);
 
-  private final Instant now;
   private final Snapshot snapshot;
   private final ExecStart start;
   private final String name;
@@ -42,8 +34,7 @@ public final class NewestVersion {
   /** The stack's newest deploy, if it has submitted the service or will. */
   private final Optional<Deployment> deploy;
 
-  private NewestVersion(Snapshot snapshot, ExecStart start, String name, Instant now) {
-    this.now = now;
+  private NewestVersion(Snapshot snapshot, ExecStart start, String name) {
     this.snapshot = snapshot;
     this.start = start;
     this.name = name;
@@ -61,12 +52,11 @@ public final class NewestVersion {
   /**
    * Selects a task like {@link ExecTargets#select}, but none that a deploy or update replaces.
    *
-   * @throws RejectedException with an {@link ExecWait} message if such a task may start later
+   * @throws RejectedException with an {@link ExecWait} message if such a task may start later, or
+   *     if the update failed before the exec began
    */
-  public static Task select(Snapshot snapshot, ExecStart start, Instant now)
-      throws RejectedException {
-    return new NewestVersion(snapshot, start, start.getTarget().split("\\.", 2)[0], now)
-        .selectTask();
+  public static Task select(Snapshot snapshot, ExecStart start) throws RejectedException {
+    return new NewestVersion(snapshot, start, start.getTarget().split("\\.", 2)[0]).selectTask();
   }
 
   private Task selectTask() throws RejectedException {
@@ -82,10 +72,8 @@ public final class NewestVersion {
         found.orElseThrow(
             () -> new RejectedException(Rejection.notFound("service " + name + " not found")));
     ExecTargets targets = new ExecTargets(snapshot);
-    if (start.getAwaitedDeploy().isEmpty()
-        && !isRollingOut(service)
-        && now.isAfter(service.meta().updatedAt().plus(FAILURE_PERIOD))) {
-      return targets.select(start.getTarget(), start.getNode());
+    if (missesFailedDeploy(service)) {
+      throw failure("the last deploy failed");
     }
     // An automatic rollback leaves no previous spec. A user's rollback chooses the newest version.
     if (service.updateStatus().filter(ServiceConvergence::isRollback).isPresent()
@@ -109,6 +97,20 @@ public final class NewestVersion {
       }
       throw e;
     }
+  }
+
+  /** Whether the stack's newest deploy failed before the service's step, or undid that step. */
+  private boolean missesFailedDeploy(Service service) {
+    Deployment last =
+        StoredDeploys.find(snapshot, StackLabel.of(service.spec().getAnnotations()))
+            .orElse(Deployment.getDefaultInstance());
+    Optional<DeployStep> step = last.getDoneList().stream().filter(this::submits).findFirst();
+    return switch (last.getState()) {
+      case FAILED -> step.isEmpty();
+      case ROLLING_BACK, ROLLED_BACK ->
+          step.filter(done -> done.getAction() == DeployStep.Action.UNCHANGED).isEmpty();
+      default -> false;
+    };
   }
 
   private boolean submits(DeployStep step) {
@@ -184,6 +186,9 @@ public final class NewestVersion {
 
   /** Quotes no task error, because the caller's permissions have not been checked yet. */
   private RejectedException failure(String cause) {
+    if (start.getAwaitedDeploy().isEmpty()) {
+      return new RejectedException(Refuse.precondition(ExecWait.outdated(name, cause)));
+    }
     return new RejectedException(
         Refuse.precondition(
             "service %1$s does not run its new version: %2$s. Find the cause with 'swarm stack status' and deploy again, or reach any version with 'swarm exec %1$s'"

@@ -11,9 +11,12 @@ public final class ExecLabels {
 
   /**
    * On a job whose container starts only after a client has attached to it. The value is the
-   * terminal's initial size, such as {@code 24x80}, or empty.
+   * terminal's initial size, such as {@code 24x80}, empty, or {@link #LATE}.
    */
   public static final String ATTACH = "swarm.compose.attach";
+
+  /** The container starts without its client, which attaches once it has input. */
+  public static final String LATE = "late";
 
   /** Advertised by nodes whose containers honor {@link #ATTACH} and the options of an exec. */
   public static final PluginDescription PLUGIN =
@@ -23,6 +26,10 @@ public final class ExecLabels {
 
   public static boolean awaitsClient(Annotations service) {
     return service.containsLabels(ATTACH);
+  }
+
+  public static boolean attachesLate(Annotations service) {
+    return service.getLabelsOrDefault(ATTACH, "").equals(LATE);
   }
 
   public static boolean isSupportedBy(EngineDescription engine) {

@@ -39,7 +39,7 @@ class NewestVersionTest {
   private String attempt(String target) {
     ExecStart start = ExecStart.newBuilder().setTarget(target).setAwaitedDeploy(awaited).build();
     try {
-      return NewestVersion.select(stack.snapshot(), start, stack.cluster.now())
+      return NewestVersion.select(stack.snapshot(), start)
           .template()
           .spec()
           .getContainer()
@@ -59,6 +59,11 @@ class NewestVersionTest {
       outcome = attempt(target);
     }
     assertTrue(outcome.contains(expected), outcome);
+  }
+
+  private void assertWarns(String target) {
+    String outcome = attempt(target);
+    assertTrue(ExecWait.warning(outcome).isPresent(), outcome);
   }
 
   private void startAfterDb(String dbImage, ServiceSpec dependent) {
@@ -90,8 +95,15 @@ class NewestVersionTest {
   @Test
   void failedDependencyFailsOnlyTheExecThatWaited() {
     startAfterDb(BROKEN, spec("web", "two"));
-    assertOutcome("its deploy failed", "web");
-    assertEquals("one", attempt("web"));
+    assertOutcome("does not run its new version: its deploy failed", "web");
+    assertWarns("web");
+  }
+
+  @Test
+  void execWarnsAfterTheStackWasRolledBack() {
+    stack.start(stack.request(spec("web", "two"), spec("db", BROKEN)).setRollbackOnFailure(true));
+    stack.finish(State.ROLLED_BACK);
+    assertWarns("web");
   }
 
   @Test
@@ -104,7 +116,7 @@ class NewestVersionTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PAUSE", "ROLLBACK"})
-  void failedUpdateKeepsExecFromTheOldTaskForTenMinutes(UpdateConfig.FailureAction action) {
+  void failedUpdateFailsTheExecThatWaitedAndWarnsLaterOnes(UpdateConfig.FailureAction action) {
     ServiceSpec.Builder broken = spec("web", BROKEN).toBuilder();
     broken
         .getUpdateBuilder()
@@ -113,10 +125,8 @@ class NewestVersionTest {
     stack.start(stack.request(broken.build(), spec("db", "one")));
     assertOutcome("does not run its new version", "web");
     stack.finish(State.FAILED);
-    assertOutcome("does not run its new version", "web");
+    assertWarns("web");
     assertEquals("one", attempt("db"));
-    stack.cluster.advanceTime(Duration.ofMinutes(11));
-    assertEquals("one", attempt("web"));
     stack.deploy(stack.request(spec("web", "one")));
     assertEquals("one", attempt("web"));
   }

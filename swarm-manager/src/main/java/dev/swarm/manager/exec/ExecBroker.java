@@ -11,7 +11,6 @@ import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
-import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.Reason;
@@ -53,15 +52,14 @@ public final class ExecBroker implements CommitListener {
   private static final Duration INVITATION_TIMEOUT = Duration.ofSeconds(10);
 
   private final EventLoop events;
-  private final Clock clock;
+
   private final IdSource ids;
   private final Requests state;
   private final AgentRequests agents;
   private final Map<String, BrokeredSession> sessions = new ConcurrentHashMap<>();
 
-  public ExecBroker(
-      EventLoop events, Clock clock, IdSource ids, Requests state, AgentRequests agents) {
-    this.clock = clock;
+  public ExecBroker(EventLoop events, IdSource ids, Requests state, AgentRequests agents) {
+
     this.events = events;
     this.ids = ids;
     this.state = state;
@@ -243,7 +241,7 @@ public final class ExecBroker implements CommitListener {
         ExecTargets targets = new ExecTargets(snapshot);
         Task task =
             start.getNewestVersion()
-                ? NewestVersion.select(snapshot, start, clock.now())
+                ? NewestVersion.select(snapshot, start)
                 : targets.select(start.getTarget(), start.getNode());
         // This also covers the options: a user who passes could deploy the task with them.
         permissions.requireInside(task, snapshot);
@@ -266,7 +264,8 @@ public final class ExecBroker implements CommitListener {
         String why = e.rejection().message();
         // RoleInterceptor audits denials, and a waiting client repeats its request.
         if (e.rejection().kind() != Rejection.Kind.PERMISSION_DENIED
-            && ExecWait.awaitedDeploy(why).isEmpty()) {
+            && ExecWait.awaitedDeploy(why).isEmpty()
+            && ExecWait.warning(why).isEmpty()) {
           audit.record(audited, BrokeredSession.OPERATION, start.getTarget(), "rejected", why);
         }
         peer.close(Replies.status(e.rejection()).withDescription("cannot exec: " + why));

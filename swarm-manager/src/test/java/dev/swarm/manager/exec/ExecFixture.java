@@ -71,7 +71,7 @@ final class ExecFixture {
         new Dispatcher(
             control, time, time, this::nextId, () -> List.of(manager.build()), () -> CAUGHT_UP);
 
-    broker = new ExecBroker(time, time, this::nextId, control, dispatcher.requests());
+    broker = new ExecBroker(time, this::nextId, control, dispatcher.requests());
     control.listen(dispatcher);
     control.listen(broker);
     log.start(control.stateMachine());

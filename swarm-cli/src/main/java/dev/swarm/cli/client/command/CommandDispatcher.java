@@ -178,7 +178,8 @@ public final class CommandDispatcher {
       List<Flag> flags = flags(command);
       List<String> own =
           command.path().startsWith("compose ")
-              ? ComposeCompatibility.translate(command, flags, words)
+              ? ComposeCompatibility.translate(
+                  command, flags, words, clientEnvironment.err()::println)
               : words;
       CommandLineParser.ParsedArguments parsedArguments =
           CommandLineParser.parse(flags, command.flagsFirst(), own);

@@ -136,7 +136,7 @@ final class ComposeRunIT {
     // dd fills every buffer, reports how many blocks it wrote, and ends with the container.
     Process client =
         start(
-            "$RUN "
+            "$RUN -i "
                 + service
                 + " sh -c 'busybox dd if=/dev/zero bs=4096 2>/dd & until [ \"$a\" = \"${b:-x}\" ];"
                 + " do a=$b; sleep 1; kill -USR1 $!; sleep 0.1; b=$(grep out /dd | busybox tail"
@@ -200,6 +200,27 @@ final class ComposeRunIT {
   }
 
   @Test
+  void jobWithAnIdlePipeSurvivesTheLeadersRestartAndGetsLaterInput() throws IOException {
+    for (String service : List.of("old", "new")) {
+      ExecIT.awaitOutput(
+          start("$RUN " + service + " sh -c 'echo begun; echo got-$(cat); exit 7'"), "begun");
+    }
+    manager.daemon().stop();
+    manager.daemon().start();
+    Poller.await(
+        "exec works again",
+        SwarmDriver.LIMIT,
+        () -> shell("$S exec shop_old true && $S exec shop_new true").succeeded());
+    for (Process client : clients) {
+      ExecIT.type(client, "late");
+      client.getOutputStream().close();
+      ExecIT.awaitOutput(client, "got-late");
+      assertEquals(7, client.onExit().join().exitValue());
+    }
+    ExecIT.awaitOutput(start("$RUN new true; echo code-$?"), "code-0");
+  }
+
+  @Test
   void signalWithoutATerminalRemovesTheJob() throws IOException {
     Process client = start("exec $RUN --name signalled new cat");
     ExecIT.type(client, "?");
@@ -221,6 +242,16 @@ final class ComposeRunIT {
     shell("$S exec -d front sh -c 'echo $V >/background; sleep 999'").ok();
     assertEquals(
         "4", shell("$S exec front sh -c 'until cat /background; do sleep 0.1; done'").line());
+  }
+
+  @Test
+  void execReachesTheOldVersionWithAWarningAfterAFailedUpdate() {
+    shell("echo 'services: {old: {command: nope}}' >broken.yaml").ok();
+    assertEquals(
+        1,
+        shell("$UP -f compose.yaml -f broken.yaml --rollback-on-failure --timeout=20s old").code());
+    expect(7, "may run in an old version", shell("$S compose exec old sh -c 'exit 7'"));
+    shell("$UP --wait old").ok();
   }
 
   @Test
@@ -256,7 +287,7 @@ final class ComposeRunIT {
     assertEquals(
         "row", shell("echo row | " + compose + "run --rm --pull=never --name mine new cat").line());
     assertEquals("12", shell(compose + "exec -u 12 new id -u").line());
-    expect(1, "cannot reach its files", shell(compose + "run -v ./backup:/backup old true"));
+    expect(1, "may not set volumes=", shell(compose + "run -v ./backup:/backup old true"));
   }
 
   @Test

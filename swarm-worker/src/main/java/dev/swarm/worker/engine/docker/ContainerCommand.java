@@ -77,7 +77,7 @@ final class ContainerCommand implements TaskCommand {
   private record MainProcess(CommandOutputReader output, Runnable stop) {}
 
   /**
-   * Connects to a container before it starts, so that no output is lost.
+   * Connects to a container's main process. If it has yet to start, no output is lost.
    *
    * @param launch returns once the container has started
    * @param stop returns once the container has stopped

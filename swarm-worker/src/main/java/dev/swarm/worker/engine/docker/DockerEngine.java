@@ -419,6 +419,7 @@ public final class DockerEngine implements Engine {
 
   private String startNow(Task task, TaskHandle taskHandle) {
     if (ExecLabels.awaitsClient(task.getServiceAnnotations())
+        && !ExecLabels.attachesLate(task.getServiceAnnotations())
         && containers.inspect(need(task)).isNew()
         && !happens(taskHandle.attached, taskHandle, CLIENT_SECONDS_MAX)) {
       throw new EngineException("the container was not started, because no client attached to it");
@@ -488,7 +489,8 @@ public final class DockerEngine implements Engine {
       }
       return ContainerCommand.start(api, executor, id, start);
     }
-    if (!isNew || taskHandle.hasClient.getAndSet(true)) {
+    boolean late = ExecLabels.attachesLate(task.getServiceAnnotations());
+    if (!(isNew || late) || taskHandle.hasClient.getAndSet(true)) {
       throw new EngineException("another client has attached to the task");
     }
     return ContainerCommand.attach(
@@ -497,8 +499,13 @@ public final class DockerEngine implements Engine {
         id,
         start,
         () -> {
-          taskHandle.attached.complete(null);
-          awaitStart(taskHandle);
+          if (!late) {
+            taskHandle.attached.complete(null);
+            awaitStart(taskHandle);
+          } else if (!containers.inspect(id).isRunning()) {
+            // The engine would keep the connection open for the container's next start.
+            throw new EngineException("the task's container is not running");
+          }
         },
         () -> stop(task).toCompletableFuture().join());
   }

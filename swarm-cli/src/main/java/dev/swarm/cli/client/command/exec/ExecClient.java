@@ -19,6 +19,8 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.wire.ExecWait;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -116,12 +118,18 @@ public final class ExecClient {
       try {
         return open(target, command, new ExecSelection(false, true, deploy.orElse("")));
       } catch (DaemonErrorException e) {
+        Optional<String> warning = ExecWait.warning(e.getMessage());
+        if (warning.isPresent()) {
+          context.warn("WARNING: " + warning.get());
+          return open(target, command, new ExecSelection(false, false, ""));
+        }
         String awaited = ExecWait.awaitedDeploy(e.getMessage()).orElseThrow(() -> e);
         if (deploy.isEmpty()) {
           context.warn(
               "Waiting for the new version of "
                   + target
-                  + "; 'swarm stack status' shows the progress.");
+                  + "; 'swarm stack status' shows the progress, and 'swarm exec' reaches any"
+                  + " version.");
         }
         deploy = Optional.of(awaited);
       }
@@ -132,6 +140,17 @@ public final class ExecClient {
   /** Starts a task that waits for its client, and returns the exit code of its main process. */
   public int attach(String task, InputStream in) throws IOException {
     return relay(open(task, List.of(), new ExecSelection(true, false, "")), in);
+  }
+
+  /** Sends input to a running task's main process until that exits, and discards its output. */
+  public void sendInput(String task, InputStream in) throws IOException {
+    try (UpgradedConnection connection =
+        open(task, List.of(), new ExecSelection(true, false, ""))) {
+      ExecStreams streams = new ExecStreams(connection);
+      PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
+      streams.forwardInput(in);
+      var _ = streams.copyOutput(nowhere, nowhere);
+    }
   }
 
   private UpgradedConnection open(String target, List<String> command, ExecSelection selection)

@@ -45,6 +45,11 @@ public final class PeekedInput extends InputStream {
     return empty.copy().completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
+  /** Whether data or the end has arrived. */
+  public boolean isReady() {
+    return empty.isDone();
+  }
+
   /** Whether data has arrived. */
   public boolean hasData() {
     return !empty.getNow(true);

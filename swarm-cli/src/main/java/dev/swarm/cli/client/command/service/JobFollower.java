@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /** Prints the log of a job's only task, and returns its exit code. */
 public final class JobFollower {
@@ -36,16 +35,26 @@ public final class JobFollower {
     err = new JobOutput(context.err());
   }
 
-  /** Follows the job to its end. If it {@code missesInput}, it is removed, and counts as failed. */
-  public int follow(boolean remove, BooleanSupplier missesInput) throws IOException {
-    Task task = job.await(TaskState.RUNNING, missesInput);
+  /** The input that arrives after the job has started. */
+  public interface Input {
+    /** Whether the job has missed any input. */
+    boolean isMissed();
+
+    /** Called once while the job runs. May block until the job ends. */
+    default void deliver() throws IOException {}
+  }
+
+  /** Follows the job to its end. If it misses input, it is removed, and counts as failed. */
+  public int follow(boolean remove, Input input) throws IOException {
+    Task task = job.await(TaskState.RUNNING, input::isMissed);
     if (task.getStatus().getState() == TaskState.RUNNING) {
       try (InputStream live = context.api().stream(logs(task).with("follow", "1"))) {
         Thread.ofPlatform().daemon().name("job-logs").start(() -> printQuietly(live));
-        task = job.await(TaskState.COMPLETE, missesInput);
+        input.deliver();
+        task = job.await(TaskState.COMPLETE, input::isMissed);
       }
     }
-    if (missesInput.getAsBoolean()) {
+    if (input.isMissed()) {
       job.remove();
       context.warn("the job was stopped and removed, because input arrived that it cannot receive");
       return ExecClient.NOT_RUN;

@@ -50,7 +50,7 @@ public final class JobTask {
   }
 
   /** Like {@link #await(TaskState)}, but returns the task earlier if {@code givesUp}. */
-  Task await(TaskState state, BooleanSupplier givesUp) throws IOException {
+  public Task await(TaskState state, BooleanSupplier givesUp) throws IOException {
     ObjectNode filters = Json.object();
     CommandContext.filter(filters, "service", service);
     while (true) {
@@ -101,11 +101,11 @@ public final class JobTask {
     return code == 0 ? ExecClient.NOT_RUN : code;
   }
 
-  /** Gives a task that could not start some seconds to report why, and then returns its status. */
-  public Optional<TaskStatus> startFailure() throws IOException {
+  /** Gives the task some seconds to report its end, and then returns its status if it has ended. */
+  public Optional<TaskStatus> reportedEnd() throws IOException {
     Instant limit = poller.now().plus(REPORT_GRACE);
     return Optional.of(await(TaskState.COMPLETE, () -> poller.now().isAfter(limit)).getStatus())
-        .filter(status -> status.getState() == TaskState.FAILED);
+        .filter(status -> status.getStateValue() > TaskState.RUNNING_VALUE);
   }
 
   /** Removes the job, which stops it. */

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Applies {@link ComposeOmissions} to a command line. A command's own flags take precedence. */
@@ -19,10 +20,12 @@ public final class ComposeCompatibility {
 
   private final Command command;
   private final List<Flag> known;
+  private final Consumer<String> warnings;
   private final Map<Flag, ComposeOmissions.Rule> rules = new HashMap<>();
   private final List<String> translated = new ArrayList<>();
 
-  private ComposeCompatibility(Command command, List<Flag> declared) {
+  private ComposeCompatibility(Command command, List<Flag> declared, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.command = command;
     known = new ArrayList<>(declared);
     Stream.concat(
@@ -44,8 +47,9 @@ public final class ComposeCompatibility {
    *
    * @throws UsageError for a flag that is refused or unknown
    */
-  public static List<String> translate(Command command, List<Flag> declared, List<String> words) {
-    return new ComposeCompatibility(command, declared).scan(words);
+  public static List<String> translate(
+      Command command, List<Flag> declared, List<String> words, Consumer<String> warnings) {
+    return new ComposeCompatibility(command, declared, warnings).scan(words);
   }
 
   static Stream<Flag> globalFlags() {
@@ -85,6 +89,11 @@ public final class ComposeCompatibility {
       translated.add(flag.display() + "=" + value);
     } else if (isPublish(flag) && !value.matches("\\d{1,5}")) {
       translated.add((value.matches(".*[:/].*") ? "--publish=" : "--project-name=") + value);
+    } else if (isPublish(flag)
+        && translated.stream().noneMatch(word -> word.startsWith("--project-name="))) {
+      warnings.accept(
+          "-p %1$s names the project; to publish a port, pass --publish %1$s".formatted(value));
+      translated.add("--project-name=" + value);
     } else {
       switch (rule.treatment()) {
         case IGNORED -> {}

@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * Runs the job of {@code swarm compose run}. A job with input or a terminal is attached through an
@@ -68,7 +67,7 @@ record ComposeJobRunner(
     boolean typed = client.hasInput() && in == System.in && LocalTerminal.settings().isPresent();
     PeekedInput piped = PeekedInput.of(typed ? InputStream.nullInputStream() : in);
     if (!typed && !client.hasTerminal() && piped.endsEmptyWithin(EMPTY_INPUT_WAIT)) {
-      return follow(false, piped);
+      return runLogged(false, piped);
     }
     if (context.featureLevel() < FeatureLevel.PROJECT_STATE) {
       return runUnattached("a manager runs an older version", typed, piped);
@@ -78,31 +77,35 @@ record ComposeJobRunner(
             .filter(node -> !ExecLabels.isSupportedBy(node.description().getEngine()))
             .toList();
     if (unable.size() < nodes.size()) {
-      OptionalInt code = runAttached(client, typed ? in : piped, !unable.isEmpty());
-      if (code.isPresent()) {
-        return code.getAsInt();
+      boolean idle =
+          !typed && !client.hasTerminal() && !flags.on("interactive") && !piped.hasData();
+      JobTask job = create(idle ? attachedLate() : attached(client));
+      try (InterruptHook _ = job.removeOnInterrupt()) {
+        if (unable.isEmpty() || job.awaitPlacement().isEmpty()) {
+          requireLocalPlacement(job);
+          return idle
+              ? follow(job, new LateInput(context, job, piped))
+              : attach(job, client, typed ? in : piped);
+        }
+        job.remove();
       }
     }
     return runUnattached(
         "no suitable node has a current Swarm daemon without --no-exec", typed, piped);
   }
 
-  /** Returns empty if the job got no node, and has therefore not run. */
-  private OptionalInt runAttached(ExecClient client, InputStream in, boolean mayLackNode)
-      throws IOException {
+  private ServiceSpec attached(ExecClient client) {
     Optional<String> terminal =
         client.hasTerminal()
             ? Optional.of(Stty.size()).map(size -> size.rows() + "x" + size.columns())
             : Optional.empty();
-    JobTask job = create(ProjectJob.attached(spec, client.hasInput(), terminal));
-    try (InterruptHook _ = job.removeOnInterrupt()) {
-      if (mayLackNode && job.awaitPlacement().isPresent()) {
-        job.remove();
-        return OptionalInt.empty();
-      }
-      requireLocalPlacement(job);
-      return OptionalInt.of(attach(job, client, in));
-    }
+    return ProjectJob.attached(spec, client.hasInput(), terminal);
+  }
+
+  private ServiceSpec attachedLate() {
+    ServiceSpec.Builder job = logged(true);
+    job.getAnnotationsBuilder().putLabels(ExecLabels.ATTACH, ExecLabels.LATE);
+    return job.build();
   }
 
   private int attach(JobTask job, ExecClient client, InputStream in) throws IOException {
@@ -115,7 +118,9 @@ record ComposeJobRunner(
               : notStarted(job, task.getStatus());
     } catch (IOException e) {
       Optional<TaskStatus> failure =
-          e instanceof DaemonErrorException ? job.startFailure() : Optional.empty();
+          e instanceof DaemonErrorException
+              ? job.reportedEnd().filter(end -> end.getState() == TaskState.FAILED)
+              : Optional.empty();
       if (failure.isEmpty()) {
         CommandContext.report(context.err(), e);
         job.remove();
@@ -153,26 +158,34 @@ record ComposeJobRunner(
           "Input is not attached, because %s. A command that reads input will block; pass --interactive=false to give it end-of-file."
               .formatted(cause));
     }
-    return follow(!empty, piped);
+    return runLogged(!empty, piped);
   }
 
   /** With {@code blocksInput}, the command cannot mistake the missing input for an empty one. */
-  private int follow(boolean blocksInput, PeekedInput piped) throws IOException {
+  private int runLogged(boolean blocksInput, PeekedInput piped) throws IOException {
+    JobTask job = create(logged(blocksInput).build());
+    try (InterruptHook _ = job.removeOnInterrupt()) {
+      requireLocalPlacement(job);
+      return follow(job, piped::hasData);
+    }
+  }
+
+  private ServiceSpec.Builder logged(boolean openInput) {
     ServiceSpec.Builder logged = spec.toBuilder();
-    logged.getTaskBuilder().getContainerBuilder().setOpenStdin(blocksInput);
+    logged.getTaskBuilder().getContainerBuilder().setOpenStdin(openInput);
     ProjectJob.keepWholeOutput(
         logged.getTaskBuilder(),
         nodes.stream().map(node -> node.description().getEngine()).toList());
+    return logged;
+  }
+
+  private int follow(JobTask job, JobFollower.Input input) throws IOException {
     List<String> oldNodes =
         nodes.stream()
             .filter(node -> ProjectJob.dropsLineBreaks(node.description().getEngine()))
             .map(node -> node.id().value())
             .toList();
-    JobTask job = create(logged.build());
-    try (InterruptHook _ = job.removeOnInterrupt()) {
-      requireLocalPlacement(job);
-      return new JobFollower(context, job, oldNodes).follow(flags.on("rm"), piped::hasData);
-    }
+    return new JobFollower(context, job, oldNodes).follow(flags.on("rm"), input);
   }
 
   private void requireLocalPlacement(JobTask job) throws IOException {

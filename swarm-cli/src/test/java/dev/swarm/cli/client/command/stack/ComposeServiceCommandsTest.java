@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
+import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.node.daemon.InProcessNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -107,6 +109,17 @@ final class ComposeServiceCommandsTest {
       assertTrue(ok(cluster, "--ansi never version --short").matches("\\d+\\.\\d+\\.\\d+\n"));
       assertEquals(1, cluster.get("services").size());
     }
+  }
+
+  @Test
+  void numberAfterRunsShortFlagNamesTheProjectWithAWarning() {
+    Command run = ComposeRunCommand.command();
+    List<String> warnings = new ArrayList<>();
+    assertEquals(
+        List.of("--project-name=80", "--publish=81:80", "--", "web"),
+        ComposeCompatibility.translate(
+            run, run.flags(), List.of("-p", "80", "-p", "81:80", "web"), warnings::add));
+    assertEquals(1, warnings.size());
   }
 
   @Test
