@@ -1,14 +1,13 @@
 package dev.swarm.compose;
 
-import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.StoppedServices;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackService;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
-import docker.swarmkit.v1.ServiceSpecOrBuilder;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import java.util.ArrayList;
@@ -18,36 +17,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Stops and starts a project's service by editing its spec, which the next deploy undoes too. */
 public final class ProjectStops {
-  /** A global service has no number of replicas. */
-  private static final String NO_NODE = "node.id==stopped";
 
   private ProjectStops() {}
 
-  /** The label alone is not enough, because {@code service scale} leaves it. */
   public static boolean isStopped(ServiceSpec service) {
-    return service.getAnnotations().containsLabels(ProjectLabels.STOPPED)
-        && (service.hasGlobal()
-            ? service.getTask().getPlacement().getConstraintsList().contains(NO_NODE)
-            : replicas(service) == 0);
-  }
-
-  private static long replicas(ServiceSpecOrBuilder service) {
-    return service.hasReplicatedJob()
-        ? service.getReplicatedJob().getTotalCompletions()
-        : service.getReplicated().getReplicas();
-  }
-
-  private static void scale(ServiceSpec.Builder service, long replicas) {
-    if (service.hasReplicatedJob()) {
-      service.getReplicatedJobBuilder().setTotalCompletions(replicas);
-    } else {
-      service.getReplicatedBuilder().setReplicas(replicas);
-    }
+    return StoppedServices.isStopped(service);
   }
 
   /** Jobs end by themselves, and every update would run them again. */
@@ -56,17 +37,7 @@ public final class ProjectStops {
   }
 
   public static void stop(ServiceSpec.Builder service) {
-    if (isStopped(service.build())) {
-      return;
-    }
-    service
-        .getAnnotationsBuilder()
-        .putLabels(ProjectLabels.STOPPED, Long.toString(replicas(service)));
-    if (service.hasGlobal()) {
-      service.getTaskBuilder().getPlacementBuilder().addConstraints(NO_NODE);
-    } else {
-      scale(service, 0);
-    }
+    StoppedServices.stop(service);
   }
 
   /**
@@ -123,7 +94,7 @@ public final class ProjectStops {
     boolean awaitsTasks =
         !isStopped(spec)
             && (Schedule.of(spec).isPresent()
-                || (own.isEmpty() && (spec.hasGlobal() || replicas(spec) > 0)));
+                || (own.isEmpty() && (spec.hasGlobal() || StoppedServices.replicas(spec) > 0)));
     return !awaitsTasks
         && own.stream()
             .allMatch(task -> task.getStatus().getState().getNumber() > TaskState.RUNNING_VALUE);
@@ -131,18 +102,7 @@ public final class ProjectStops {
 
   /** Undoes a stop, or else replaces the tasks. */
   public static void start(ServiceSpec.Builder service) {
-    boolean stopped = isStopped(service.build());
-    String replicas = service.getAnnotations().getLabelsOrDefault(ProjectLabels.STOPPED, "");
-    service.getAnnotationsBuilder().removeLabels(ProjectLabels.STOPPED);
-    if (!stopped || !replicas.matches("\\d{1,9}")) {
-      service.getTaskBuilder().setForceUpdate(service.getTask().getForceUpdate() + 1);
-    } else if (service.hasGlobal()) {
-      List<String> rest = new ArrayList<>(service.getTask().getPlacement().getConstraintsList());
-      rest.remove(NO_NODE);
-      service.getTaskBuilder().getPlacementBuilder().clearConstraints().addAllConstraints(rest);
-    } else {
-      scale(service, Long.parseLong(replicas));
-    }
+    StoppedServices.start(service);
   }
 
   /**
@@ -171,5 +131,18 @@ public final class ProjectStops {
         order.put(name, position);
       }
     }
+  }
+
+  /** Groups items by their services' short names, with dependencies before their users. */
+  public static <T> List<List<T>> stages(
+      ComposeFile file, List<T> items, Function<T, String> service) {
+    Map<String, Integer> order = startOrder(file);
+    Map<Integer, List<T>> stages = new TreeMap<>();
+    for (T item : items) {
+      stages
+          .computeIfAbsent(order.getOrDefault(service.apply(item), 0), unused -> new ArrayList<>())
+          .add(item);
+    }
+    return List.copyOf(stages.values());
   }
 }

@@ -10,6 +10,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.VersionNames;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.StoppedServices;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.StackRevision;
@@ -106,7 +107,7 @@ final class RollbackTarget {
   }
 
   private void restore(ServiceSpec stored, Optional<Service> live) {
-    ServiceSpec spec = withCurrentNetworks(stored);
+    ServiceSpec spec = withCurrentNetworks(withoutEarlierStop(stored, live));
     for (PayloadType type : PayloadType.values()) {
       spec = type.withReferences(spec, reference -> usable(type, reference, live));
     }
@@ -133,6 +134,16 @@ final class RollbackTarget {
       removals.add(service);
       steps.add(new Step(spec, Optional.empty()));
     }
+  }
+
+  /** A revision may date from a {@code compose stop}, which is not part of a service's version. */
+  private static ServiceSpec withoutEarlierStop(ServiceSpec stored, Optional<Service> live) {
+    ServiceSpec.Builder spec = stored.toBuilder();
+    if (StoppedServices.isStopped(stored)
+        && live.map(Service::spec).filter(StoppedServices::isStopped).isEmpty()) {
+      StoppedServices.start(spec);
+    }
+    return spec.build();
   }
 
   /** Replaces a reference to a rotated or removed version with the current version. */

@@ -12,6 +12,7 @@ import dev.swarm.core.control.network.NetworkControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.StoppedServices;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.store.Change;
 import dev.swarm.v1.RecordRevisionRequest;
@@ -27,6 +28,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StackRevisionControlTest {
   private static final String PINNED = "nginx:1@sha256:" + "a".repeat(64);
@@ -69,6 +72,21 @@ class StackRevisionControlTest {
     assertEquals("rollback to 1", last.getDescription());
     assertEquals(List.of("added old", "updated web", "removed new"), last.getChangesList());
     assertTrue(last.getCurrent());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"nginx:3, nginx:2", "nginx:2, nginx:1"})
+  void rollbackAfterAStopAndADeployRunsThePreviousVersion(String deployed, String restored) {
+    deploy("nginx:1", true);
+    deploy("nginx:2", true);
+    stack.edit("web", StoppedServices::stop);
+    stack.record(StackRevision.Cause.BASELINE);
+    deploy(deployed, true);
+
+    stack.rollBack(0);
+
+    assertEquals(restored, stack.imageOf("web"));
+    assertEquals(1, api.service("web").replicas());
   }
 
   @Test

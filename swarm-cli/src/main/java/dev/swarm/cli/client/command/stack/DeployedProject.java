@@ -10,12 +10,9 @@ import dev.swarm.core.deploy.StackNamespace;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** A project's deployed services, and its files if the command has them. */
 record DeployedProject(
@@ -56,14 +53,8 @@ record DeployedProject(
 
   /** Groups services, with dependencies before their users. */
   List<List<Service>> stages(List<Service> selected) {
-    Map<String, Integer> order = file.map(ProjectStops::startOrder).orElse(Map.of());
-    Map<Integer, List<Service>> stages = new TreeMap<>();
-    for (Service service : selected) {
-      stages
-          .computeIfAbsent(order.getOrDefault(shortName(service), 0), _ -> new ArrayList<>())
-          .add(service);
-    }
-    return List.copyOf(stages.values());
+    return file.map(found -> ProjectStops.stages(found, selected, this::shortName))
+        .orElse(List.of(selected));
   }
 
   /** Includes the tasks that have ended. */
