@@ -113,8 +113,10 @@ final class EjectedImages {
       return Inspected.image(cluster, image);
     }
     // With the containerd store, "docker images" omits an image that was pulled by its digest.
+    // From version 29, it needs --all for any image without a tag.
     String references =
-        cluster.docker(List.of("images", "--digests", "--format={{.Repository}}@{{.Digest}}"))
+        cluster.docker(
+                List.of("images", "--all", "--digests", "--format={{.Repository}}@{{.Digest}}"))
             + "\n"
             + cluster.docker(List.of("ps", "--all", "--no-trunc", "--format={{.Image}}"));
     Optional<Inspected> found =

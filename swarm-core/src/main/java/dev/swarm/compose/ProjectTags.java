@@ -16,7 +16,6 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -88,8 +87,14 @@ final class ProjectTags {
           "container %s runs image %s, but the Compose file names %s; pass the files and variables that Docker Compose had, or apply the change with 'docker compose up -d' first"
               .formatted(container.name(), ran, tag));
     }
-    Optional<ImageLookup> found =
-        inRegistry(tag, Inspected.all(cluster, "image", List.of(container.imageId())).getFirst());
+    // With the containerd store, a build deletes its tag's former image, even if that still runs.
+    Optional<Inspected> image = Inspected.image(cluster, container.imageId());
+    if (image.isEmpty()) {
+      throw origin.cannotAdopt(
+          "the engine no longer has the image of container %s; run 'docker compose up -d' first, which updates it to %s"
+              .formatted(container.name(), tag));
+    }
+    Optional<ImageLookup> found = inRegistry(tag, image.get());
     service.setImageLookup(found.orElse(ImageLookup.getDefaultInstance()));
     if (found.isEmpty()) {
       localImages.put(name, container.imageId());
@@ -99,16 +104,27 @@ final class ProjectTags {
 
   private void markPushed(StackService.Builder service, String tag) {
     service.getSpecBuilder().getAnnotationsBuilder().putLabels(ProjectLabels.TAG, tag);
+    if (deployed.containsKey(service.getSpec().getAnnotations().getName())) {
+      return;
+    }
     warnings.add(
         "%s: keeps the image that Docker Compose ran as %s, which was not found in a registry. To update it, run 'swarm compose pull', or set \"pull_policy: never\" to push your local image."
             .formatted(nameOf(service.getSpec()), tag));
   }
 
-  /** The containerd store also reports a digest for an image that was never in a registry. */
+  /**
+   * The containerd store also reports a digest for an image that was never in a registry. Once a
+   * pull has moved the tag, only the descriptor has the digest.
+   */
   private Optional<ImageLookup> inRegistry(String tag, Inspected image) {
     String repository = ImageReference.parse(tag).name();
-    return image.at("RepoDigests").texts().stream()
+    Stream<String> described =
+        Stream.of(image.text("Descriptor", "digest"))
+            .filter(digest -> !digest.isEmpty())
+            .map(digest -> repository + "@" + digest);
+    return Stream.concat(image.at("RepoDigests").texts().stream(), described)
         .map(ImageReference::normalized)
+        .distinct()
         .filter(reference -> reference.startsWith(repository + "@"))
         .map(lookups.lookUp())
         .filter(found -> !found.getDigest().isEmpty())
