@@ -222,6 +222,13 @@ public final class LostChanges {
     if (!current.table(StoredKinds.PROXY).isEmpty()) {
       add(Kind.CLUSTER, "proxy settings", "will be deleted, so that no certificate is renewed");
     }
+    if (!current.table(StoredKinds.PROJECTS).isEmpty()
+        || !current.table(StoredKinds.HOST_PATHS).isEmpty()) {
+      add(
+          Kind.CLUSTER,
+          "Compose projects",
+          "their directories, their host paths' nodes and their image digests will be forgotten");
+    }
     if (!current.stackRevisions().isEmpty()) {
       add(Kind.CLUSTER, "stack revisions", "will be deleted");
     }

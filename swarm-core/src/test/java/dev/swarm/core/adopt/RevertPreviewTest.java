@@ -1,11 +1,13 @@
 package dev.swarm.core.adopt;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.allocator.BootstrapKeys;
 import dev.swarm.core.control.ControlApiFixture;
+import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
@@ -16,6 +18,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.UpdateProjectRequest;
 import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
@@ -236,5 +239,14 @@ class RevertPreviewTest {
             node.withDescription(node.description().toBuilder().setProgram("1.0").build())));
 
     assertTrue(warnings().getFirst().contains("host-w"), warnings().getFirst());
+  }
+
+  @Test
+  void storedProjectIsReported() {
+    UpdateProjectRequest.Builder request = UpdateProjectRequest.newBuilder().setStack("shop");
+    request.getDirectoryBuilder().setNodeId(worker.value()).setPath("/srv/shop");
+    cluster.accept(ProjectControl.update(request.build()));
+
+    assertLinesMatch(List.of(".* Compose projects: .* will be forgotten"), changes());
   }
 }
