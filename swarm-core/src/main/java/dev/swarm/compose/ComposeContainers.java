@@ -1,12 +1,10 @@
 package dev.swarm.compose;
 
+import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.port.Reason;
 import dev.swarm.v1.StackSpec;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,17 +28,11 @@ final class ComposeContainers {
       throws IOException {
     this.cluster = cluster;
     containers = origin.containers();
-    Map<String, Integer> order = ProjectStops.startOrder(origin.project().file());
     stages =
-        List.copyOf(
-            containers.stream()
-                .filter(AdoptedContainer::isRunning)
-                .collect(
-                    Collectors.groupingBy(
-                        each -> order.getOrDefault(each.service(), 0),
-                        TreeMap::new,
-                        Collectors.toList()))
-                .values());
+        ProjectStops.stages(
+            origin.project().file(),
+            containers.stream().filter(AdoptedContainer::isRunning).toList(),
+            AdoptedContainer::service);
     List<String> networkNames =
         stack.getNetworksList().stream()
             .map(network -> network.getAnnotations().getName())
@@ -51,11 +43,16 @@ final class ComposeContainers {
                 network -> !network.text("Labels", AdoptedContainer.LABEL + "project").isEmpty())
             .toList();
     for (Inspected bridge : bridges) {
-      for (String id : bridge.at("Containers").keys()) {
-        if (containers.stream().noneMatch(each -> each.id().equals(id))) {
+      // The network's own list omits stopped containers.
+      String users =
+          cluster.docker(
+              List.of(
+                  "ps", "--all", "--format={{.Names}}", "--filter=network=" + bridge.text("Name")));
+      for (String name : users.lines().toList()) {
+        if (containers.stream().noneMatch(each -> each.name().equals(name))) {
           throw origin.cannotAdopt(
-              "its network %1$s becomes an overlay network, so container %2$s would no longer reach the services. Let it use a published port, or adopt its project immediately after this one. To accept that, run 'docker network disconnect %1$s %2$s'"
-                  .formatted(bridge.text("Name"), bridge.text("Containers", id, "Name")));
+              "container %s uses its bridge network %s, and would no longer reach the services. %s"
+                  .formatted(name, bridge.text("Name"), DeployRequests.SHARED_NETWORK_ADVICE));
         }
       }
     }

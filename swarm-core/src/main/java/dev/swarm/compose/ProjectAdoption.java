@@ -227,13 +227,16 @@ public final class ProjectAdoption {
       for (String emptied : handedOver) {
         cluster.docker(List.of("volume", "rm", emptied));
       }
-      LocalBinds local = deploy.binds();
-      List<String> copies =
-          local.formerVolumes().entrySet().stream()
-              .filter(each -> local.staysInPlace(each.getKey()))
-              .map(Map.Entry::getValue)
-              .toList();
-      return response.toBuilder().addAllWarnings(TakeoverVolumes.retire(cluster, copies)).build();
+      DeployResponse.Builder result = response.toBuilder();
+      volumes.forEach(
+          (former, current) -> {
+            if (!handedOver.contains(former)) {
+              result.addWarnings(
+                  "The tasks use volume %2$s, which has the data from before the interrupted adoption. Volume %1$s is kept, with anything that Docker Compose wrote since; if you do not need it, run 'docker volume rm %1$s'."
+                      .formatted(former, current));
+            }
+          });
+      return result.addAllWarnings(TakeoverVolumes.retire(cluster, deploy.binds())).build();
     } catch (IOException e) {
       return response.toBuilder()
           .addWarnings(

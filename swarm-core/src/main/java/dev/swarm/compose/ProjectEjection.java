@@ -4,9 +4,7 @@ import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.Reason;
-import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;
-import dev.swarm.core.spec.Storage;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.ComposeContainer;
 import dev.swarm.v1.HostPathState;
@@ -16,29 +14,21 @@ import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.v1.VolumeCopy;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
-import docker.swarmkit.v1.Task;
-import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Returns a project to Docker Compose on the client's node. Afterwards, {@code docker compose up}
  * finds the images that the tasks ran, and everything that they wrote.
  */
 public final class ProjectEjection {
-  /** Differs from every real hash, so that Docker Compose replaces the container. */
-  private static final String PLACEHOLDER_HASH = AdoptedContainer.LABEL + "config-hash=swarm-eject";
 
   private final ComposeProject project;
   private final StackNamespace stack;
@@ -48,6 +38,7 @@ public final class ProjectEjection {
   private final List<ServiceSpec> services;
   private final LocalBinds local;
   private final EjectedImages images;
+  private final Placeholders placeholders;
   private final List<ReturnedFiles> returned = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
@@ -60,6 +51,7 @@ public final class ProjectEjection {
       throws IOException {
     this.cluster = cluster;
     stack = StackNamespace.named(stackName);
+    placeholders = new Placeholders(stack, cluster);
     listing = cluster.volumes();
     List<Node> nodes = cluster.nodes();
     node = ClientNode.require(listing, nodes, "eject the project");
@@ -76,13 +68,12 @@ public final class ProjectEjection {
       if (copied.stream().filter(source::startsWith).count() == 1) {
         returned.add(
             new ReturnedFiles(
-                local, copied.stream().filter(part -> part.startsWith(source)).toList()));
+                local, cluster, copied.stream().filter(part -> part.startsWith(source)).toList()));
       }
     }
     checkProject();
     checkVolumes();
     checkHostPaths(nodes);
-    checkTasks();
     checkNetworks();
     images = new EjectedImages(project, services, listing.getProject(), cluster);
   }
@@ -93,10 +84,9 @@ public final class ProjectEjection {
           "its files are in %s; run the command there"
               .formatted(project.inPlace().orElseThrow().location()));
     }
-    List<String> placeholders = placeholders();
+    List<String> own = placeholders.ids();
     for (ComposeContainer container : listing.getComposeContainersList()) {
-      if (container.getNodeName().equals(node.name())
-          && !placeholders.contains(container.getId())) {
+      if (container.getNodeName().equals(node.name()) && !own.contains(container.getId())) {
         throw refusal(
             "Docker Compose already has container %s. If an adoption was interrupted, run 'swarm compose up --adopt' first"
                 .formatted(container.getName()));
@@ -110,7 +100,7 @@ public final class ProjectEjection {
       throw refusal("the swarm has no service, image or volume of it");
     }
     for (ServiceSpec service : services) {
-      for (Mount mount : mounts(service)) {
+      for (Mount mount : service.getTask().getContainer().getMountsList()) {
         if (mount.getSource().matches(Pattern.quote(stack.scope("")) + "(dir|file)-.*")
             && !local.isSourceVolume(mount.getSource())
             && !declared().contains(mount.getSource())) {
@@ -133,8 +123,8 @@ public final class ProjectEjection {
   private List<VolumeCopy> volumes() {
     Set<String> names = new HashSet<>(declared());
     for (ServiceSpec service : services) {
-      for (int replica = 1; replica <= replicas(service); replica++) {
-        names.addAll(anonymousVolumes(service, replica).values());
+      for (int replica = 1; replica <= Placeholders.replicas(service); replica++) {
+        names.addAll(Placeholders.anonymousVolumes(service, replica).values());
       }
     }
     return listing.getCopiesList().stream().filter(copy -> names.contains(copy.getName())).toList();
@@ -153,17 +143,14 @@ public final class ProjectEjection {
             .filter(copy -> copy.getNodeId().equals(node.idText()))
             .map(VolumeCopy::getName)
             .toList();
-    Set<String> moving = new HashSet<>();
+
     List<String> moves = new ArrayList<>();
     for (VolumeCopy copy : current) {
       if (copy.getState() == VolumeCopy.State.MISSING) {
         throw refusal(
             "the data of volume %s is missing; see 'swarm volume ls'".formatted(copy.getName()));
       } else if (!here.contains(copy.getName())) {
-        if (!moving.contains(copy.getName())) {
-          addGroup(copy.getName(), moving);
-          moves.add("'swarm volume move %s %s'".formatted(copy.getName(), node.name()));
-        }
+        moves.add(copy.getName());
       } else if (!copy.getNodeId().equals(node.idText())) {
         warnings.add(
             "Docker Compose does not get the other copy of volume %s, on node %s."
@@ -172,8 +159,8 @@ public final class ProjectEjection {
     }
     if (!moves.isEmpty()) {
       throw refusal(
-          "some of its volumes are on other nodes; run %s first"
-              .formatted(String.join(" and ", moves)));
+          "other nodes have its volumes %s; run 'swarm volume move %s %s', which also moves the volumes that are used with it, and try again"
+              .formatted(String.join(", ", moves), moves.getFirst(), node.name()));
     }
   }
 
@@ -211,11 +198,15 @@ public final class ProjectEjection {
         .toList();
   }
 
-  /** Docker Compose cannot join an overlay network, or create its own while one has that name. */
+  /** Docker Compose cannot create its own network while an overlay network has that name. */
   private void checkNetworks() throws IOException {
-    Map<String, String> overlays = cluster.overlayNetworks();
+    Map<String, TakeoverCluster.Overlay> overlays = cluster.overlayNetworks();
     for (String name : networks(true)) {
-      if (overlays.containsKey(name)) {
+      if (overlays.containsKey(name) && overlays.get(name).attachable()) {
+        warnings.add(
+            "To join network %s, Docker Compose needs DOCKER_HOST=unix:///var/run/swarm.sock."
+                .formatted(name));
+      } else if (overlays.containsKey(name)) {
         throw refusal(
             "Docker Compose cannot join the swarm's network %s; remove it from the Compose file, or name a bridge network"
                 .formatted(name));
@@ -223,9 +214,11 @@ public final class ProjectEjection {
     }
     for (ServiceSpec other : cluster.allServices()) {
       for (String name : networks(false)) {
-        if (!StackLabel.of(other.getAnnotations()).equals(stack.name())
+        TakeoverCluster.Overlay overlay = overlays.get(name);
+        if (overlay != null
+            && !StackLabel.of(other.getAnnotations()).equals(stack.name())
             && other.getTask().getNetworksList().stream()
-                .anyMatch(network -> network.getTarget().equals(overlays.get(name)))) {
+                .anyMatch(network -> network.getTarget().equals(overlay.id()))) {
           throw refusal(
               "service %s uses its network %s; eject that project first, or deploy it without the network"
                   .formatted(other.getAnnotations().getName(), name));
@@ -234,41 +227,11 @@ public final class ProjectEjection {
     }
   }
 
-  /** Adds a volume, and those that move with it because a replica mounts both. */
-  private void addGroup(String volume, Set<String> group) {
-    if (!group.add(volume)) {
-      return;
-    }
-    for (ServiceSpec service : services) {
-      for (int replica : IntStream.rangeClosed(1, (int) replicas(service)).toArray()) {
-        List<String> mounted =
-            mounts(service).stream()
-                .filter(Storage::isLocal)
-                .map(mount -> AnonymousVolumes.nameFor(service, mount, replica))
-                .toList();
-        if (mounted.contains(volume)) {
-          mounted.forEach(other -> addGroup(other, group));
-        }
-      }
-    }
-  }
-
-  private void checkTasks() throws IOException {
-    for (Task task : cluster.tasks()) {
-      if (task.getDesiredState() == TaskState.COMPLETE
-          && task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE) {
-        throw refusal(
-            "task %s of a job still runs; wait for it, or remove its service"
-                .formatted(task.getId()));
-      }
-    }
-  }
-
   /** Describes what {@link #run} does. */
   public List<String> notes() {
     List<String> notes = new ArrayList<>(warnings);
     services.forEach(service -> notes.add(nameOf(service) + ": is stopped and removed"));
-    returned.forEach(files -> notes.add(files.note()));
+    returned.forEach(files -> notes.addAll(files.notes()));
     notes.addAll(images.warnings());
     return notes;
   }
@@ -281,23 +244,31 @@ public final class ProjectEjection {
     // This changes nothing, but fails early for a user who may not take the last step.
     cluster.updateProject(update().setDirectory(listing.getProject().getDirectory()).build());
 
-    images.tag();
-    stopServices();
+    ProjectShutdown shutdown = new ProjectShutdown(project.file(), stack, cluster);
     try {
+      shutdown.stopJobs();
+      images.tag();
+      shutdown.stopServices();
       copyFiles();
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       throw new IOException(
-          "cannot eject project %s: %s\nIts services are stopped, and its volumes are unchanged. Run the command again, as root if it lacked a permission, or run 'swarm compose start'."
+          "cannot eject project %s: %s\n%s Its volumes are unchanged. Run the command again, as root if it lacked a permission."
+              .formatted(stack.name(), Reason.of(e), shutdown.undo()),
+          e);
+    }
+    try {
+      return leaveSwarm();
+    } catch (IOException | RuntimeException e) {
+      throw new IOException(
+          "cannot finish ejecting project %s: %s\nIt is stopped. Run the command again before you start it."
               .formatted(stack.name(), Reason.of(e)),
           e);
     }
+  }
+
+  private List<String> leaveSwarm() throws IOException {
     if (!services.isEmpty()) {
-      for (String id : placeholders()) {
-        cluster.docker(List.of("rm", id));
-      }
-      for (ServiceSpec service : services) {
-        createPlaceholders(service);
-      }
+      placeholders.replace(services, images);
       cluster.removeStack();
     }
     // Docker Compose changes the files and tags from now on, so a later deploy must use them.
@@ -305,10 +276,11 @@ public final class ProjectEjection {
         .inPlace()
         .orElse(InPlaceFiles.at(project.loader().folder(), node))
         .store(listing.getProject(), cluster);
+    for (ReturnedFiles files : returned) {
+      files.removeReceipt();
+    }
     cluster.updateProject(update().setForgetImages(true).setForgetPaths(true).build());
-    List<String> retired =
-        TakeoverVolumes.retire(
-            cluster, local.volumes().keySet().stream().map(local::volumeName).toList());
+    List<String> retired = TakeoverVolumes.retire(cluster, local);
     ComposeContainers.awaitRemoval(cluster, networks(false));
     return retired;
   }
@@ -317,27 +289,10 @@ public final class ProjectEjection {
     return UpdateProjectRequest.newBuilder().setStack(stack.name());
   }
 
-  /** Stops each service before its dependencies. */
-  private void stopServices() throws IOException {
-    Map<String, Integer> order = ProjectStops.startOrder(project.file());
-    Map<Integer, List<String>> stages = new TreeMap<>(Comparator.reverseOrder());
-    services.stream()
-        .filter(ProjectStops::canStop)
-        .forEach(
-            service ->
-                stages
-                    .computeIfAbsent(
-                        order.getOrDefault(nameOf(service), 0), unused -> new ArrayList<>())
-                    .add(service.getAnnotations().getName()));
-    for (List<String> stage : stages.values()) {
-      cluster.stop(stage);
-    }
-  }
-
   private void copyFiles() throws IOException {
     try {
       for (ReturnedFiles files : returned) {
-        files.download(cluster);
+        files.download();
       }
       for (ReturnedFiles files : returned) {
         files.install();
@@ -347,72 +302,6 @@ public final class ProjectEjection {
         files.discard();
       }
     }
-  }
-
-  private List<String> placeholders() throws IOException {
-    return cluster
-        .docker(
-            List.of(
-                "ps",
-                "--all",
-                "--quiet",
-                "--no-trunc",
-                "--filter=label=" + PLACEHOLDER_HASH,
-                "--filter=label=" + AdoptedContainer.LABEL + "project=" + stack.name()))
-        .lines()
-        .toList();
-  }
-
-  /**
-   * Docker Compose finds an anonymous volume only on the container that it replaces, so each
-   * replica leaves one that cannot start.
-   */
-  private void createPlaceholders(ServiceSpec service) throws IOException {
-    for (int replica = 1; replica <= replicas(service); replica++) {
-      Map<String, String> volumes = anonymousVolumes(service, replica);
-      if (volumes.isEmpty()) {
-        return;
-      }
-      List<String> words =
-          new ArrayList<>(
-              List.of(
-                  "create",
-                  "--name=%s-%s-%d".formatted(stack.name(), nameOf(service), replica),
-                  "--network=none",
-                  "--entrypoint=/run-docker-compose-up-first",
-                  "--label=" + PLACEHOLDER_HASH));
-      Stream.of(
-              "project=" + stack.name(),
-              "service=" + nameOf(service),
-              "container-number=" + replica,
-              "oneoff=False")
-          .forEach(label -> words.add("--label=" + AdoptedContainer.LABEL + label));
-      volumes.forEach((target, name) -> words.add("--volume=" + name + ":" + target + ":nocopy"));
-      // At a VOLUME of the image, the engine would add a volume that hides the real one.
-      mounts(service).stream()
-          .filter(mount -> !ProjectLabels.isAnonymous(mount))
-          .forEach(mount -> words.add("--mount=type=tmpfs,target=" + mount.getTarget()));
-      words.add(images.idOf(nameOf(service)));
-      cluster.docker(words);
-    }
-  }
-
-  private static long replicas(ServiceSpec service) {
-    ServiceSpec.Builder started = service.toBuilder();
-    ProjectStops.start(started);
-    return Math.max(1, started.getReplicated().getReplicas());
-  }
-
-  private static Map<String, String> anonymousVolumes(ServiceSpec service, int replica) {
-    return mounts(service).stream()
-        .filter(ProjectLabels::isAnonymous)
-        .collect(
-            Collectors.toMap(
-                Mount::getTarget, mount -> AnonymousVolumes.nameFor(service, mount, replica)));
-  }
-
-  private static List<Mount> mounts(ServiceSpec service) {
-    return service.getTask().getContainer().getMountsList();
   }
 
   private String nameOf(ServiceSpec service) {

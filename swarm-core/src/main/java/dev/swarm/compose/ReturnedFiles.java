@@ -1,14 +1,20 @@
 package dev.swarm.compose;
 
+import dev.swarm.core.Sha256;
 import dev.swarm.core.port.Reason;
+import dev.swarm.v1.SentFiles;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -34,6 +40,7 @@ final class ReturnedFiles {
           "--no-wildcards");
 
   private final LocalBinds local;
+  private final TakeoverCluster cluster;
   private final Path source;
   private final List<Path> parts;
 
@@ -42,8 +49,14 @@ final class ReturnedFiles {
 
   private final Path kept;
 
+  /** Whether an unfinished ejection has replaced the source, which may have newer files by now. */
+  private final boolean installed;
+
+  private String digest = "";
+
   /** {@code parts} are the source and the sources inside it that have volumes, outermost first. */
-  ReturnedFiles(LocalBinds local, List<Path> parts) throws IOException {
+  ReturnedFiles(LocalBinds local, TakeoverCluster cluster, List<Path> parts) throws IOException {
+    this.cluster = cluster;
     this.local = local;
     this.parts = parts;
     source = parts.getFirst();
@@ -53,6 +66,7 @@ final class ReturnedFiles {
       free = sibling(".before-eject-" + number);
     }
     kept = free;
+    installed = Files.exists(receipt()) && hasLocalFiles();
   }
 
   private Path sibling(String suffix) {
@@ -61,6 +75,15 @@ final class ReturnedFiles {
 
   private Path staging() {
     return sibling(".swarm-eject");
+  }
+
+  /** Has the digest of the archives that replaced the source, until the ejection has finished. */
+  private Path receipt() {
+    return sibling(".swarm-ejected");
+  }
+
+  void removeReceipt() throws IOException {
+    Files.deleteIfExists(receipt());
   }
 
   private Path staged() {
@@ -72,7 +95,36 @@ final class ReturnedFiles {
     return names == null ? Files.exists(target) : names.length > 0;
   }
 
-  String note() {
+  List<String> notes() {
+    if (installed) {
+      return List.of(local.shown(source) + ": keeps its files, which an earlier eject copied");
+    }
+    return Stream.concat(Stream.of(note()), parts.stream().flatMap(this::unsentEdits)).toList();
+  }
+
+  private Stream<String> unsentEdits(Path part) {
+    SourceMessages messages =
+        new SourceMessages(local.shown(part), local.volumeName(part), local.isFile(part));
+    try {
+      VolumeSync volume = new VolumeSync(cluster, local.volumeName(part));
+      SentFiles record = volume.readRecord();
+      if (record.getFilesCount() == 0) {
+        return Stream.empty(); // the volume holds only data
+      }
+      LocalFiles found = LocalFiles.read(local, part, record);
+      VolumeFiles files = new VolumeFiles(volume, found, record, List.of());
+      List<String> edited =
+          files.differences().stream()
+              .filter(found.paths()::contains)
+              .filter(path -> LocalFiles.differs(files.sent(path).getState(), found.state(path)))
+              .toList();
+      return edited.isEmpty() ? Stream.empty() : Stream.of(messages.movedAside(edited));
+    } catch (IOException e) {
+      return Stream.of(messages.notCompared(Reason.of(e)));
+    }
+  }
+
+  private String note() {
     return "%s: gets the files of volume %s%s"
         .formatted(
             local.shown(source),
@@ -81,7 +133,8 @@ final class ReturnedFiles {
   }
 
   /** Copies the volumes to a directory beside the source. */
-  void download(TakeoverCluster cluster) throws IOException {
+  void download() throws IOException {
+    MessageDigest archives = Sha256.start();
     discard();
     Files.createDirectories(target.resolveSibling(""));
     Files.createDirectory(
@@ -89,7 +142,7 @@ final class ReturnedFiles {
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     for (Path part : parts) {
       Path extracted = Files.createDirectory(staging().resolve("volume-" + parts.indexOf(part)));
-      extract(cluster, part, extracted);
+      extract(part, extracted, archives);
       Path place = staged().resolve(source.relativize(part));
       // A task may have replaced a directory with a link to a path of this machine.
       for (Path parent = place.resolveSibling("");
@@ -108,9 +161,15 @@ final class ReturnedFiles {
       Files.move(
           local.isFile(part) ? extracted.resolve(LocalBinds.FILE_IN_VOLUME) : extracted, place);
     }
+    digest = HexFormat.of().formatHex(archives.digest());
+    if (installed && !Files.readString(receipt()).equals(digest)) {
+      throw new IOException(
+          "volume %s has changed since an earlier eject copied it to %s, so both may have new data. To copy it again, and move the local files to %s, delete %s"
+              .formatted(local.volumeName(source), local.shown(source), kept, receipt()));
+    }
   }
 
-  private void extract(TakeoverCluster cluster, Path part, Path directory) throws IOException {
+  private void extract(Path part, Path directory, MessageDigest archives) throws IOException {
     String volume = local.volumeName(part);
     List<String> tar = new ArrayList<>(TAR);
     tar.add("--directory=" + directory);
@@ -125,7 +184,7 @@ final class ReturnedFiles {
       LocalCommands.run(
           out -> {
             try {
-              cluster.export(volume, out);
+              cluster.export(volume, new DigestOutputStream(out, archives));
             } catch (IOException | RuntimeException e) {
               failure.set(Reason.of(e));
             }
@@ -141,6 +200,10 @@ final class ReturnedFiles {
 
   /** Keeps the directory itself, which may be a mount point or the shell's working directory. */
   void install() throws IOException {
+    if (installed) {
+      return;
+    }
+    removeReceipt();
     if (local.isFile(source) || Files.notExists(target)) {
       if (Files.exists(target)) {
         move(target, kept);
@@ -153,6 +216,7 @@ final class ReturnedFiles {
       moveContent(staged(), target);
     }
     LocalCommands.run(in -> {}, "sync", "-f", target.toString());
+    Files.writeString(receipt(), digest, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
   }
 
   private static void moveContent(Path from, Path to) throws IOException {

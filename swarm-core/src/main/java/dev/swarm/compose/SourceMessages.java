@@ -83,6 +83,11 @@ record SourceMessages(String source, String volume, boolean isFile) {
         .formatted(path, replacement());
   }
 
+  String movedAside(List<String> paths) {
+    return "%s: the local edits to %s were never sent, and move aside too. For Docker Compose to use them, run 'swarm compose up' first."
+        .formatted(source, names(paths));
+  }
+
   String notCompared(String reason) {
     return "%s may differ from the tasks' copy in volume %s: %s.".formatted(source, volume, reason);
   }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** The additional requests that move a project between Docker Compose and the swarm. */
 public interface TakeoverCluster extends ProjectCluster {
@@ -18,8 +19,10 @@ public interface TakeoverCluster extends ProjectCluster {
 
   DeployStatus status(String deployId) throws IOException;
 
-  /** Returns the IDs of the swarm's overlay networks, by name. */
-  Map<String, String> overlayNetworks() throws IOException;
+  record Overlay(String id, boolean attachable) {}
+
+  /** Returns the swarm's overlay networks, by name. */
+  Map<String, Overlay> overlayNetworks() throws IOException;
 
   /** Returns the services of all stacks. */
   List<ServiceSpec> allServices() throws IOException;
@@ -31,6 +34,9 @@ public interface TakeoverCluster extends ProjectCluster {
    * Stops the services with these full names like {@code compose stop}, and waits for their tasks.
    */
   void stop(List<String> services) throws IOException;
+
+  /** Edits the spec of the service with this full name, and does not wait. */
+  void edit(String service, Consumer<ServiceSpec.Builder> edit) throws IOException;
 
   /** Removes the stack, and waits until its tasks have stopped. */
   void removeStack() throws IOException;

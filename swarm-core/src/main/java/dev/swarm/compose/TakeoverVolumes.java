@@ -9,12 +9,13 @@ import dev.swarm.v1.VolumeCopy;
 import dev.swarm.v1.VolumeReference;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Creates, renames and removes volumes on one node, without copying their files. */
 record TakeoverVolumes(TakeoverCluster cluster, String nodeId) {
@@ -22,8 +23,14 @@ record TakeoverVolumes(TakeoverCluster cluster, String nodeId) {
    * Renames the volumes of sources that now stay in place, so that no later command takes their
    * files for the current ones. Returns a line about each.
    */
-  static List<String> retire(TakeoverCluster cluster, Collection<String> volumes)
-      throws IOException {
+  static List<String> retire(TakeoverCluster cluster, LocalBinds local) throws IOException {
+    List<String> volumes =
+        Stream.concat(
+                local.volumes().keySet().stream().map(local::volumeName),
+                local.formerVolumes().entrySet().stream()
+                    .filter(each -> local.staysInPlace(each.getKey()))
+                    .map(Map.Entry::getValue))
+            .toList();
     List<String> lines = new ArrayList<>();
     List<VolumeCopy> copies = volumes.isEmpty() ? List.of() : cluster.volumes().getCopiesList();
     Set<String> taken =

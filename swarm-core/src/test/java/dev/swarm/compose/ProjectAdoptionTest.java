@@ -107,6 +107,35 @@ class ProjectAdoptionTest {
   }
 
   @Test
+  void resumedAdoptionKeepsAndNamesTheVolumeThatItDidNotEmpty() throws IOException {
+    cluster.failing = "deploy|remove stack";
+    expectFailure("still stopped", plan(DB));
+    cluster.failing = "";
+    cluster.changes.clear();
+    cluster.listing.getComposeContainersBuilder(0).setRunning(false);
+
+    ProjectAdoption resumed = plan(DB);
+
+    assertLinesMatch(
+        List.of(".*Volume " + TakeoverFixture.ANONYMOUS + " is kept.*"),
+        resumed.run(resumed.prepare()).getWarningsList());
+    assertFalse(cluster.changes.toString().contains("theirs"), cluster.changes::toString);
+  }
+
+  @Test
+  void imageThatLostItsTagInTheContainerdStoreIsFoundOrRefused() throws IOException {
+    cluster.localImage =
+        "[{\"RepoDigests\": [], \"Descriptor\": {\"digest\": \"%s\"}}]"
+            .formatted(TakeoverFixture.OLD);
+    assertEquals(
+        TakeoverFixture.OLD,
+        plan(DB).prepare().getSpec().getServices(0).getImageLookup().getDigest());
+
+    cluster.localImage = "[]";
+    expectRefusal("no longer has the image", DB);
+  }
+
+  @Test
   void repeatedAdoptionChoosesTheSameVolumes() throws IOException {
     assertEquals(plan(DB).prepare(), plan(DB).prepare());
   }

@@ -4,19 +4,25 @@ import static dev.swarm.compose.ProjectMode.IN_PLACE;
 import static dev.swarm.compose.ProjectMode.STORED;
 import static dev.swarm.compose.TakeoverFixture.NEW;
 import static dev.swarm.compose.TakeoverFixture.OLD;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.testing.ComposeFixture;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -171,6 +177,102 @@ class ProjectStateTest {
     assertTrue(
         assertThrows(ComposeError.class, () -> eject(server)).toString().contains("cannot join"));
     assertEquals(List.of("deploy"), cluster.changes);
+  }
+
+  private Path deployWithARunningJob() throws IOException {
+    Path server =
+        checkout(
+            "server",
+            "'./data:/data'",
+            """
+            == compose.override.yaml
+            services:
+              idle: {image: db}
+              dump: {image: db, deploy: {mode: replicated-job, labels: {dev.swarm.schedule: "* * * * *"}}}
+            """);
+    cluster.haveOldImage();
+    cluster.upAs(STORED, server);
+    cluster.edit("app_idle", ProjectStops::stop);
+    cluster.tasks.add(Task.newBuilder().setDesiredState(TaskState.COMPLETE).build());
+    return server;
+  }
+
+  @Test
+  void ejectEndsJobsBeforeTheExportAndUndoesItsStopsIfThatFails() throws IOException {
+    Path server = deployWithARunningJob();
+    List<ServiceSpec> before = cluster.services();
+    List<String> events = new ArrayList<>();
+    cluster.failing = "export.*";
+    cluster.onChange =
+        event -> {
+          events.add(event);
+          cluster.tasks.clear();
+          assertEquals(
+              List.of(true),
+              cluster.deployed.stream()
+                  .flatMap(spec -> Schedule.of(spec).stream())
+                  .map(Schedule::suspended)
+                  .toList());
+        };
+
+    assertThrows(IOException.class, () -> eject(server));
+
+    assertLinesMatch(
+        List.of("pause", "docker tag .*", "stop services", "export app_dir-data"), events);
+    assertEquals(before, cluster.services());
+  }
+
+  @Test
+  void ejectStopsNoServiceIfAJobDoesNotEnd() throws IOException {
+    Path server = deployWithARunningJob();
+    List<ServiceSpec> before = cluster.services();
+
+    assertTrue(
+        assertThrows(IOException.class, () -> eject(server))
+            .toString()
+            .contains("wait for its job"));
+
+    assertFalse(cluster.changes.contains("stop services"));
+    assertEquals(before, cluster.services());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void repeatedEjectKeepsNewerLocalFiles(boolean volumeChanged) throws IOException {
+    Path server = checkout("server", "'./data:/data'", "== data/rows\nvolume\n");
+    cluster.upAs(STORED, server);
+    cluster.failing = "remove stack";
+    assertThrows(IOException.class, () -> eject(server));
+    cluster.failing = "";
+    Path rows = Files.writeString(server.resolve("data/rows"), "newer");
+
+    if (volumeChanged) {
+      cluster.created.replaceAll(
+          (name, data) ->
+              ByteString.copyFrom(
+                  data.toString(ISO_8859_1).replace("volume\n", "edited\n"), ISO_8859_1));
+      assertTrue(
+          assertThrows(IOException.class, () -> eject(server))
+              .toString()
+              .contains("both may have new data"));
+    } else {
+      eject(server);
+    }
+
+    assertEquals("newer", Files.readString(rows));
+    assertEquals(volumeChanged, Files.exists(server.resolve("data.swarm-ejected")));
+  }
+
+  @Test
+  void ejectNamesUnsentEdits() throws IOException {
+    Path server = checkout("server", "'./code:/code'", "== code/edited\n== code/same\n");
+    cluster.upAs(STORED, server);
+    Files.writeString(server.resolve("code/edited"), "new");
+
+    String notes =
+        new ProjectEjection(TakeoverFixture.read(server), "app", cluster).notes().toString();
+
+    assertTrue(notes.contains("edits to ./code/edited were never sent"), notes);
   }
 
   private void eject(Path folder) throws IOException {

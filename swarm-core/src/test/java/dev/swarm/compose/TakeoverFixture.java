@@ -3,6 +3,7 @@ package dev.swarm.compose;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
 import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.deploy.ImagePinning;
@@ -19,6 +20,7 @@ import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.FileSync;
+import dev.swarm.v1.FileSyncResult;
 import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.ListVolumesResponse;
@@ -26,6 +28,7 @@ import dev.swarm.v1.Prediction;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackService;
+import dev.swarm.v1.SyncVolumeRequest;
 import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.v1.VolumeReference;
 import docker.swarmkit.v1.ContainerSpec;
@@ -61,6 +64,7 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
       """;
 
   final List<String> changes = new ArrayList<>();
+  final List<Task> tasks = new ArrayList<>();
   final List<ServiceSpec> otherServices = new ArrayList<>();
   final Prediction.Builder prediction = Prediction.newBuilder();
 
@@ -210,8 +214,8 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   }
 
   @Override
-  public Map<String, String> overlayNetworks() {
-    return Map.of("app_default", "n1", "proxy", "n2");
+  public Map<String, Overlay> overlayNetworks() {
+    return Map.of("app_default", new Overlay("n1", false), "proxy", new Overlay("n2", false));
   }
 
   @Override
@@ -221,12 +225,37 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
 
   @Override
   public List<Task> tasks() {
-    return List.of();
+    return tasks;
   }
 
   @Override
   public void stop(List<String> services) throws IOException {
+    services.forEach(name -> edit(name, ProjectStops::stop));
     change("stop services");
+  }
+
+  @Override
+  public void edit(String service, Consumer<ServiceSpec.Builder> edit) {
+    deployed.replaceAll(
+        spec -> {
+          ServiceSpec.Builder edited = spec.toBuilder();
+          if (spec.getAnnotations().getName().equals(service)) {
+            edit.accept(edited);
+          }
+          return edited.build();
+        });
+  }
+
+  /** An existing volume has the record that it was created with. */
+  @Override
+  public ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException {
+    ByteString first = created.get(request.getVolume().getName());
+    return first == null || request.getCreate()
+        ? super.sync(request, data)
+        : FileSyncResult.newBuilder()
+            .setRecord(FileSync.parseDelimitedFrom(first.newInput()).getRecord())
+            .build()
+            .toByteString();
   }
 
   @Override
@@ -262,5 +291,7 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   }
 
   @Override
-  public void pause() {}
+  public void pause() {
+    onChange.accept("pause");
+  }
 }

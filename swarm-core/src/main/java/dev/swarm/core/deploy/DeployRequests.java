@@ -22,6 +22,12 @@ public final class DeployRequests {
 
   public static final int BYTES_MAX = 64 << 20;
 
+  public static final String SHARED_NETWORK_ADVICE =
+      "To share a network with Docker Compose's containers, run 'swarm network create --driver"
+          + " overlay --attachable NEW', and name it as an external network in each project"
+          + " instead. From then on, run 'docker compose up -d' with"
+          + " DOCKER_HOST=unix:///var/run/swarm.sock";
+
   private static final int NAME_LENGTH_MAX = 255;
   private static final Pattern ID = Pattern.compile("[a-zA-Z0-9-]{0,64}");
 

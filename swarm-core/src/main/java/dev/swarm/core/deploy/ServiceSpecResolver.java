@@ -7,6 +7,7 @@ import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.StackService;
@@ -30,7 +31,7 @@ record ServiceSpecResolver(StackCluster cluster) {
     TaskSpec.Builder task = spec.getTaskBuilder();
     task.setForceUpdate(Math.max(task.getForceUpdate(), stored.getTask().getForceUpdate()));
     for (NetworkAttachmentConfig.Builder network : task.getNetworksBuilderList()) {
-      network.setTarget(networkId(network.getTarget()));
+      network.setTarget(networkId(network.getTarget(), wanted.getSpec()));
     }
     resolveReferences(task);
     if (task.hasContainer() && !pinPushed(wanted, stored, spec)) {
@@ -67,15 +68,16 @@ record ServiceSpecResolver(StackCluster cluster) {
     return true;
   }
 
-  private String networkId(String name) throws RejectedException {
+  private String networkId(String name, ServiceSpec service) throws RejectedException {
+    String missing =
+        ProjectLabels.isProject(service.getAnnotations())
+            ? "the swarm has no network \"%s\", and tasks cannot join a node's own bridge network. "
+                + DeployRequests.SHARED_NETWORK_ADVICE
+            : "network \"%s\" is declared as external, but could not be found. You need to create a"
+                + " swarm-scoped network before the stack is deployed";
     return cluster
         .networkId(name)
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    Refuse.missing(
-                        "network \"%s\" is declared as external, but could not be found. You need to create a swarm-scoped network before the stack is deployed"
-                            .formatted(name))));
+        .orElseThrow(() -> new RejectedException(Refuse.missing(missing.formatted(name))));
   }
 
   private void resolveReferences(TaskSpec.Builder task) throws RejectedException {

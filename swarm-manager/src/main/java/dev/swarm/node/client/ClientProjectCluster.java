@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,13 +121,13 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
   }
 
   @Override
-  public Map<String, String> overlayNetworks() {
+  public Map<String, Overlay> overlayNetworks() {
     return client.networks().list().stream()
         .filter(network -> network.getDriverState().getName().equals(Node.OVERLAY))
         .collect(
             Collectors.toMap(
                 network -> network.getSpec().getAnnotations().getName(),
-                network -> network.getId()));
+                network -> new Overlay(network.getId(), network.getSpec().getAttachable())));
   }
 
   @Override
@@ -143,8 +144,7 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
 
   @Override
   public void stop(List<String> services) {
-    services.forEach(
-        name -> client.services().update(name, service -> service.spec(ProjectStops::stop)));
+    services.forEach(name -> edit(name, ProjectStops::stop));
     var unused =
         ConditionPoller.await(
             connection,
@@ -156,6 +156,11 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
                     .toList(),
             NodeProgress::stopped,
             SwarmException::new);
+  }
+
+  @Override
+  public void edit(String service, Consumer<ServiceSpec.Builder> edit) {
+    client.services().update(service, builder -> builder.spec(edit));
   }
 
   @Override

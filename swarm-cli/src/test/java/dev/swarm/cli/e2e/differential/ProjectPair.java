@@ -159,15 +159,14 @@ final class ProjectPair {
     comparison.note("eject");
     List<String> eject = List.of("eject", "--yes");
     CommandResult result = subject.compose(eject);
-    List<String> moves =
-        VOLUME_MOVE.matcher(result.err()).results().map(move -> move.group(1)).toList();
-    if (!result.succeeded() && !moves.isEmpty()) {
+    if (!result.succeeded()) {
       comparison.assertUnchanged(subject);
-      for (String move : moves) {
-        comparison.note(move);
-        subject.lab().nodes().getFirst().swarm(move.split(" ", -1)).ok();
-      }
+    }
+    for (Matcher move = VOLUME_MOVE.matcher(result.err()); !result.succeeded() && move.find(); ) {
+      comparison.note(move.group(1));
+      subject.lab().nodes().getFirst().swarm(move.group(1).split(" ", -1)).ok();
       result = subject.compose(eject);
+      move.reset(result.err());
     }
     result.ok();
     subject = subject.under(Program.DOCKER_COMPOSE);

@@ -1,6 +1,7 @@
 package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
@@ -102,7 +103,9 @@ final class ComposeTakeoverIT {
     shell("swarm compose up --adopt --yes").ok();
     write("swarm compose", "2");
     assertEquals("1\n2\n", Files.readString(project.resolve("data/log")));
-    expect(0, "web: unchanged", shell("swarm compose up"));
+    CommandResult repeated = shell("swarm compose up");
+    expect(0, "web: unchanged", repeated);
+    assertFalse(repeated.err().contains("not found in a registry"), repeated::toString);
 
     lab.journal().step("another checkout sends only the configuration");
     ComposeFixture.write(node.disk().resolve("clone/shop"), SHOP + "== data/log\nstale\n");
@@ -188,6 +191,78 @@ final class ComposeTakeoverIT {
     assertEquals(
         "old\nnew\n",
         shell("for each in away built; do docker-compose exec -T $each cat /version; done").ok());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STOCK", "NEWER"})
+  void proxyUnderDockerComposeKeepsItsBackendOnAnAttachableNetwork(EngineKind engine)
+      throws IOException {
+    node.engine().of(engine);
+    start();
+    ComposeFixture.write(
+        project,
+        """
+        == compose.yaml
+        services: {web: {image: busybox, init: true, command: httpd -f -h /data, volumes: [./data:/data]}}
+        == data/index.html
+        hello
+        == proxy/compose.yaml
+        services: {proxy: {image: busybox, init: true, command: sleep 999}}
+        networks: {default: {external: true, name: shop_default}}
+        == shared
+        networks: {default: {external: true, name: front}}
+        """);
+    shell("docker-compose up -d; cd proxy; docker-compose up -d").ok();
+    expect(1, "container proxy-proxy-1 uses", shell("swarm compose up --adopt --yes"));
+    expect(1, "own bridge network", shell("cd proxy; swarm compose up --adopt --yes"));
+
+    for (String step :
+        List.of(
+            """
+            swarm network create --driver overlay --attachable front
+            for each in . proxy; do
+              cp shared $each/compose.override.yaml
+              DOCKER_HOST=$SWARM_HOST env -C $each docker-compose up -d
+            done
+            """,
+            "swarm compose up --adopt --yes",
+            "docker restart proxy-proxy-1",
+            "swarm compose eject --yes; DOCKER_HOST=$SWARM_HOST docker-compose up -d")) {
+      shell(step).ok();
+      Poller.await(
+          "the proxy reaches its backend after " + step,
+          SwarmDriver.LIMIT,
+          () -> shell("docker exec proxy-proxy-1 wget -qO- http://web").out().contains("hello"));
+    }
+  }
+
+  @Test
+  void failedEjectResumesTheScheduleAndARepeatedOneKeepsNewerFiles() throws IOException {
+    start();
+    ComposeFixture.write(
+        project,
+        """
+        == compose.yaml
+        x-base: &base {image: busybox, init: true, volumes: [./data:/data, /anonymous]}
+        services:
+          web: {<<: *base, command: sleep 999, deploy: {placement: {constraints: [node.role == manager]}}}
+          dump: {<<: *base, deploy: {mode: replicated-job, labels: {dev.swarm.schedule: "@yearly"}}}
+        == data/rows
+        old
+        """);
+    shell("swarm compose up --wait; mkdir bin; ln -s /bin/false bin/tar").ok();
+    expect(1, "are as before", shell("PATH=$PWD/bin:$PATH swarm compose eject --yes"));
+    assertFalse(shell("swarm service ls").ok().contains("suspended"));
+    Poller.await(
+        "web runs again", SwarmDriver.LIMIT, () -> shell("swarm exec shop_web true").succeeded());
+
+    expect(
+        1,
+        "cannot finish",
+        shell("docker create --name shop-web-1 busybox true; swarm compose eject --yes"));
+    expect(0, "suspended", shell("swarm service ls"));
+    shell("docker rm shop-web-1; echo newer >data/rows; swarm compose eject --yes").ok();
+    assertEquals("newer", shell("cat data/rows").line());
   }
 
   /** Also prints the outages. {@code -Dtakeover.megabytes} adds data. */

@@ -32,8 +32,7 @@ public final class ComposeUpCommand {
           "quiet",
           "timeout",
           "rollback-on-failure",
-          "with-registry-auth",
-          "yes");
+          "with-registry-auth");
 
   private ComposeUpCommand() {}
 
@@ -67,7 +66,11 @@ public final class ComposeUpCommand {
             Flag.list("scale", "SERVICE=REPLICAS", "Override a service's number of replicas"),
             Flag.toggle("verbose", "Print each mount, build and step"),
             Flag.toggle("wait", "Wait only until the services are healthy, also with --detach"),
-            Flag.value("wait-timeout", "seconds", "Like --timeout")));
+            Flag.value("wait-timeout", "seconds", "Like --timeout"),
+            Flag.toggle(
+                "yes",
+                "Do not ask before an adoption, or before a service is separated from a volume's"
+                    + " data")));
     return Command.of(
         "compose up",
         "[SERVICE...]",

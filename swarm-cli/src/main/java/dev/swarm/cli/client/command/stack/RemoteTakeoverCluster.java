@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Sends the requests of an adoption or an ejection to the daemon. */
@@ -51,7 +52,7 @@ final class RemoteTakeoverCluster extends RemoteProjectCluster implements Takeov
   }
 
   @Override
-  public Map<String, String> overlayNetworks() throws IOException {
+  public Map<String, Overlay> overlayNetworks() throws IOException {
     return compose
         .context()
         .api()
@@ -61,7 +62,9 @@ final class RemoteTakeoverCluster extends RemoteProjectCluster implements Takeov
         .collect(
             Collectors.toMap(
                 network -> network.path("Name").asText(),
-                network -> network.path("Id").asText(),
+                network ->
+                    new Overlay(
+                        network.path("Id").asText(), network.path("Attachable").asBoolean()),
                 (first, _) -> first));
   }
 
@@ -89,6 +92,15 @@ final class RemoteTakeoverCluster extends RemoteProjectCluster implements Takeov
             .toList();
     compose.setStopTimeout(selected);
     ComposeStopCommands.stopAll(project, selected, "stopped");
+  }
+
+  @Override
+  public void edit(String service, Consumer<ServiceSpec.Builder> edit) throws IOException {
+    var _ =
+        compose.edit(
+            ServiceJsonMappings.SERVICE.readResponse(
+                Service.class, compose.context().service(service)),
+            edit::accept);
   }
 
   @Override
