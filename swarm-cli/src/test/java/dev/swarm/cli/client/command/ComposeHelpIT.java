@@ -70,7 +70,8 @@ final class ComposeHelpIT {
     Command command = CommandCatalog.find("compose " + words.get(1)).orElseThrow();
     try {
       List<String> own =
-          ComposeCompatibility.translate(command, command.flags(), words.subList(2, words.size()));
+          ComposeCompatibility.translate(
+              command, command.flags(), words.subList(2, words.size()), _ -> {});
       assertEquals(
           List.of(), FlagScanner.scan(command.flags(), false, own, (_, _) -> {}).operands(), line);
       return Optional.of(own);
