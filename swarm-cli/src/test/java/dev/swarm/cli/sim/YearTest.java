@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.codec.ImageWriter;
 import dev.swarm.core.control.node.NodeAdmission;
 import dev.swarm.core.health.Diagnosis;
@@ -19,8 +21,11 @@ import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.BackupSummary;
 import dev.swarm.v1.JobRun;
+import dev.swarm.v1.StoredBackup;
 import dev.swarm.worker.identity.RenewalSchedule;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.RootCA;
@@ -41,8 +46,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs three machines for a year, with a nightly job, weekly deploys and monthly reboots. The
- * simulation skips idle time. It runs the real renewal schedule, with real certificates.
+ * Runs three machines for a year, with a nightly job and backup, weekly deploys and monthly
+ * reboots. The simulation skips idle time. It runs the real renewal schedule, with real
+ * certificates.
  */
 @ExtendWith(QuietLog.class)
 class YearTest {
@@ -71,6 +77,9 @@ class YearTest {
         () -> {
           simulation.hosts().forEach(this::renewCertificatesOf);
           run("swarm alert add ops http://receiver/ok");
+          simulation.repository().fails = _ -> false;
+          // At the job's time, so that a night takes no more simulated time.
+          run("swarm backup enable s3:https://store/bucket --schedule='0 3 * * *'");
           for (int day = 0; day < 365; day++) {
             if (day % 7 == 0) {
               run(
@@ -95,6 +104,9 @@ class YearTest {
           assertEquals(List.of(), simulation.history().notifications().toList());
         });
     assertTrue(renewals >= 3 * 6, renewals + " certificates");
+    List<BackupSummary> kept = BackupReport.status(state(), "").getBackupsList();
+    Duration oldest = Duration.between(Durations.toJava(kept.getLast().getTakenAt()), now());
+    assertTrue(kept.size() <= 7 + 4 + 6 && oldest.toDays() >= 4 * 30, kept::toString);
     assertTrue(largestByMonth[12] <= largestByMonth[3] * 1.1, Arrays.toString(largestByMonth));
   }
 
@@ -114,7 +126,7 @@ class YearTest {
     Duration idle = Duration.between(now(), due.minusSeconds(1));
     simulation.managers().forEach(manager -> manager.leap(idle));
     simulation.resetEventCount();
-    run("sleep 75s");
+    run("sleep 68s");
     JobRun newest =
         JobRuns.of(state().serviceNamed("shop_nightly").orElseThrow())
             .orElseThrow()
@@ -125,6 +137,11 @@ class YearTest {
     assertEquals(
         List.of(due.getEpochSecond(), JobRun.State.SUCCEEDED),
         List.of(newest.getScheduledAt().getSeconds(), newest.getState()));
+    StoredBackup backup = BackupCatalog.latest(state()).orElseThrow();
+    assertTrue(
+        backup.getTakenAt().getSeconds() >= due.getEpochSecond()
+            && backup.getVolumes(0).hasSnapshot(),
+        backup::toString);
   }
 
   private int stateBytes() {
