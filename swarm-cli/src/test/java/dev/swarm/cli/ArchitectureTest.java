@@ -322,6 +322,7 @@ class ArchitectureTest {
                   "placement",
                   "plan",
                   "port",
+                  "schedule",
                   "spec",
                   "store",
                   "text",
