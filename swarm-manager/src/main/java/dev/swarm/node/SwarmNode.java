@@ -6,7 +6,6 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.DrillRestore;
-import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;

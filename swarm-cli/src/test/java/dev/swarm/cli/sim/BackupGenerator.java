@@ -1,12 +1,12 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.v1.HeldPath;
-import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.VolumeBackup;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,11 @@ record BackupGenerator(Choices choose) {
     if (choose.random().percent(45)) {
       return "";
     }
-    List<String> held = state.nodes().keys().stream().flatMap(node -> HeldPaths.on(state, node)).map(HeldPath::getPath).sorted().toList();
+    List<String> held =
+        HeldPaths.all(state)
+            .map(HeldPath::getPath)
+            .sorted()
+            .toList();
     if (!held.isEmpty() && choose.random().oneIn(2)) {
       return "swarm volume resolve " + held.getFirst() + "\n";
     }
@@ -65,7 +69,7 @@ record BackupGenerator(Choices choose) {
       return "swarm backup update "
           + choose.of("--schedule='*/3 * * * *'", "--image=restic:1", "--image=restic:2 &")
           + "\n";
-}
+    }
     Optional<String> several = severalVolumes(state).filter(_ -> choose.random().oneIn(4));
     if (several.isPresent()) {
       return "swarm volume restore " + several.get() + choose.maybe(50, "&") + "\n";

@@ -106,7 +106,8 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
       if (old.filter(Task::occupiesNode).isEmpty()
           && !nodes.isEmpty()
           && !nodes.contains(task.node())
-          && !restored && !wasAccepted(path)) {
+          && !restored
+          && !wasAccepted(path)) {
         simulation.reportViolation(
             "task %s of %s %s: %s is on %s"
                 .formatted(task.id(), service.name(), LEFT_PATH, path, nodes));
@@ -119,6 +120,10 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
 
   /** After a restore, the operator can let a path's tasks start without its data. */
   private boolean wasAccepted(String path) {
-    return simulation.history().operations().anyMatch(one -> one.is("swarm volume resolve") && one.mentions(path) && one.mayHaveEffect());
+    return simulation
+        .history()
+        .operations()
+        .anyMatch(
+            one -> one.is("swarm volume resolve") && one.mentions(path) && one.mayHaveEffect());
   }
 }

@@ -45,7 +45,7 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
     return Stream.of(Reason.values())
         .filter(reason -> reason != Reason.HOST_PATH || !waitsForRemovedPath())
         .filter(reason -> reason != Reason.PATH_NOT_RESTORED || !waitsForLostPath())
-.filter(reason -> states(reason) && namedNodes().noneMatch(node -> isTrue(reason, node)))
+        .filter(reason -> states(reason) && namedNodes().noneMatch(node -> isTrue(reason, node)))
         .findFirst();
   }
 
@@ -66,7 +66,8 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
 
   /** Whether a project's host path rightly keeps the task off the node. */
   boolean needsPathElsewhere(Node node) {
-    return waitsForRemovedPath() || waitsForLostPath()
+    return waitsForRemovedPath()
+        || waitsForLostPath()
         || namedNodes()
             .anyMatch(
                 holder ->
@@ -91,7 +92,9 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
   private boolean waitsForLostPath() {
     return states(Reason.PATH_NOT_RESTORED)
         && events("swarm restore").findAny().isPresent()
-        && Mounts.written(task.template().spec()).anyMatch(mount -> task.status().err().contains("host path " + mount.getSource() + " "));
+        && Mounts.written(task.template().spec())
+            .anyMatch(
+                mount -> task.status().err().contains("host path " + mount.getSource() + " "));
   }
 
   private boolean mayHaveProjectPath(NodeId node) {
@@ -144,7 +147,7 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
       case HOST_PATH ->
           simulation.history().hasRun(task.serviceId().value(), node.name())
               || mayHaveProjectPath(node.id());
-case PATH_NOT_RESTORED -> waitsForLostPath();
+      case PATH_NOT_RESTORED -> waitsForLostPath();
       case RIVAL_PATHS -> namedNodes().filter(one -> mayHaveProjectPath(one.id())).count() > 1;
       case PREVIOUS_TASK ->
           engine(node).stream()

@@ -169,28 +169,29 @@ public final class BackupGaps {
   private Stream<String> reported() {
     return BackupCatalog.plan(state).getUnsavedList().stream()
         .filter(data -> isUndeclared(state, data))
-        .map(
-            data ->
-                data.getKind() == UnsavedData.Kind.BOUND_VOLUME
-                    ? "service %s has a volume in host path %s: to include it, give the service's mount the volume's driver options"
-                        .formatted(data.getService(), data.getName())
-                    : writes(data.getService(), "its image's VOLUME", data.getName())
-                        + ": to include it, mount a named volume there");
+        .map(BackupGaps::describe);
+  }
+
+  private static String describe(UnsavedData data) {
+    return switch (data.getKind()) {
+      case ANONYMOUS_VOLUME, UNRECOGNIZED -> writes(data.getService(), "its image's VOLUME", data.getName()) + ": to include it, mount a named volume there";
+      case BOUND_VOLUME -> "service %s has a volume in host path %s: to include it, give the service's mount the volume's driver options".formatted(data.getService(), data.getName());
+      case REPLACED_PATH -> "service %s still writes the files that host path %s had before it was replaced: copy out what you need with 'swarm exec', and restart the service".formatted(data.getService(), data.getName());
+    };
   }
 
   private static boolean isUndeclared(Snapshot state, UnsavedData data) {
-    return state
-        .serviceNamed(data.getService())
-        .filter(
-            service ->
-                service.spec().getTask().getContainer().getMountsList().stream()
-                    .map(
-                        mount ->
-                            data.getKind() == UnsavedData.Kind.BOUND_VOLUME
-                                ? HostData.boundPath(mount).orElse("")
-                                : HostPathMount.normalize(mount.getTarget()))
-                    .noneMatch(data.getName()::equals))
+    return state.serviceNamed(data.getService())
+        .filter(service -> service.spec().getTask().getContainer().getMountsList().stream().noneMatch(mount -> declares(mount, data)))
         .isPresent();
+  }
+
+  private static boolean declares(Mount mount, UnsavedData data) {
+    return switch (data.getKind()) {
+      case ANONYMOUS_VOLUME -> HostPathMount.normalize(mount.getTarget()).equals(data.getName());
+      case BOUND_VOLUME -> HostData.boundPath(mount).equals(Optional.of(data.getName()));
+      case REPLACED_PATH, UNRECOGNIZED -> false;
+    };
   }
 
   private Stream<String> directories() {
@@ -243,7 +244,9 @@ public final class BackupGaps {
                           .setService(data.getService())
                           .setKindValue(data.getKindValue())
                           .setName(Excerpt.of(data.getName(), NAME_BYTES_MAX)));
-          return List.of(BackupCatalog.put(plan));
+          plan.getUnsavedList().stream().filter(data -> data.getKind() == UnsavedData.Kind.REPLACED_PATH)
+.forEach(data -> BackupSteps.note(operation, "Not backed up: " + describe(data)));
+return List.of(BackupCatalog.put(plan));
         });
   }
 }

@@ -142,7 +142,7 @@ public record VolumeControl(String name, NodeId node) {
                 "cannot resolve volume %s while it is being moved or exported".formatted(name)));
       }
       if (HostData.isPath(name)) {
-        return HeldPaths.resolve(draft, name, keep);
+        return VolumeChanges.resolvePath(draft, name, keep);
       }
       return keep.isNone() || draft.nodes().contains(keep)
           ? VolumeChanges.resolve(draft, name, draft.nodes().find(keep))

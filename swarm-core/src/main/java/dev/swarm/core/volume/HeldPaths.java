@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public final class HeldPaths {
   private HeldPaths() {}
 
-  private static Stream<HeldPath> all(Snapshot state) {
+  public static Stream<HeldPath> all(Snapshot state) {
     return state.table(StoredKinds.BACKUPS).stream()
         .filter(object -> object.data().hasHeldPath())
         .sorted(Comparator.comparing(BackupObject::id))
@@ -95,29 +95,6 @@ public final class HeldPaths {
 
   public static Change end(String path, NodeId node) {
     return new Change.Remove(StoredKinds.BACKUPS, BackupObject.heldPathId(path, node));
-  }
-
-  /**
-   * Lets tasks use whatever is in a path.
-   *
-   * @param keep {@link NodeId#NONE} for all nodes on which the path was not restored
-   */
-  public static Verdict<String> resolve(Snapshot state, String name, NodeId keep) {
-    String path = HostPathMount.normalize(name);
-    List<Change> changes =
-        (keep.isNone()
-                ? all(state).filter(held -> held.getReason() == HeldPath.Reason.NOT_RESTORED)
-                : on(state, keep))
-            .filter(held -> held.getPath().equals(path))
-            .map(held -> end(path, new NodeId(held.getNodeId())))
-            .toList();
-    return changes.isEmpty()
-        ? Verdict.reject(
-            Refuse.missing(
-                "host path %s has nothing to resolve %s; see 'swarm health'"
-                    .formatted(path, keep.isNone() ? "without --keep" : "on that node")))
-        : Verdict.accept(
-            changes, unused -> "tasks may use the files that are now in host path " + path);
   }
 
   static Stream<NodeId> changedNodes(Delta delta) {

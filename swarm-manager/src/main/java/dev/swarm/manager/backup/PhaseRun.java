@@ -1,9 +1,8 @@
 package dev.swarm.manager.backup;
 
-import dev.swarm.core.spec.HostData;
-import dev.swarm.core.backup.BackupGaps;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupCoverage;
+import dev.swarm.core.backup.BackupGaps;
 import dev.swarm.core.backup.BackupSteps;
 import dev.swarm.core.backup.LeftoverVolumes;
 import dev.swarm.core.backup.SwarmRecovery;
@@ -15,6 +14,7 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.volume.UnfinishedInstalls;
@@ -31,8 +31,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -172,7 +170,7 @@ final class PhaseRun {
             .sorted(Comparator.comparing(group -> !group.holdsTasks(start)))
             .toList();
     return jobs.each(groups, GroupBackup::nodeId, GroupBackup::run)
-.thenCompose(results -> findUnsaved().thenApply(done -> results))
+        .thenCompose(results -> findUnsaved().thenApply(done -> results))
         .thenCompose(
             results -> record(steps.volumesSaved(results.stream().flatMap(List::stream).toList())));
   }
@@ -183,8 +181,13 @@ final class PhaseRun {
     return jobs.each(
             BackupGaps.nodesToAsk(requests.snapshot()),
             NodeId::value,
-            node -> jobs.run(node, job).thenApply(BackupJobStatus::getUnsavedList).exceptionally(failure -> List.of()))
-        .thenCompose(answers -> record(BackupGaps.record(steps, answers.stream().flatMap(List::stream).toList())));
+            node ->
+                jobs.run(node, job)
+                    .thenApply(BackupJobStatus::getUnsavedList)
+                    .exceptionally(failure -> List.of()))
+        .thenCompose(
+            answers ->
+                record(BackupGaps.record(steps, answers.stream().flatMap(List::stream).toList())));
   }
 
   /** The state comes last, because it lists the snapshots that count. */
@@ -250,7 +253,10 @@ final class PhaseRun {
   }
 
   private RestoreJobs restoreJobs(List<VolumeRestore> restores) {
-    return new RestoreJobs(VolumeRestores.jobs(start, operation, UnfinishedInstalls.marked(start, restores)), jobs, clock);
+    return new RestoreJobs(
+        VolumeRestores.jobs(start, operation, UnfinishedInstalls.marked(start, restores)),
+        jobs,
+        clock);
   }
 
   private CompletionStage<Snapshot> install(List<VolumeRestore> restores) {
@@ -287,7 +293,10 @@ final class PhaseRun {
                             Stream.ofNullable(failure)
                                 .map(
                                     cause ->
-                                        "cannot restore %s: %s".formatted(HostData.describe(restore.getName()), Reason.of(cause)))
+                                        "cannot restore %s: %s"
+                                            .formatted(
+                                                HostData.describe(restore.getName()),
+                                                Reason.of(cause)))
                                 .toList()))
         .thenCompose(results -> moveLeftoversAside().thenApply(done -> results))
         .thenCompose(

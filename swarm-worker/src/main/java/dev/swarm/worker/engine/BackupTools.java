@@ -56,8 +56,8 @@ public interface BackupTools {
       throws IOException;
 
   /**
-   * Pauses the containers that can write the volumes or host paths. They resume after {@code limit} even if this
-   * process is killed.
+   * Pauses the containers that can write the volumes or host paths. They resume after {@code limit}
+   * even if this process is killed.
    *
    * @param lasted receives the length of the pause, when it ends
    */

@@ -186,7 +186,7 @@ final class BackupJobs {
           restic.reach();
           restic.restore(request.getSnapshots(0), directory);
         }
-case FIND_UNSAVED -> result.addAllUnsaved(tools.findUnsaved());
+        case FIND_UNSAVED -> result.addAllUnsaved(tools.findUnsaved());
         case LIST -> result.putAllListed(restic.list(request.getTag()));
         case VERIFY, FORGET -> maintain(restic, result);
         case KIND_UNSPECIFIED, UNRECOGNIZED ->

@@ -1,20 +1,20 @@
 package dev.swarm.worker.volume;
 
-import java.util.Optional;
-import org.slf4j.LoggerFactory;
-import java.util.stream.Stream;
-import java.nio.file.Files;
-import org.slf4j.Logger;
-import java.nio.file.LinkOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import dev.swarm.worker.volume.files.TreeCopy;
-import java.util.List;
 import dev.swarm.core.port.Reason;
-import java.io.IOException;
 import dev.swarm.host.FileTrees;
-import java.nio.file.Path;
+import dev.swarm.worker.volume.files.TreeCopy;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Holds a host path's download on the path's own file system, and swaps it in. A mount point cannot
  * be renamed, so both the download and the replaced files are then inside it. All methods block.
@@ -31,11 +31,15 @@ final class HostPathStaging implements AutoCloseable {
   HostPathStaging(Path target, boolean isMountPoint, long bytes) throws IOException {
     this.target = target;
     inside = isMountPoint;
-    root = inside ? target.resolve(STAGING) : target.resolveSibling("." + target.getFileName() + STAGING);
+    root =
+        inside
+            ? target.resolve(STAGING)
+            : target.resolveSibling("." + target.getFileName() + STAGING);
     createParents(root);
     FileTrees.delete(root);
     NodeVolumes.requireSpace(NodeVolumes.parent(root), bytes);
-    Files.createDirectory(root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Files.createDirectory(
+        root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
   }
 
   /** The daemon's umask may be strict. */
@@ -43,7 +47,8 @@ final class HostPathStaging implements AutoCloseable {
     Path parent = NodeVolumes.parent(path);
     if (Files.notExists(parent)) {
       createParents(parent);
-      Files.setPosixFilePermissions(Files.createDirectory(parent), PosixFilePermissions.fromString("rwxr-xr-x"));
+      Files.setPosixFilePermissions(
+          Files.createDirectory(parent), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
   }
 
@@ -61,7 +66,8 @@ final class HostPathStaging implements AutoCloseable {
     if (singleFile && (inside || !Files.isRegularFile(data, LinkOption.NOFOLLOW_LINKS))) {
       throw new IOException("the backup cannot replace " + target + " as a single file");
     }
-    boolean hasFiles = Files.isDirectory(target) ? !entries(target).isEmpty() : Files.exists(target);
+    boolean hasFiles =
+        Files.isDirectory(target) ? !entries(target).isEmpty() : Files.exists(target);
     Path kept = root.resolveSibling(keptName);
     for (int attempt = 2; Files.exists(kept, LinkOption.NOFOLLOW_LINKS); attempt++) {
       kept = root.resolveSibling(keptName + "-" + attempt);
@@ -85,7 +91,9 @@ final class HostPathStaging implements AutoCloseable {
 
   private List<Path> entries(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
-      return entries.filter(entry -> !inside || !(entry.endsWith(STAGING) || entry.endsWith("lost+found"))).toList();
+      return entries
+          .filter(entry -> !inside || !(entry.endsWith(STAGING) || entry.endsWith("lost+found")))
+          .toList();
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.swarm.worker.volume;
 
-import dev.swarm.core.spec.HostData;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.host.DurableFiles;
@@ -215,9 +215,10 @@ final class NodeVolumes {
   static void requireSpace(Path directory, long bytes) throws IOException {
     long free = Files.getFileStore(directory).getUsableSpace();
     if (Long.compareUnsigned(free, bytes) < 0) {
-      throw new IOException("the volume needs %d MiB, but only %d MiB are free".formatted(bytes >>> 20, free >> 20));
-}
-}
+      throw new IOException(
+          "the volume needs %d MiB, but only %d MiB are free".formatted(bytes >>> 20, free >> 20));
+    }
+  }
 
   /** Marks a volume before a restore replaces it, and creates it if necessary. */
   void markUnfinished(String name, Map<String, String> labels, long attempt) throws IOException {
@@ -268,7 +269,7 @@ final class NodeVolumes {
     private void create(long bytes) throws IOException {
       activeStaging.add(name);
       root = directory(store.create(name, Map.of(STAGING_LABEL, target)));
-requireSpace(root, bytes);
+      requireSpace(root, bytes);
       createEmpty(data());
     }
 

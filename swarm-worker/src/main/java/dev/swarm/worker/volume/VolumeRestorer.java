@@ -1,10 +1,7 @@
 package dev.swarm.worker.volume;
 
-import java.util.Set;
-import dev.swarm.core.spec.HostData;
-import java.util.HashSet;
-import java.nio.file.Path;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.v1.ResticSnapshot;
@@ -19,14 +16,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/** Downloads the snapshots of volumes and host paths to staging, and installs them. Used once; blocks. */
+/**
+ * Downloads the snapshots of volumes and host paths to staging, and installs them. Used once;
+ * blocks.
+ */
 final class VolumeRestorer implements AutoCloseable {
   private static final Map<String, String> KEPT_LABELS =
       Map.of(VolumeBackupLabel.KEY, VolumeBackupLabel.OFF);
@@ -34,9 +37,9 @@ final class VolumeRestorer implements AutoCloseable {
   private final NodeVolumes volumes;
   private final Restic restic;
   private final Map<VolumeRestore, NodeVolumes.Staging> staged = new LinkedHashMap<>();
-private final Map<VolumeRestore, HostPathStaging> stagedPaths = new LinkedHashMap<>();
-private final Set<VolumeRestore> keptPaths = new HashSet<>();
-private final List<Runnable> pathLocks = new ArrayList<>();
+  private final Map<VolumeRestore, HostPathStaging> stagedPaths = new LinkedHashMap<>();
+  private final Set<VolumeRestore> keptPaths = new HashSet<>();
+  private final List<Runnable> pathLocks = new ArrayList<>();
 
   VolumeRestorer(NodeVolumes volumes, Restic restic) {
     this.volumes = volumes;
@@ -52,7 +55,7 @@ private final List<Runnable> pathLocks = new ArrayList<>();
         restic.readBack(restore.getBackup().getSnapshot());
       } else {
         restic.reach();
-downloadVolume(restore);
+        downloadVolume(restore);
       }
     }
   }
@@ -81,7 +84,8 @@ downloadVolume(restore);
   }
 
   private void downloadVolume(VolumeRestore restore) throws IOException {
-    NodeVolumes.Staging staging = volumes.reserve(restore.getName(), restore.getBackup().getSnapshot().getDiskBytes());
+    NodeVolumes.Staging staging =
+        volumes.reserve(restore.getName(), restore.getBackup().getSnapshot().getDiskBytes());
     staged.put(restore, staging);
     downloadTo(staging.scratch(), restore);
   }
@@ -90,19 +94,27 @@ downloadVolume(restore);
     Path target = volumes.hostPath(restore.getName());
     // All restores of a path have the same staging directory.
     pathLocks.add(volumes.lock(target.toString()));
-    HostPathStaging staging = new HostPathStaging(target, HostFiles.isMountPoint(target), restore.getBackup().getSnapshot().getDiskBytes());
+    HostPathStaging staging =
+        new HostPathStaging(
+            target,
+            HostFiles.isMountPoint(target),
+            restore.getBackup().getSnapshot().getDiskBytes());
     stagedPaths.put(restore, staging);
     downloadTo(staging.root(), restore);
   }
 
   private void downloadTo(Path directory, VolumeRestore restore) throws IOException {
     ResticSnapshot snapshot = restore.getBackup().getSnapshot();
-    new Restic(restic.tools(), restic.repository(),
-            done -> restic.progress().accept("downloading %s: %s".formatted(restore.getName(), done)))
+    new Restic(
+            restic.tools(),
+            restic.repository(),
+            done ->
+                restic.progress().accept("downloading %s: %s".formatted(restore.getName(), done)))
         .restore(snapshot, directory);
     // Another node has made the snapshot, and a link could lead to this node's own files.
     if (!Files.isDirectory(directory.resolve("data"), LinkOption.NOFOLLOW_LINKS)
-        || !Files.isRegularFile(directory.resolve(VolumeSaver.PROPERTIES), LinkOption.NOFOLLOW_LINKS)) {
+        || !Files.isRegularFile(
+            directory.resolve(VolumeSaver.PROPERTIES), LinkOption.NOFOLLOW_LINKS)) {
       throw new IOException("snapshot %s is not that of a volume".formatted(snapshot.getId()));
     }
     TreeCopy.flush(directory);
@@ -120,14 +132,18 @@ downloadVolume(restore);
       for (VolumeRestore restore : stagedPaths.keySet()) {
         List<String> users = restic.tools().usersOf(restore.getName());
         if (!users.isEmpty()) {
-          throw new IOException("container %s is running with host path %s; stop it first".formatted(users.getFirst(), restore.getName()));
+          throw new IOException(
+              "container %s is running with host path %s; stop it first"
+                  .formatted(users.getFirst(), restore.getName()));
         }
       }
       for (Map.Entry<VolumeRestore, NodeVolumes.Staging> entry : staged.entrySet()) {
         long attempt = entry.getKey().getMark().getUnfinished();
         if (attempt != 0) {
           volumes.markUnfinished(
-              entry.getKey().getName(), properties(entry.getValue().scratch()).getLabelsMap(), attempt);
+              entry.getKey().getName(),
+              properties(entry.getValue().scratch()).getLabelsMap(),
+              attempt);
         }
       }
       swap();
@@ -196,13 +212,16 @@ downloadVolume(restore);
     return restores.stream()
         .filter(
             restore ->
-                HostData.isPath(restore.getName()) ? keptPaths.contains(restore) : !restore.getKeepAs().isEmpty() && volumes.find(restore.getKeepAs()).isPresent());
+                HostData.isPath(restore.getName())
+                    ? keptPaths.contains(restore)
+                    : !restore.getKeepAs().isEmpty()
+                        && volumes.find(restore.getKeepAs()).isPresent());
   }
 
   @Override
   public void close() {
     staged.values().forEach(NodeVolumes.Staging::close);
-stagedPaths.values().forEach(HostPathStaging::close);
-pathLocks.forEach(Runnable::run);
+    stagedPaths.values().forEach(HostPathStaging::close);
+    pathLocks.forEach(Runnable::run);
   }
 }

@@ -1,14 +1,11 @@
 package dev.swarm.worker.volume;
 
-import dev.swarm.core.spec.BackupPathsLabel;
-import java.util.Map;
-import dev.swarm.core.spec.HostData;
-import java.nio.file.StandardCopyOption;
 import com.google.protobuf.ByteString;
-import java.nio.file.LinkOption;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.ResticSnapshot;
@@ -22,13 +19,16 @@ import dev.swarm.worker.volume.files.TreeCopy;
 import dev.swarm.worker.volume.files.TreeSize;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -59,7 +59,8 @@ final class VolumeSaver implements AutoCloseable {
   private Duration paused = Duration.ZERO;
   private boolean pausedHealthCheck;
 
-  private record Staged(Volume volume, Path data, Mode mode, boolean singleFile, NodeVolumes.Staging staging) {}
+  private record Staged(
+      Volume volume, Path data, Mode mode, boolean singleFile, NodeVolumes.Staging staging) {}
 
   VolumeSaver(NodeVolumes volumes, Restic restic, BackupJob job, Clock clock, Executor threads) {
     this.volumes = volumes;
@@ -74,7 +75,8 @@ final class VolumeSaver implements AutoCloseable {
     List<Staged> staged = new ArrayList<>();
     long bytes = 0;
     for (VolumeBackup wanted : job.getVolumesList()) {
-      Volume volume = (HostData.isPath(wanted.getName()) ? findPath(wanted) : find(wanted)).orElse(null);
+      Volume volume =
+          (HostData.isPath(wanted.getName()) ? findPath(wanted) : find(wanted)).orElse(null);
       Mode mode =
           volume == null
               ? Mode.OFF
@@ -93,7 +95,12 @@ final class VolumeSaver implements AutoCloseable {
       } else if (mode == Mode.PAUSE) {
         bytes += TreeSize.of(data).bytes();
       }
-      staged.add(new Staged(volume, data, mode, singleFile,
+      staged.add(
+          new Staged(
+              volume,
+              data,
+              mode,
+              singleFile,
               reserve(volume.name(), mode == Mode.PAUSE ? bytes + bytes / 10 + SPARE_BYTES : 0)));
     }
     if (staged.isEmpty()) {
@@ -182,7 +189,11 @@ final class VolumeSaver implements AutoCloseable {
     } catch (IOException e) {
       throw new IOException(
           "cannot stage a copy: %s; free some space, or set the label %s=stop, which stops its tasks during the upload (live does not, but corrupts the backup of a database)"
-              .formatted(Reason.of(e), HostData.isPath(name) ? BackupPathsLabel.KEY + "=" + name : VolumeBackupLabel.KEY),
+              .formatted(
+                  Reason.of(e),
+                  HostData.isPath(name)
+                      ? BackupPathsLabel.KEY + "=" + name
+                      : VolumeBackupLabel.KEY),
           e);
     }
   }
@@ -247,9 +258,13 @@ final class VolumeSaver implements AutoCloseable {
           for (TreeCopy copy : copies) {
             copy.pass(true);
           }
-for (Staged one : group.stream().filter(Staged::singleFile).toList()) {
-Files.copy(one.data(), one.staging().data().resolve(HostFiles.FILE), StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
-}
+          for (Staged one : group.stream().filter(Staged::singleFile).toList()) {
+            Files.copy(
+                one.data(),
+                one.staging().data().resolve(HostFiles.FILE),
+                StandardCopyOption.COPY_ATTRIBUTES,
+                LinkOption.NOFOLLOW_LINKS);
+          }
         } catch (IOException e) {
           pause.verify(); // explains a file that has changed
           throw e;
@@ -267,8 +282,11 @@ Files.copy(one.data(), one.staging().data().resolve(HostFiles.FILE), StandardCop
         one.staging().scratch().resolve(PROPERTIES),
         VolumeProperties.newBuilder()
             .putAllLabels(one.volume().labels())
-            .setSentFiles(HostData.isPath(one.volume().name()) ? ByteString.EMPTY : new SentRecord(one.data()).read())
-.setSingleFile(one.singleFile())
+            .setSentFiles(
+                HostData.isPath(one.volume().name())
+                    ? ByteString.EMPTY
+                    : new SentRecord(one.data()).read())
+            .setSingleFile(one.singleFile())
             .build()
             .toByteArray());
   }

@@ -45,4 +45,13 @@ class HostPathStagingTest {
     assertEquals("1", Files.readString(target));
     assertEquals(List.of("app.db"), List.of(root.toFile().list()));
   }
+
+  @Test
+  void linkGetsItsLostTargetBack() throws IOException {
+    Path link = Files.createDirectory(root.resolve("shop")).resolve("docs");
+    Files.createSymbolicLink(link, Path.of("../disk/docs"));
+    assertFalse(install(HostFiles.withoutLinks(link), false, false, "1"));
+    assertTrue(Files.isSymbolicLink(link));
+    assertEquals("1", Files.readString(link.resolve("file")));
+  }
 }

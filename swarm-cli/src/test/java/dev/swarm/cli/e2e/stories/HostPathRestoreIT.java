@@ -1,31 +1,34 @@
 package dev.swarm.cli.e2e.stories;
 
-import dev.swarm.cli.e2e.lab.DaemonProcess;
-import dev.swarm.cli.e2e.lab.FullSuiteOnly;
-import java.nio.file.Path;
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.swarm.worker.engine.docker.DockerEngine;
-import dev.swarm.cli.e2e.lab.CommandResult;
-import dev.swarm.cli.e2e.lab.TestEnvironment;
-import org.junit.jupiter.api.Timeout;
-import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
-import dev.swarm.testing.ComposeFixture;
-import java.util.List;
-import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.EngineKind;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AutoClose;
-import dev.swarm.cli.e2e.lab.SwarmDriver;
-import java.nio.file.Files;
-import dev.swarm.cli.e2e.lab.RealImages;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.swarm.cli.e2e.lab.BackupStore;
-import java.util.stream.Stream;
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.e2e.lab.BackupStore;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsDockerCompose;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
+import dev.swarm.cli.e2e.lab.RealImages;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.testing.ComposeFixture;
+import dev.swarm.worker.engine.docker.DockerEngine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 /** Backs up an adopted project's directories, and restores them on a new machine. */
 @NeedsHosts
 @NeedsRealPrograms
@@ -71,19 +74,30 @@ final class HostPathRestoreIT {
 
   @ParameterizedTest
   @CsvSource({"STOCK,NEWER", "NEWER,STOCK"})
-  void adoptedProjectSurvivesTheLossOfAllMachines(EngineKind before, EngineKind after) throws IOException {
+  void adoptedProjectSurvivesTheLossOfAllMachines(EngineKind before, EngineKind after)
+      throws IOException {
     BackupStore store = BackupStore.start(lab);
     Host old = machine("old", before);
     Path checkout = ComposeFixture.write(lab.directory().resolve("shop"), SHOP);
     shell(old, "swarm init --advertise-addr " + old.address());
-    shell(old, "cp -r " + checkout + " .; mkdir media; cd shop; mkdir bound; install -d -o999 -m700 data; docker-compose up --wait");
+    shell(
+        old,
+        "cp -r "
+            + checkout
+            + " .; mkdir media; cd shop; mkdir bound; install -d -o999 -m700 data; docker-compose"
+            + " up --wait");
     shell(old, "cd shop; swarm compose up --adopt --yes");
-    shell(old, "swarm service create -q --no-resolve-image --name plain --init --mount target=/anonymous busybox sleep 9999");
+    shell(
+        old,
+        "swarm service create -q --no-resolve-image --name plain --init --mount target=/anonymous"
+            + " busybox sleep 9999");
     sql(old, "create table rows as select generate_series(1, 50000)");
     write(old, "good");
 
-    String enabled = store.enableS3(old).ok();
-    assertContains(enabled, srv + "/media", "/anonymous", "image busybox");
+    shell(old, "mv media media.old; mkdir media");
+String enabled = store.enableS3(old).ok();
+    assertContains(enabled, srv + "/media", "/anonymous", "image busybox", "/media had before it was replaced");
+assertFalse(enabled.contains("/data had before"), enabled);
     assertContains(old.swarm("backup", "ls", srv + "/shop/data").ok(), "writers paused");
     assertContains(old.swarm("health").out(), srv + "/media");
 
@@ -91,7 +105,13 @@ final class HostPathRestoreIT {
     old.powerOff();
     Host fresh = machine("new", after);
     shell(fresh, "echo foreign >disk/file");
-    String restored = BackupStore.swarm(fresh, "restore", "--from=" + store.recoveryFile(), "--advertise-addr=" + fresh.address()).ok();
+    String restored =
+        BackupStore.swarm(
+                fresh,
+                "restore",
+                "--from=" + store.recoveryFile(),
+                "--advertise-addr=" + fresh.address())
+            .ok();
     assertContains(restored, "swarm volume resolve " + srv + "/media", "/anonymous");
     assertRestored(fresh);
     assertEquals("foreign", shell(fresh, "cat disk/disk-replaced-*/file"));
@@ -100,7 +120,9 @@ final class HostPathRestoreIT {
     SwarmDriver.of(fresh).awaitReplicas("shop_player", 1);
 
     lab.journal().step("deploy from a new checkout, and undo a mistake");
-    shell(fresh, "cd shop; cp %1$s/compose.yaml %1$s/password .; swarm compose up".formatted(checkout));
+    shell(
+        fresh,
+        "cd shop; cp %1$s/compose.yaml %1$s/password .; swarm compose up".formatted(checkout));
     sql(fresh, "delete from rows");
     write(fresh, "ruined");
     BackupStore.swarm(fresh, "volume", "restore", "--stack=shop").ok();
@@ -135,9 +157,18 @@ final class HostPathRestoreIT {
   }
 
   private String shell(Host host, String script) {
-    CommandResult result = host.run("env", "-C", srv.toString(), "SRV=" + srv,
+    CommandResult result =
+        host.run(
+            "env",
+            "-C",
+            srv.toString(),
+            "SRV=" + srv,
             "PATH=" + DaemonProcess.program().getParent() + ":" + System.getenv("PATH"),
-            "SWARM_HOST=" + host.daemon().url(), "DOCKER_HOST=" + host.engine().url(), "sh", "-ec", script);
+            "SWARM_HOST=" + host.daemon().url(),
+            "DOCKER_HOST=" + host.engine().url(),
+            "sh",
+            "-ec",
+            script);
     lab.journal().ran(result);
     return result.ok().strip();
   }

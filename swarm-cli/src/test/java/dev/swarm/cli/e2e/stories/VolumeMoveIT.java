@@ -1,6 +1,5 @@
 package dev.swarm.cli.e2e.stories;
 
-import dev.swarm.testing.TestSuite;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +16,7 @@ import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.RealImages;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.testing.TestSuite;
 import dev.swarm.worker.engine.docker.DockerEngine;
 import java.io.File;
 import java.nio.file.Files;
@@ -78,11 +78,11 @@ final class VolumeMoveIT {
     step("the source loses power during the copy");
     drainAndPowerOff(source, database);
     if (TestSuite.FULL) {
-step("the destination loses power during the copy");
-    drainAndPowerOff(destination, database);
-    step("the leader loses power during the copy");
-    drainAndPowerOff(leader(), database);
-}
+      step("the destination loses power during the copy");
+      drainAndPowerOff(destination, database);
+      step("the leader loses power during the copy");
+      drainAndPowerOff(leader(), database);
+    }
 
     step("volume move");
     assertContains(shell("swarm volume move pgdata " + destination).ok(), "Moved volume pgdata");

@@ -1,19 +1,20 @@
 package dev.swarm.worker.engine.docker;
 
-import java.util.Optional;
-import dev.swarm.core.spec.HostPathMount;
+import java.nio.file.Files;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.spec.HostPathMount;
+import dev.swarm.v1.UnsavedData;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Map;
-import java.util.Set;
-import java.nio.file.InvalidPathException;
-import java.util.List;
 import java.util.HashSet;
-import java.io.IOException;
-import dev.swarm.core.spec.HostData;
-import dev.swarm.v1.UnsavedData;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** Finds the data that the engine's containers mount. Reads the volumes once, so use it briefly. */
 final class ContainerData {
@@ -31,7 +32,9 @@ final class ContainerData {
     if (!HostData.isPath(name)) {
       return mount.path("Name").asText().equals(name);
     }
-    return (mount.path("Type").asText().equals("bind") ? Optional.of(mount.path("Source").asText()) : boundPath(mount))
+    return (mount.path("Type").asText().equals("bind")
+            ? Optional.of(mount.path("Source").asText())
+            : boundPath(mount))
         .map(path -> new HostPathMount(withoutLinks(path), mount.path("RW").asBoolean(), false))
         .filter(found -> HostData.isData(found) && HostData.uses(found, withoutLinks(name)))
         .isPresent();
@@ -51,14 +54,23 @@ final class ContainerData {
     }
     return boundPaths.computeIfAbsent(
         mount.path("Name").asText(),
-        name -> api.find("/volumes/" + EngineApi.escape(name))
-            .flatMap(volume -> HostData.boundPath("local", volume.at("/Options/o").asText(), volume.at("/Options/device").asText())));
+        name ->
+            api.find("/volumes/" + EngineApi.escape(name))
+                .flatMap(
+                    volume ->
+                        HostData.boundPath(
+                            "local",
+                            volume.at("/Options/o").asText(),
+                            volume.at("/Options/device").asText())));
   }
 
   /** Returns the names of the running containers that use a host path. */
   List<String> users(String path) {
-    return api.get("/containers/json").valueStream()
-        .filter(container -> container.path("Mounts").valueStream().anyMatch(mount -> uses(mount, path)))
+    return api.get("/containers/json")
+        .valueStream()
+        .filter(
+            container ->
+                container.path("Mounts").valueStream().anyMatch(mount -> uses(mount, path)))
         .map(container -> container.path("Names").path(0).asText().replaceFirst("^/", ""))
         .toList();
   }
@@ -67,18 +79,48 @@ final class ContainerData {
   List<UnsavedData> unsaved() {
     List<UnsavedData> found = new ArrayList<>();
     Set<String> seen = new HashSet<>();
-    for (JsonNode container : api.get("/containers/json?all=1&filters=" + EngineNetworkManager.filter("label", SERVICE_LABEL))) {
-      UnsavedData.Builder data = UnsavedData.newBuilder().setService(container.path("Labels").path(SERVICE_LABEL).asText());
+    for (JsonNode container :
+        api.get(
+            "/containers/json?all=1&filters="
+                + EngineNetworkManager.filter("label", SERVICE_LABEL))) {
+      UnsavedData.Builder data =
+          UnsavedData.newBuilder()
+              .setService(container.path("Labels").path(SERVICE_LABEL).asText());
       if (!seen.add(data.getService())) {
         continue;
       }
       for (JsonNode mount : container.path("Mounts")) {
         if (DockerVolumeStore.ANONYMOUS.matcher(mount.path("Name").asText()).matches()) {
-          found.add(data.setKind(UnsavedData.Kind.ANONYMOUS_VOLUME).setName(mount.path("Destination").asText()).build());
+          found.add(
+              data.setKind(UnsavedData.Kind.ANONYMOUS_VOLUME)
+                  .setName(mount.path("Destination").asText())
+                  .build());
         }
-        boundPath(mount).ifPresent(path -> found.add(data.setKind(UnsavedData.Kind.BOUND_VOLUME).setName(path).build()));
+        if (isReplaced(container, mount)) {
+          found.add(data.setKind(UnsavedData.Kind.REPLACED_PATH).setName(mount.path("Source").asText()).build());
+        }
+        boundPath(mount).ifPresent(
+                path ->
+                    found.add(data.setKind(UnsavedData.Kind.BOUND_VOLUME).setName(path).build()));
       }
     }
     return found;
+  }
+
+  /** A bind mount keeps its file or directory, whatever has the source's name now. */
+  private boolean isReplaced(JsonNode container, JsonNode mount) {
+    String source = mount.path("Source").asText();
+    if (!mount.path("Type").asText().equals("bind") || !mount.path("RW").asBoolean() || !HostData.isData(new HostPathMount(source, true, false))) {
+      return false;
+    }
+    String id = container.path("Id").asText();
+    String process = "/proc/" + api.find("/containers/" + id + "/json").map(found -> found.at("/State/Pid").asInt()).orElse(0);
+    try {
+      // In another PID namespace, the number is that of an unrelated process.
+      return Files.readString(Path.of(process, "cgroup")).contains(id)
+          && !Files.isSameFile(Path.of(source), Path.of(process, "root", mount.path("Destination").asText()));
+    } catch (IOException | InvalidPathException e) {
+      return false;
+    }
   }
 }

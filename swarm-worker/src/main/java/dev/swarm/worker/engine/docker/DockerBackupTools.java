@@ -1,6 +1,5 @@
 package dev.swarm.worker.engine.docker;
 
-import dev.swarm.v1.UnsavedData;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,6 +7,7 @@ import dev.swarm.core.docker.LogFrame;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.v1.UnsavedData;
 import dev.swarm.worker.engine.BackupTools;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -237,7 +237,7 @@ public final class DockerBackupTools implements BackupTools {
   /** Returns whether each running container that can write one of the volumes is paused. */
   private Map<String, Boolean> writers(Set<String> volumes) {
     Map<String, Boolean> writers = new TreeMap<>();
-ContainerData data = new ContainerData(api);
+    ContainerData data = new ContainerData(api);
     for (JsonNode container : api.get("/containers/json")) {
       String state = container.path("State").asText();
       if (state.matches("running|paused")

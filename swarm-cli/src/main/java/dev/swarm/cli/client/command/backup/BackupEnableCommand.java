@@ -81,7 +81,10 @@ public final class BackupEnableCommand {
             "pause-limit",
             "duration",
             "Longest pause of a volume's writers" + remark.apply("default 30s")),
-Flag.toggle("project-paths", "Back up the host paths in the directories of Compose projects" + remark.apply("default true, unless backups are enabled without them")),
+        Flag.toggle(
+            "project-paths",
+            "Back up the host paths in the directories of Compose projects"
+                + remark.apply("default true, unless backups are enabled without them")),
         Flag.value(
                 "recovery-file",
                 "file",
@@ -205,7 +208,8 @@ Flag.toggle("project-paths", "Back up the host paths in the directories of Compo
     return flags.has(name) ? read(Path.of(flags.text(name))) : "";
   }
 
-  private static BackupSettings.Builder settings(CommandContext context, ParsedFlags flags) throws IOException {
+  private static BackupSettings.Builder settings(CommandContext context, ParsedFlags flags)
+      throws IOException {
     BackupSettings.Builder settings =
         BackupSettings.newBuilder()
             .setSchedule(flags.text("schedule"))

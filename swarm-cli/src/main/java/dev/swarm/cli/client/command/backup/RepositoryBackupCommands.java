@@ -113,10 +113,14 @@ public final class RepositoryBackupCommands {
   private static JsonNode status(CommandContext context, ParsedFlags flags, String volume)
       throws IOException {
     if (flags.has("from")) {
-      return S3Variables.withFallback(context, Path.of(flags.text("from")), file -> readRepository(
+      return S3Variables.withFallback(
           context,
-          RequestTarget.of("swarm", "backups", "from"),
-          RecordJson.write(new BackupsFrom(file, at(context, flags), volume))));
+          Path.of(flags.text("from")),
+          file ->
+              readRepository(
+                  context,
+                  RequestTarget.of("swarm", "backups", "from"),
+                  RecordJson.write(new BackupsFrom(file, at(context, flags), volume))));
     }
     if (flags.has("at")) {
       throw UsageError.conflict("--at requires --from");
