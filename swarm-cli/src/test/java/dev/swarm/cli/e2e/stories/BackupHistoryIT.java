@@ -150,7 +150,7 @@ final class BackupHistoryIT {
             store.toString(),
             "--addr=127.0.0.1:9000",
             "--auth-key=" + keys(),
-            "--dir-cache-time=0",
+            "--dir-cache-time=200ms",
             "--config=/dev/null",
             "--cache-dir=" + host.disk().resolve("cache"));
     var _ = host.start(command, Map.of(), host.log("rclone"));
