@@ -126,7 +126,7 @@ class YearTest {
     Duration idle = Duration.between(now(), due.minusSeconds(1));
     simulation.managers().forEach(manager -> manager.leap(idle));
     simulation.resetEventCount();
-    run("sleep 68s");
+    run("sleep 75s");
     JobRun newest =
         JobRuns.of(state().serviceNamed("shop_nightly").orElseThrow())
             .orElseThrow()

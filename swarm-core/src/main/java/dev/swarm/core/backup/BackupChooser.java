@@ -1,5 +1,6 @@
 package dev.swarm.core.backup;
 
+import java.util.Comparator;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
@@ -183,7 +184,10 @@ final class BackupChooser {
                         || !unused.contains(one.volume.getSnapshot().getId()))
             .toList();
     if (saved.isEmpty()) {
-      throw new RejectedException(noBackup(name));
+      throw new RejectedException(
+entries.keySet().stream().filter(outer -> name.startsWith(outer + "/")).max(Comparator.naturalOrder())
+.map(outer -> Refuse.missing("host path %s is saved only as a part of %s: restore that path, or get its files with --as".formatted(name, outer)))
+.orElseGet(() -> noBackup(name)));
     }
     List<String> nodes =
         saved.stream().map(one -> one.volume.getNodeName()).distinct().sorted().toList();

@@ -1,5 +1,6 @@
 package dev.swarm.core.backup;
 
+import java.util.Optional;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.HostData;
@@ -97,7 +98,8 @@ public final class BackupReport {
       VolumeBackup last =
           BackupCatalog.lastOf(now, attempts)
               .or(() -> BackupCatalog.lastOf(now, snapshots))
-              .orElse(now);
+              .or(() -> beforeRestore(state, now, snapshots))
+.orElse(now);
       if (last.getMode() != Mode.OFF) {
         volumes.add(
             last.toBuilder().setNodeId(now.getNodeId()).setNodeName(now.getNodeName()).build());
@@ -111,6 +113,12 @@ public final class BackupReport {
           }
         });
     return volumes;
+  }
+
+  /** A host path has no data ID that would follow it to another node. */
+  private static Optional<VolumeBackup> beforeRestore(Snapshot state, VolumeBackup now, Map<String, List<VolumeBackup>> snapshots) {
+    return snapshots.getOrDefault(now.getName(), List.of()).stream().findFirst()
+        .filter(saved -> HostData.isPath(saved.getName()) && PathRestores.home(state, saved).value().equals(now.getNodeId()));
   }
 
   static BackupSummary summary(StoredBackup backup) {

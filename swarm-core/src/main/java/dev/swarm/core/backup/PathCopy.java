@@ -25,6 +25,10 @@ record PathCopy(
     boolean needed,
     List<Service> services,
     List<String> stacks) {
+  static PathCopy unmounted(String path, String nodeId, List<String> stacks) {
+    return new PathCopy(path, new NodeId(nodeId), Optional.empty(), true, List.of(), stacks);
+  }
+
   boolean isSaved() {
     return mode.isPresent() && mode.get() != Mode.OFF;
   }

@@ -1,5 +1,7 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.v1.StoredBackup;
+import java.util.function.Consumer;
 import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.HostPath;
@@ -40,13 +42,15 @@ final class PathCoverage {
       return List.of();
     }
     Map<String, PathCopy> exact = new TreeMap<>();
-    Stream.concat(
-            state.services().stream()
-                .sorted(Comparator.comparing(Service::name))
-                .flatMap(service -> mounted(state, service)),
-            recorded(state))
-        .forEach(
-            copy -> exact.merge(copy.path() + "\0" + copy.node().value(), copy, PathCopy::with));
+    Consumer<PathCopy> add = copy -> exact.merge(copy.path() + "\0" + copy.node().value(), copy, PathCopy::with);
+    state.services().stream().sorted(Comparator.comparing(Service::name)).flatMap(service -> mounted(state, service)).forEach(add);
+    recorded(state).forEach(add);
+    inIdleDirectories(state).forEach(add);
+    List<String> known = exact.values().stream().map(PathCopy::path).toList();
+    stillSaved(state)
+        .filter(saved -> known.stream().noneMatch(new HostPathMount(saved.getName(), true, false)::overlaps))
+        .map(saved -> PathCopy.unmounted(saved.getName(), saved.getNodeId(), saved.getStacksList().stream().filter(stack -> !StackVolumes.isDeployed(state, stack)).toList()))
+        .forEach(add);
     List<PathCopy> copies = new ArrayList<>();
     for (PathCopy labelled : exact.values()) {
       PathCopy copy = labelled.orElse(defaultMode(state, labelled));
@@ -134,13 +138,24 @@ final class PathCoverage {
                     .filter(use -> state.serviceNamed(use.getService()).isEmpty())
                     .map(
                         use ->
-                            new PathCopy(
-                                path.getPath(),
-                                new NodeId(use.getNodeId()),
-                                Optional.empty(),
-                                true,
-                                List.of(),
-                                List.of(path.getStack()))));
+                            PathCopy.unmounted(path.getPath(), use.getNodeId(), List.of(path.getStack()))));
+  }
+
+  /** Returns the sources of the projects that are down, or have returned to Docker Compose. */
+  private static Stream<PathCopy> inIdleDirectories(Snapshot state) {
+    return state.table(StoredKinds.PROJECTS).keys().stream().sorted()
+        .filter(stack -> !StackVolumes.isDeployed(state, stack))
+        .map(stack -> ProjectControl.find(state, stack))
+        .flatMap(project -> project.getDirectory().getSourcesList().stream()
+            .map(source -> PathCopy.unmounted(HostPathMount.normalize(source.getPath()), project.getDirectory().getNodeId(), List.of(project.getStack()))));
+  }
+
+  /** Like a volume, a path outlives its services in the backups until it is deleted or forgotten. */
+  private static Stream<VolumeBackup> stillSaved(Snapshot state) {
+    StoredBackup latest = BackupCatalog.latest(state).orElse(StoredBackup.getDefaultInstance());
+    return latest.getVolumesList().stream()
+        .filter(saved -> HostData.isPath(saved.getName()) && saved.getMode() != Mode.OFF)
+        .filter(saved -> BackupCatalog.plan(state).getForgottenVolumesOrDefault(saved.getName(), 0) < latest.getIndex());
   }
 
   /** Returns the host path that has a volume's data. Only a plain volume can have a mark. */
@@ -166,10 +181,7 @@ final class PathCoverage {
   /** The labels of a path leave with its services, so it is then saved as it was last. */
   private static Optional<Mode> defaultMode(Snapshot state, PathCopy copy) {
     if (copy.services().isEmpty()) {
-      return BackupCatalog.latest(state).stream()
-          .flatMap(latest -> latest.getVolumesList().stream())
-          .filter(saved -> saved.getName().equals(copy.path()) && saved.getMode() != Mode.OFF)
-          .map(VolumeBackup::getMode)
+return stillSaved(state).filter(saved -> saved.getName().equals(copy.path())).map(VolumeBackup::getMode)
           .findFirst();
     }
     BackupOperation running =

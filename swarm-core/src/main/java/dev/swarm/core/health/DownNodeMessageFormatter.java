@@ -43,13 +43,13 @@ final class DownNodeMessageFormatter {
   }
 
   /** Neither a drain nor a timeout releases tasks from a project's host path. */
-  static void describeHostPath(Wait wait, String path, ProblemList problems) {
+  static void describeHostPath(Wait wait, String path, String restore, ProblemList problems) {
     problems.add(
         ProblemKind.TASKS_WAITING,
         wait.serviceName(),
         "service %s waits for Down node %s, which has host path %s"
             .formatted(wait.serviceName(), wait.nodeName(), path),
-        "bring the node back, or restore the path on another node and give its services the"
+        (restore.isEmpty() ? "" : restore + "otherwise ") + "bring the node back, or restore the path on another node and give its services the"
             + " constraint node.hostname==NODE");
   }
 }

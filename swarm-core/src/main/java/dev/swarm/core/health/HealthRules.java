@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import java.util.stream.Stream;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
@@ -131,7 +132,8 @@ public final class HealthRules {
               .flatMap(service -> new HostPathRule(state, service).limits().home())
               .filter(home -> home.allows(wait.node()));
       if (path.isPresent()) {
-        DownNodeMessageFormatter.describeHostPath(wait, path.get().mount().path(), problems);
+        String name = path.get().mount().path();
+DownNodeMessageFormatter.describeHostPath(wait, name, BackupHealthRules.restoreRemedy(state, Stream.of(name)), problems);
         continue;
       }
       List<NodeVolume> awaited =

@@ -88,6 +88,7 @@ class HostPathBackupTest extends BackupScenario {
     NodeId z = loseAllForThreeNodes();
     assertContains("Restoring host path " + PATH + " on node z", allNotes());
     installAndResume();
+assertTrue(status().getVolumesList().stream().allMatch(VolumeBackup::hasSnapshot));
     assertRunOn(z, "pg");
   }
 
@@ -177,6 +178,17 @@ class HostPathBackupTest extends BackupScenario {
   }
 
   @Test
+  void readOnlyPathOutlivesItsServiceUntilItIsForgotten() {
+    start(lastMount(Way.BIND_MOUNT.saved(), mount -> mount.setReadonly(true)));
+    enable();
+    cluster.apply(new Change.RemoveService(service("pg").id()));
+    assertEquals(Phase.DONE, backUp().getPhase());
+    assertEquals(List.of(List.of("data"), List.of(PATH)), groups());
+    assertEquals(Phase.DONE, backUp(PATH).getPhase());
+    assertEquals(List.of(List.of("data")), groups());
+  }
+
+  @Test
   void settingsOfAnEarlierVersionSaveNoPathUntilTheOwnerOptsIn() {
     enable();
     BackupData.Builder old =
@@ -202,6 +214,8 @@ class HostPathBackupTest extends BackupScenario {
     assertEquals(List.of(List.of("data"), List.of("/srv/shop")), groups());
     assertEquals(
         Mode.PAUSE, BackupCoverage.groups(cluster.snapshot()).getLast().getFirst().getMode());
+enable();
+assertContains("a part of /srv/shop", refusal(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName(PATH).build())));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.swarm.worker.volume;
 
+import java.util.regex.Pattern;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.FileTrees;
 import dev.swarm.worker.volume.files.TreeCopy;
@@ -23,6 +24,9 @@ final class HostPathStaging implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostPathStaging.class);
   private static final String STAGING = ".swarm-restore";
 
+  /** The entries of a mount point that are not a task's data. */
+  private static final Pattern NOT_DATA = Pattern.compile(Pattern.quote(STAGING) + "|lost\\+found|.*-replaced-\\d{8}-\\d{6}(-\\d+)?");
+
   private final Path target;
   private final boolean inside;
   private final Path root;
@@ -37,7 +41,7 @@ final class HostPathStaging implements AutoCloseable {
             : target.resolveSibling("." + target.getFileName() + STAGING);
     createParents(root);
     FileTrees.delete(root);
-    NodeVolumes.requireSpace(NodeVolumes.parent(root), bytes);
+    NodeVolumes.requireSpace(NodeVolumes.parent(root), bytes, "the download of host path " + target);
     Files.createDirectory(
         root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
   }
@@ -92,7 +96,7 @@ final class HostPathStaging implements AutoCloseable {
   private List<Path> entries(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries
-          .filter(entry -> !inside || !(entry.endsWith(STAGING) || entry.endsWith("lost+found")))
+          .filter(entry -> !inside || !NOT_DATA.matcher(String.valueOf(entry.getFileName())).matches())
           .toList();
     }
   }

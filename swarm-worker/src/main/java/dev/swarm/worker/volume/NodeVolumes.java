@@ -212,11 +212,11 @@ final class NodeVolumes {
     }
   }
 
-  static void requireSpace(Path directory, long bytes) throws IOException {
+  static void requireSpace(Path directory, long bytes, String user) throws IOException {
     long free = Files.getFileStore(directory).getUsableSpace();
     if (Long.compareUnsigned(free, bytes) < 0) {
       throw new IOException(
-          "the volume needs %d MiB, but only %d MiB are free".formatted(bytes >>> 20, free >> 20));
+          "%s needs %d MiB, but only %d MiB are free".formatted(user, bytes >>> 20, free >> 20));
     }
   }
 
@@ -269,7 +269,7 @@ final class NodeVolumes {
     private void create(long bytes) throws IOException {
       activeStaging.add(name);
       root = directory(store.create(name, Map.of(STAGING_LABEL, target)));
-      requireSpace(root, bytes);
+      requireSpace(root, bytes, "the volume");
       createEmpty(data());
     }
 

@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.List;
 class HostPathStagingTest {
+private static final String KEPT = "data-replaced-20270101-033000";
+
   @TempDir Path root = Path.of("");
 
   private static boolean install(Path target, boolean mountPoint, boolean singleFile, String text) throws IOException {
@@ -20,7 +22,7 @@ class HostPathStagingTest {
       Path data = Files.createDirectory(staging.root().resolve("data"));
       Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-x---"));
       Files.writeString(data.resolve(HostFiles.FILE), text);
-      return staging.install(singleFile, "kept");
+      return staging.install(singleFile, KEPT);
     }
   }
 
@@ -33,10 +35,10 @@ class HostPathStagingTest {
     assertTrue(install(target, mountPoint, false, "3"));
     assertEquals("3", Files.readString(target.resolve("file")));
     assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(target)));
-    Path second = (mountPoint ? target : root.resolve("shop")).resolve("kept-2");
-    assertEquals("2", Files.readString(second.resolve("file")));
-    assertEquals("1", Files.readString((mountPoint ? second : root.resolve("shop")).resolve("kept/file")));
-  }
+Path aside = mountPoint ? target : root.resolve("shop");
+assertEquals("1", Files.readString(aside.resolve(KEPT + "/file")));
+assertEquals("2", Files.readString(aside.resolve(KEPT + "-2/file")));
+}
 
   @Test
   void singleFileReplacesTheEmptyDirectoryThatAnEngineMade() throws IOException {
