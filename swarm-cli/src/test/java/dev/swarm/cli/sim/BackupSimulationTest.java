@@ -203,6 +203,31 @@ swarm service create --name=late --replicas=0 --mount=target=/data,source=later 
         });
   }
 
+  @Test
+  void demotedLeaderHandsOverDuringABackup() {
+    simulation =
+        new Simulation(
+            Script.of("cluster --seed=1 --managers=2 --workers=1 --role-changes").setup());
+    simulation.simulate(
+        () -> {
+          enable();
+          simulation.start("swarm backup run");
+          await(Phase.SAVING_VOLUMES);
+          SimReplicatedLog leader = simulation.raft().leaderOf(0).orElseThrow();
+          simulation.start("swarm node demote " + leader.id());
+          while (simulation.raft().leads(leader.manager())) {
+            simulation.runFor(Duration.ofMillis(1));
+          }
+          // An entry that only the demoted leader has must not win it the election.
+          leader.copy().append(new SimRaftStorage.Entry(new byte[0], simulation.raft().term()));
+          while (simulation.raft().leaderId().isEmpty()) {
+            simulation.runFor(Duration.ofMillis(1));
+          }
+          assertFalse(simulation.raft().leads(leader.manager()));
+          await(Phase.DONE);
+        });
+  }
+
   private void enable(String... flags) {
     simulation.repository().fails = _ -> false;
     run(

@@ -181,6 +181,7 @@ final class SimRaftGroup {
     if (hasLeaderWithQuorum()) {
       return;
     }
+    catchUpForTransfer();
     List<SimReplicatedLog> able = voting().stream().filter(this::canWin).toList();
     if (able.isEmpty()) {
       electIfNeeded();
@@ -194,6 +195,17 @@ final class SimRaftGroup {
     simulation.note("m" + leader + " is elected in term " + term);
     elected.begin(term);
     replicateToAll();
+  }
+
+  /** As in Ratis, a leader that transfers leadership first sends its successor all entries. */
+  private void catchUpForTransfer() {
+    List<SimReplicatedLog> able = voting().stream().filter(this::canWin).toList();
+    if (able.size() == 1 && able.getFirst().manager() == avoided) {
+      SimReplicatedLog former = able.getFirst();
+      voting().stream()
+          .filter(member -> reachesBothWays(former, member))
+          .forEach(member -> member.replicateFrom(former));
+    }
   }
 
   private boolean canWin(SimReplicatedLog candidate) {

@@ -179,7 +179,7 @@ final class SimReplicatedLog implements ReplicatedLog {
             });
   }
 
-  private void replicateFrom(SimReplicatedLog leader) {
+  void replicateFrom(SimReplicatedLog leader) {
     StateMachine running = machine;
     if (running == null || leader == this || !raft.follows(manager)) {
       return;
