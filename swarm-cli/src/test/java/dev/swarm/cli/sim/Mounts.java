@@ -70,6 +70,12 @@ final class Mounts {
     return localVolumes(task.template().spec()).map(mount -> source(mount, task, node));
   }
 
+  /** Whether a task of any slot may mount the local volume. */
+  static boolean mayMount(TaskSpec spec, String volume) {
+    return localVolumes(spec)
+        .anyMatch(mount -> volume.matches(mount.getSource().replace("{{.Task.Slot}}", ".+")));
+  }
+
   /** Returns the source of a mount, as an engine resolves it. */
   static String source(Mount mount, docker.swarmkit.v1.Task task) {
     return source(mount, task.getSlot(), task.getNodeId());

@@ -59,6 +59,51 @@ class ScriptedSimulationTest {
   }
 
   @Test
+  void serviceStartsEmptyIfItsVolumeWasLostWhileNoServiceMountedIt() {
+    passes(
+        """
+        cluster --workers=1
+        disk snapshot host-0
+        sleep 1s
+        swarm service create --name=db --mount=target=/data,source=data db:0 serve
+        idle
+        swarm service rm db
+        idle
+        fault revert-disk --for=5s host-0
+        sleep 20s
+        swarm service create --name=db --mount=target=/data,source=data db:1 serve
+        """);
+  }
+
+  @Test
+  void replicaStartsEmptyOnceTheNodeOfItsRestoredRecordIsRemoved() {
+    Script script =
+        Script.of(
+            """
+            cluster --seed=7 --reschedule-after=60s --workers=5
+            swarm service create --name=s0 --replicas=6 \
+            --mount=target=/data,source=common --publish=mode=host,target=80,published=8001 image:0 serve
+            swarm backup enable s3:https://store/bucket-0
+            swarm service create --name=s1 --replicas=6 \
+            --mount='target=/data,source=s1-{{.Task.Slot}}' image:1 serve
+            swarm backup enable s3:https://store/bucket-0
+            swarm service update --publish-rm=target=80,mode=host s0
+            swarm service create --name=s2 --replicas=6 \
+            --mount='target=/data,source=s2-{{.Task.Slot}}' image:2 serve &
+            swarm backup run
+            swarm backup run &
+            swarm backup swarm.backup
+            sleep 2.49s
+            fault rejoin host-2
+            sleep 10s
+            swarm restore --from=swarm.recovery --nodes=5
+            swarm service update --image=image:7 s0
+            swarm restore swarm.backup
+            """);
+    new Simulation(script.setup()).judgedBy(Simulation.ENFORCED).simulate(script);
+  }
+
+  @Test
   void networksFollowANewClusterThatIsForcedOnALaggingManager() {
     passes(
         """

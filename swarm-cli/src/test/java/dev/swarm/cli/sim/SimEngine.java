@@ -206,7 +206,7 @@ final class SimEngine implements Engine {
         (name, writes) ->
             writes.stream()
                 .filter(write -> !image.volumes().getOrDefault(name, Set.of()).contains(write))
-                .forEach(write -> simulation.history().reverted(write, image.at())));
+                .forEach(write -> noteLoss(write, image)));
     volumes.clear();
     image.volumes().forEach((name, writes) -> volumes.put(name, new HashSet<>(writes)));
     marks.marks().clear();
@@ -214,6 +214,21 @@ final class SimEngine implements Engine {
     marks.unfinished().clear();
     marks.unfinished().putAll(image.unfinished());
     namesRuntime = image.isNative();
+  }
+
+  private void noteLoss(Container.Write write, Image image) {
+    simulation.history().reverted(write, image.at());
+    boolean mounted =
+        simulation.invariants().newest().services().stream()
+            .anyMatch(service -> Mounts.mayMount(service.spec().getTask(), write.volume()));
+    boolean survives =
+        simulation.hosts().stream()
+            .map(SimWorkerHost::engine)
+            .filter(other -> other != this)
+            .anyMatch(other -> other.data().getOrDefault(write.volume(), Set.of()).contains(write));
+    if (!mounted && !survives) {
+      simulation.history().lostWhileUnused(write);
+    }
   }
 
   SimVolumeMarks marks() {

@@ -86,6 +86,7 @@ public record DataCheck(RunHistory history) {
                   case REVERTED_UNNOTICED -> wasRevertedUnnoticed(write);
                   case OLD_LEVEL -> isBelowLevel8(write, reader);
                   case RECORDS_LOST -> wasForgotten(write, reader);
+                  case LOST_WHILE_UNUSED -> history.wasLostWhileUnused(write);
                 })
         .findFirst();
   }
@@ -153,8 +154,22 @@ public record DataCheck(RunHistory history) {
                             && history.hadDaemon(reader)
                             && !followsUnmarkedCopy(write)
                             && (write.by().host().equals(reader.host())
-                                || reader.volumes().get(write.volume()).isEmpty()
+                                || startsEmptyUnannounced(reader, write.volume(), event)
                                 || !isPerNode(write.volume(), reader.started())))));
+  }
+
+  /** After a restore, the removal of the replica's recorded node names the volume that it loses. */
+  private boolean startsEmptyUnannounced(Container reader, String volume, Operation restore) {
+    return reader.volumes().get(volume).isEmpty()
+        && history
+            .events(restore.ended(), reader.started())
+            .filter(event -> event.is("swarm node rm"))
+            .flatMap(Operation::warnings)
+            .noneMatch(namesVolume(volume));
+  }
+
+  private static Predicate<String> namesVolume(String volume) {
+    return Pattern.compile("olume " + Pattern.quote(volume) + "(?![\\w-])").asPredicate();
   }
 
   /** A copy that replaced one on a Docker Engine node has no data ID that links the two. */
@@ -311,8 +326,7 @@ public record DataCheck(RunHistory history) {
 
   private boolean wasNamed(Write write, Container reader) {
     Set<String> holders = holders(write);
-    Predicate<String> namesVolume =
-        Pattern.compile("olume " + Pattern.quote(write.volume()) + "(?![\\w-])").asPredicate();
+    Predicate<String> namesVolume = namesVolume(write.volume());
     Stream<String> since =
         history.events(write.by().created(), reader.started()).flatMap(Operation::warnings);
     // A constraint that keeps two services apart also holds for later writes.

@@ -34,6 +34,7 @@ public final class RunHistory {
 
   private final Map<String, List<Assignment>> assignments = new HashMap<>();
   private final Map<Container.Write, Duration> reverted = new HashMap<>();
+  private final Set<Container.Write> lostWhileUnused = new HashSet<>();
   private final Set<Operation> forgetful = new HashSet<>();
 
   private record FailedStart(Task task, Duration at) {}
@@ -88,6 +89,15 @@ public final class RunHistory {
 
   Optional<Duration> snapshotBefore(Container.Write write) {
     return Optional.ofNullable(reverted.get(write));
+  }
+
+  /** Notes that the last disk with a write lost it while no service mounted its volume. */
+  public void lostWhileUnused(Container.Write write) {
+    lostWhileUnused.add(write);
+  }
+
+  boolean wasLostWhileUnused(Container.Write write) {
+    return lostWhileUnused.contains(write);
   }
 
   /** Notes that a command continued the swarm from a manager that lacked committed changes. */
