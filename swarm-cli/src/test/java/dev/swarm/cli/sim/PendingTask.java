@@ -25,6 +25,7 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
     RIVAL_COPIES("for a choice between"),
     VOLUMES_APART("bring them together"),
     COPY_LOST("is gone or superseded"),
+    COPY_UNVERIFIED("cannot be verified"),
     MOVE_UNFINISHED("is incomplete"),
     RESTORE_UNFINISHED("is unfinished"),
     HOST_PATH("which has host path"),
@@ -102,7 +103,11 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
   }
 
   boolean isUnusable(Node node) {
-    return Stream.of(Reason.COPY_LOST, Reason.MOVE_UNFINISHED, Reason.RESTORE_UNFINISHED)
+    return Stream.of(
+            Reason.COPY_LOST,
+            Reason.COPY_UNVERIFIED,
+            Reason.MOVE_UNFINISHED,
+            Reason.RESTORE_UNFINISHED)
         .anyMatch(reason -> isTrue(reason, node));
   }
 
@@ -133,6 +138,10 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
       case COPY_LOST ->
           volumes.stream()
               .anyMatch(name -> is(NodeVolume.State.MISSING, name, node) && isLost(name, node));
+      case COPY_UNVERIFIED ->
+          engine(node).filter(engine -> !engine.isNative()).isPresent()
+              && events("swarm restore").anyMatch(one -> one.line().has("from"))
+              && volumes.stream().anyMatch(name -> is(NodeVolume.State.MISSING, name, node));
       case MOVE_UNFINISHED ->
           volumes.stream()
               .filter(name -> is(NodeVolume.State.INCOMPLETE, name, node))

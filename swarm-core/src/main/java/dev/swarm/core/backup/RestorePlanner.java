@@ -545,8 +545,13 @@ final class RestorePlanner {
     if (!restore.hasBackup()) {
       return VolumeRestores.isDispensable(state, restore)
           ? "Volume %s is not backed up, so it starts empty.".formatted(restore.getName())
-          : "Volume %1$s has no backup, so its tasks wait. To start them without its data, run 'swarm volume resolve --keep %2$s %1$s'."
-              .formatted(restore.getName(), node.name());
+          : "Volume %1$s has no backup, so its tasks wait. To start them %3$s, run 'swarm volume resolve --keep %2$s %1$s'."
+              .formatted(
+                  restore.getName(),
+                  node.name(),
+                  VolumeGroup.runsDaemon(node)
+                      ? "without its data"
+                      : "with any data that the node has");
     }
     Instant taken = BackupChooser.time(restore.getBackup().getTakenAt());
     return "Restoring %s on node %s from the backup of %s, which is %s old.%s%s"

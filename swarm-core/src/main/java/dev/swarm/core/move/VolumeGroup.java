@@ -240,8 +240,7 @@ public final class VolumeGroup {
   }
 
   public static boolean runsDaemon(Node node) {
-    return node.description().getEngine().getPluginsList().stream()
-        .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN));
+    return Volumes.areReportedBy(node);
   }
 
   public static boolean canRestore(Node node) {

@@ -15,6 +15,7 @@ import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.StatusWarnings;
+import dev.swarm.core.volume.RestoredNodes;
 import docker.swarmkit.v1.NodeDescription;
 import java.time.Instant;
 import java.util.Collection;
@@ -46,6 +47,7 @@ record ServiceObservation(
     return nodes
         .apply(id)
         .filter(node -> node.isReady() || (!node.isDown() && hasRegistered(node)))
+        .filter(node -> !RestoredNodes.isAwaited(node))
         .filter(node -> !node.isDrained() || service.isSystem())
         .isPresent();
   }

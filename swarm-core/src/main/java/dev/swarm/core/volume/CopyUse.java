@@ -30,7 +30,7 @@ public enum CopyUse {
             () ->
                 Volumes.find(snapshot, name, node)
                     .filter(copy -> !accepts(snapshot, copy))
-                    .map(copy -> describe(copy, NodeNames.argument(snapshot, node))));
+                    .map(copy -> describe(snapshot, copy)));
   }
 
   private boolean accepts(Snapshot snapshot, NodeVolume copy) {
@@ -46,16 +46,30 @@ public enum CopyUse {
     };
   }
 
-  private static String describe(NodeVolume copy, String node) {
+  private static String describe(Snapshot snapshot, NodeVolume copy) {
     String name = copy.name();
+    String node = NodeNames.argument(snapshot, copy.node());
     return switch (copy.state()) {
       case INCOMPLETE ->
           "the copy of volume %s is incomplete".formatted(name)
               + VolumeRemedy.FINISH_COPY.suffix(name, node);
       case MISSING ->
-          "the copy of volume %s is gone or superseded".formatted(name)
-              + VolumeRemedy.RECOVER_COPY.suffix(name, node);
+          isUnreported(snapshot, copy)
+              ? "the copy of volume %s cannot be verified without the Swarm daemon".formatted(name)
+                  + VolumeRemedy.ACCEPT_COPY.suffix(name, node)
+              : "the copy of volume %s is gone or superseded".formatted(name)
+                  + VolumeRemedy.RECOVER_COPY.suffix(name, node);
       case CURRENT, FOUND, LEFT_BEHIND -> "this is not the current copy of volume " + name;
     };
+  }
+
+  /** A Docker Engine node reports no volumes, so it may have the data that a restore missed. */
+  private static boolean isUnreported(Snapshot snapshot, NodeVolume copy) {
+    return copy.mark().getDataId() == 0
+        && snapshot
+            .nodes()
+            .find(copy.node())
+            .filter(node -> !Volumes.areReportedBy(node))
+            .isPresent();
   }
 }

@@ -28,6 +28,11 @@ public final class RestoredNodes {
         .isPresent();
   }
 
+  /** Whether the managers know the node and its tasks only from the backup. */
+  public static boolean isAwaited(Node node) {
+    return node.status().message().equals(AWAITED);
+  }
+
   /** Records that a node that joined after the backup has survived. */
   public static Optional<Change> reconnected(Snapshot state, NodeId node) {
     return restoring(state)
@@ -50,7 +55,7 @@ public final class RestoredNodes {
    */
   public static boolean mayReplace(Snapshot state, Node old, Node next) {
     return !state.holdsStill()
-        && old.status().message().equals(AWAITED)
+        && isAwaited(old)
         && next.meta().createdAtMillis() >= old.status().since().toEpochMilli();
   }
 }

@@ -35,6 +35,9 @@ public enum VolumeRemedy {
   RECOVER_COPY(
       "bring back the node or disk with the latest data, restore a backup with 'swarm volume"
           + " restore %1$s', or start without it with 'swarm volume resolve --keep %2$s %1$s'"),
+  ACCEPT_COPY(
+      "check the volume on that node, and accept its contents, even if it is empty, with 'swarm"
+          + " volume resolve --keep %2$s %1$s'"),
   REPEAT_RESTORE(
       "repeat it with 'swarm volume restore %1$s --node %2$s', or accept data from different times"
           + " with 'swarm volume resolve --keep %2$s %1$s'"),

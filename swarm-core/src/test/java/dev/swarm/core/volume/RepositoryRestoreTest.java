@@ -22,10 +22,12 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.v1.BackupOperation;
@@ -34,6 +36,7 @@ import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
@@ -481,6 +484,34 @@ class RepositoryRestoreTest extends BackupScenario {
     return operation().getWork().getRestoresList().stream()
         .map(one -> new NodeId(one.getNodeId()))
         .toList();
+  }
+
+  @Test
+  void unsavedVolumeOfARejoinedDockerEngineIsNotCalledGone() throws RejectedException {
+    cluster.runtimes(a);
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    NodeId engine = cluster.node("x");
+    replaceNodes();
+    assertContains("with any data that the node has", notes());
+    installAndResume();
+
+    assertWaits("db", "volume data cannot be verified");
+    accept(VolumeControl.resolve("data", engine));
+    assertRunOn(engine, "db");
+  }
+
+  @Test
+  void taskOfANodeThatIsAwaitedAfterARestoreDoesNotCountAsRunning() {
+    cluster.restore(cluster.snapshot(), new NodeId("manager"));
+    cluster.accept(FINISH);
+    ServiceProgressRequest request =
+        ServiceProgressRequest.newBuilder().setServiceId(service("db").id().value()).build();
+
+    assertEquals(TaskState.RUNNING, task("db").state());
+    assertEquals(
+        0,
+        ServiceConvergence.of(cluster.snapshot(), request, cluster.now()).orElseThrow().getDone());
   }
 
   @Test
