@@ -41,11 +41,7 @@ record BackupGenerator(Choices choose) {
     if (choose.random().percent(45)) {
       return "";
     }
-    List<String> held =
-        HeldPaths.all(state)
-            .map(HeldPath::getPath)
-            .sorted()
-            .toList();
+    List<String> held = HeldPaths.all(state).map(HeldPath::getPath).sorted().toList();
     if (!held.isEmpty() && choose.random().oneIn(2)) {
       return "swarm volume resolve " + held.getFirst() + "\n";
     }

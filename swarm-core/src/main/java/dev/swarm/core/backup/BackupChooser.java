@@ -1,6 +1,5 @@
 package dev.swarm.core.backup;
 
-import java.util.Comparator;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
@@ -20,6 +19,7 @@ import dev.swarm.v1.VolumeBackup.Mode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -185,9 +185,15 @@ final class BackupChooser {
             .toList();
     if (saved.isEmpty()) {
       throw new RejectedException(
-entries.keySet().stream().filter(outer -> name.startsWith(outer + "/")).max(Comparator.naturalOrder())
-.map(outer -> Refuse.missing("host path %s is saved only as a part of %s: restore that path, or get its files with --as".formatted(name, outer)))
-.orElseGet(() -> noBackup(name)));
+          entries.keySet().stream()
+              .filter(outer -> name.startsWith(outer + "/"))
+              .max(Comparator.naturalOrder())
+              .map(
+                  outer ->
+                      Refuse.missing(
+                          "host path %s is saved only as a part of %s: restore that path, or get its files with --as"
+                              .formatted(name, outer)))
+              .orElseGet(() -> noBackup(name)));
     }
     List<String> nodes =
         saved.stream().map(one -> one.volume.getNodeName()).distinct().sorted().toList();

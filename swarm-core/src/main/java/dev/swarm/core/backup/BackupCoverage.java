@@ -53,7 +53,8 @@ public final class BackupCoverage {
                 copy.isLatest()
                     || (copy.state() == NodeVolume.State.FOUND && !isChallenger(state, copy)))
         .filter(copy -> !Volumes.isShared(state, copy.name(), copy.node()))
-        .filter(copy -> !HostData.isPath(copy.name()) && PathCoverage.boundPath(state, copy).isEmpty())
+        .filter(
+            copy -> !HostData.isPath(copy.name()) && PathCoverage.boundPath(state, copy).isEmpty())
         .toList();
   }
 

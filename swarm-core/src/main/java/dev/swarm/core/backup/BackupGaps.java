@@ -174,15 +174,25 @@ public final class BackupGaps {
 
   private static String describe(UnsavedData data) {
     return switch (data.getKind()) {
-      case ANONYMOUS_VOLUME, UNRECOGNIZED -> writes(data.getService(), "its image's VOLUME", data.getName()) + ": to include it, mount a named volume there";
-      case BOUND_VOLUME -> "service %s has a volume in host path %s: to include it, give the service's mount the volume's driver options".formatted(data.getService(), data.getName());
-      case REPLACED_PATH -> "service %s still writes the files that host path %s had before it was replaced: copy out what you need with 'swarm exec', and restart the service".formatted(data.getService(), data.getName());
+      case ANONYMOUS_VOLUME, UNRECOGNIZED ->
+          writes(data.getService(), "its image's VOLUME", data.getName())
+              + ": to include it, mount a named volume there";
+      case BOUND_VOLUME ->
+          "service %s has a volume in host path %s: to include it, give the service's mount the volume's driver options"
+              .formatted(data.getService(), data.getName());
+      case REPLACED_PATH ->
+          "service %s still writes the files that host path %s had before it was replaced: copy out what you need with 'swarm exec', and restart the service"
+              .formatted(data.getService(), data.getName());
     };
   }
 
   private static boolean isUndeclared(Snapshot state, UnsavedData data) {
-    return state.serviceNamed(data.getService())
-        .filter(service -> service.spec().getTask().getContainer().getMountsList().stream().noneMatch(mount -> declares(mount, data)))
+    return state
+        .serviceNamed(data.getService())
+        .filter(
+            service ->
+                service.spec().getTask().getContainer().getMountsList().stream()
+                    .noneMatch(mount -> declares(mount, data)))
         .isPresent();
   }
 
@@ -244,9 +254,10 @@ public final class BackupGaps {
                           .setService(data.getService())
                           .setKindValue(data.getKindValue())
                           .setName(Excerpt.of(data.getName(), NAME_BYTES_MAX)));
-          plan.getUnsavedList().stream().filter(data -> data.getKind() == UnsavedData.Kind.REPLACED_PATH)
-.forEach(data -> BackupSteps.note(operation, "Not backed up: " + describe(data)));
-return List.of(BackupCatalog.put(plan));
+          plan.getUnsavedList().stream()
+              .filter(data -> data.getKind() == UnsavedData.Kind.REPLACED_PATH)
+              .forEach(data -> BackupSteps.note(operation, "Not backed up: " + describe(data)));
+          return List.of(BackupCatalog.put(plan));
         });
   }
 }

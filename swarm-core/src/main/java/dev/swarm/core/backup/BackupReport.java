@@ -1,6 +1,5 @@
 package dev.swarm.core.backup;
 
-import java.util.Optional;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.HostData;
@@ -18,6 +17,7 @@ import dev.swarm.v1.VolumeBackup.Mode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -99,7 +99,7 @@ public final class BackupReport {
           BackupCatalog.lastOf(now, attempts)
               .or(() -> BackupCatalog.lastOf(now, snapshots))
               .or(() -> beforeRestore(state, now, snapshots))
-.orElse(now);
+              .orElse(now);
       if (last.getMode() != Mode.OFF) {
         volumes.add(
             last.toBuilder().setNodeId(now.getNodeId()).setNodeName(now.getNodeName()).build());
@@ -116,9 +116,14 @@ public final class BackupReport {
   }
 
   /** A host path has no data ID that would follow it to another node. */
-  private static Optional<VolumeBackup> beforeRestore(Snapshot state, VolumeBackup now, Map<String, List<VolumeBackup>> snapshots) {
-    return snapshots.getOrDefault(now.getName(), List.of()).stream().findFirst()
-        .filter(saved -> HostData.isPath(saved.getName()) && PathRestores.home(state, saved).value().equals(now.getNodeId()));
+  private static Optional<VolumeBackup> beforeRestore(
+      Snapshot state, VolumeBackup now, Map<String, List<VolumeBackup>> snapshots) {
+    return snapshots.getOrDefault(now.getName(), List.of()).stream()
+        .findFirst()
+        .filter(
+            saved ->
+                HostData.isPath(saved.getName())
+                    && PathRestores.home(state, saved).value().equals(now.getNodeId()));
   }
 
   static BackupSummary summary(StoredBackup backup) {

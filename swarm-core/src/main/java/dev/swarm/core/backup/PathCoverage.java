@@ -1,7 +1,5 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.v1.StoredBackup;
-import java.util.function.Consumer;
 import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.HostPath;
@@ -21,6 +19,7 @@ import dev.swarm.core.store.Table;
 import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeBackup.Mode;
 import docker.swarmkit.v1.ServiceSpec;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Finds the host paths with data, and decides which of them a backup has. */
@@ -42,14 +42,27 @@ final class PathCoverage {
       return List.of();
     }
     Map<String, PathCopy> exact = new TreeMap<>();
-    Consumer<PathCopy> add = copy -> exact.merge(copy.path() + "\0" + copy.node().value(), copy, PathCopy::with);
-    state.services().stream().sorted(Comparator.comparing(Service::name)).flatMap(service -> mounted(state, service)).forEach(add);
+    Consumer<PathCopy> add =
+        copy -> exact.merge(copy.path() + "\0" + copy.node().value(), copy, PathCopy::with);
+    state.services().stream()
+        .sorted(Comparator.comparing(Service::name))
+        .flatMap(service -> mounted(state, service))
+        .forEach(add);
     recorded(state).forEach(add);
     inIdleDirectories(state).forEach(add);
     List<String> known = exact.values().stream().map(PathCopy::path).toList();
     stillSaved(state)
-        .filter(saved -> known.stream().noneMatch(new HostPathMount(saved.getName(), true, false)::overlaps))
-        .map(saved -> PathCopy.unmounted(saved.getName(), saved.getNodeId(), saved.getStacksList().stream().filter(stack -> !StackVolumes.isDeployed(state, stack)).toList()))
+        .filter(
+            saved ->
+                known.stream().noneMatch(new HostPathMount(saved.getName(), true, false)::overlaps))
+        .map(
+            saved ->
+                PathCopy.unmounted(
+                    saved.getName(),
+                    saved.getNodeId(),
+                    saved.getStacksList().stream()
+                        .filter(stack -> !StackVolumes.isDeployed(state, stack))
+                        .toList()))
         .forEach(add);
     List<PathCopy> copies = new ArrayList<>();
     for (PathCopy labelled : exact.values()) {
@@ -138,24 +151,38 @@ final class PathCoverage {
                     .filter(use -> state.serviceNamed(use.getService()).isEmpty())
                     .map(
                         use ->
-                            PathCopy.unmounted(path.getPath(), use.getNodeId(), List.of(path.getStack()))));
+                            PathCopy.unmounted(
+                                path.getPath(), use.getNodeId(), List.of(path.getStack()))));
   }
 
   /** Returns the sources of the projects that are down, or have returned to Docker Compose. */
   private static Stream<PathCopy> inIdleDirectories(Snapshot state) {
-    return state.table(StoredKinds.PROJECTS).keys().stream().sorted()
+    return state.table(StoredKinds.PROJECTS).keys().stream()
+        .sorted()
         .filter(stack -> !StackVolumes.isDeployed(state, stack))
         .map(stack -> ProjectControl.find(state, stack))
-        .flatMap(project -> project.getDirectory().getSourcesList().stream()
-            .map(source -> PathCopy.unmounted(HostPathMount.normalize(source.getPath()), project.getDirectory().getNodeId(), List.of(project.getStack()))));
+        .flatMap(
+            project ->
+                project.getDirectory().getSourcesList().stream()
+                    .map(
+                        source ->
+                            PathCopy.unmounted(
+                                HostPathMount.normalize(source.getPath()),
+                                project.getDirectory().getNodeId(),
+                                List.of(project.getStack()))));
   }
 
-  /** Like a volume, a path outlives its services in the backups until it is deleted or forgotten. */
+  /**
+   * Like a volume, a path outlives its services in the backups until it is deleted or forgotten.
+   */
   private static Stream<VolumeBackup> stillSaved(Snapshot state) {
     StoredBackup latest = BackupCatalog.latest(state).orElse(StoredBackup.getDefaultInstance());
     return latest.getVolumesList().stream()
         .filter(saved -> HostData.isPath(saved.getName()) && saved.getMode() != Mode.OFF)
-        .filter(saved -> BackupCatalog.plan(state).getForgottenVolumesOrDefault(saved.getName(), 0) < latest.getIndex());
+        .filter(
+            saved ->
+                BackupCatalog.plan(state).getForgottenVolumesOrDefault(saved.getName(), 0)
+                    < latest.getIndex());
   }
 
   /** Returns the host path that has a volume's data. Only a plain volume can have a mark. */
@@ -181,7 +208,9 @@ final class PathCoverage {
   /** The labels of a path leave with its services, so it is then saved as it was last. */
   private static Optional<Mode> defaultMode(Snapshot state, PathCopy copy) {
     if (copy.services().isEmpty()) {
-return stillSaved(state).filter(saved -> saved.getName().equals(copy.path())).map(VolumeBackup::getMode)
+      return stillSaved(state)
+          .filter(saved -> saved.getName().equals(copy.path()))
+          .map(VolumeBackup::getMode)
           .findFirst();
     }
     BackupOperation running =

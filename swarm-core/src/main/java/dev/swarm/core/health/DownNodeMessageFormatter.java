@@ -49,7 +49,8 @@ final class DownNodeMessageFormatter {
         wait.serviceName(),
         "service %s waits for Down node %s, which has host path %s"
             .formatted(wait.serviceName(), wait.nodeName(), path),
-        (restore.isEmpty() ? "" : restore + "otherwise ") + "bring the node back, or restore the path on another node and give its services the"
+        (restore.isEmpty() ? "" : restore + "otherwise ")
+            + "bring the node back, or restore the path on another node and give its services the"
             + " constraint node.hostname==NODE");
   }
 }

@@ -1,6 +1,5 @@
 package dev.swarm.core.health;
 
-import java.util.stream.Stream;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
@@ -21,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Builds a cluster's health report: the overall status, and each problem with its remedy. */
 public final class HealthRules {
@@ -133,7 +133,8 @@ public final class HealthRules {
               .filter(home -> home.allows(wait.node()));
       if (path.isPresent()) {
         String name = path.get().mount().path();
-DownNodeMessageFormatter.describeHostPath(wait, name, BackupHealthRules.restoreRemedy(state, Stream.of(name)), problems);
+        DownNodeMessageFormatter.describeHostPath(
+            wait, name, BackupHealthRules.restoreRemedy(state, Stream.of(name)), problems);
         continue;
       }
       List<NodeVolume> awaited =

@@ -141,7 +141,8 @@ final class VisibleFields {
           HostPathState: stack path uses contents stale_nodes groups; HostPathGroup: services node_ids;
           HostPathUse: service node_id constraints job converted;
           ProjectState: stack directory images; KeptImage: service tag image platforms;
-          ProjectDirectory: node_id path sources; ProjectDirectory.Source: name path file;
+          ProjectDirectory: node_id path sources former_node_ids;
+          ProjectDirectory.Source: name path file;
           ComposeContainer: name node_name service running binds networks id volumes;
           VolumeCopy: name node_id node_name state driver services in_use size_bytes data_left_on conflicts_with
             move kind;

@@ -1,12 +1,10 @@
 package dev.swarm.core.volume;
 
-import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeOperation;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.store.Change;
@@ -18,7 +16,6 @@ import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.v1.BackupData;
 import dev.swarm.v1.HeldPath;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 

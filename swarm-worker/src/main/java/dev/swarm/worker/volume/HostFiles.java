@@ -1,13 +1,12 @@
 package dev.swarm.worker.volume;
 
-import java.nio.file.NoSuchFileException;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.worker.engine.VolumeStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -28,7 +27,7 @@ final class HostFiles {
     if (!engine.sharesHostPaths()) {
       throw new IOException("the daemon does not see the host paths of its engine");
     }
-Path real = withoutLinks(Path.of(name));
+    Path real = withoutLinks(Path.of(name));
     if (!HostData.isData(new HostPathMount(real.toString(), true, false))) {
       throw new IOException("host path %s leads to the system's files".formatted(name));
     }

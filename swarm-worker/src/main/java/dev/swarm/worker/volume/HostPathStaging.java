@@ -1,6 +1,5 @@
 package dev.swarm.worker.volume;
 
-import java.util.regex.Pattern;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.FileTrees;
 import dev.swarm.worker.volume.files.TreeCopy;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +25,8 @@ final class HostPathStaging implements AutoCloseable {
   private static final String STAGING = ".swarm-restore";
 
   /** The entries of a mount point that are not a task's data. */
-  private static final Pattern NOT_DATA = Pattern.compile(Pattern.quote(STAGING) + "|lost\\+found|.*-replaced-\\d{8}-\\d{6}(-\\d+)?");
+  private static final Pattern NOT_DATA =
+      Pattern.compile(Pattern.quote(STAGING) + "|lost\\+found|.*-replaced-\\d{8}-\\d{6}(-\\d+)?");
 
   private final Path target;
   private final boolean inside;
@@ -41,7 +42,8 @@ final class HostPathStaging implements AutoCloseable {
             : target.resolveSibling("." + target.getFileName() + STAGING);
     createParents(root);
     FileTrees.delete(root);
-    NodeVolumes.requireSpace(NodeVolumes.parent(root), bytes, "the download of host path " + target);
+    NodeVolumes.requireSpace(
+        NodeVolumes.parent(root), bytes, "the download of host path " + target);
     Files.createDirectory(
         root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
   }
@@ -96,7 +98,8 @@ final class HostPathStaging implements AutoCloseable {
   private List<Path> entries(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries
-          .filter(entry -> !inside || !NOT_DATA.matcher(String.valueOf(entry.getFileName())).matches())
+          .filter(
+              entry -> !inside || !NOT_DATA.matcher(String.valueOf(entry.getFileName())).matches())
           .toList();
     }
   }

@@ -1,7 +1,7 @@
 package dev.swarm.cli.e2e.stories;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.BackupStore;
@@ -95,9 +95,14 @@ final class HostPathRestoreIT {
     write(old, "good");
 
     shell(old, "mv media media.old; mkdir media");
-String enabled = store.enableS3(old).ok();
-    assertContains(enabled, srv + "/media", "/anonymous", "image busybox", "/media had before it was replaced");
-assertFalse(enabled.contains("/data had before"), enabled);
+    String enabled = store.enableS3(old).ok();
+    assertContains(
+        enabled,
+        srv + "/media",
+        "/anonymous",
+        "image busybox",
+        "/media had before it was replaced");
+    assertFalse(enabled.contains("/data had before"), enabled);
     assertContains(old.swarm("backup", "ls", srv + "/shop/data").ok(), "writers paused");
     assertContains(old.swarm("health").out(), srv + "/media");
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.v1.VolumeBackup;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.volume.HostPathLosses;
@@ -14,6 +13,7 @@ import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.HostPaths;
 import dev.swarm.core.volume.HostPathRule;
+import dev.swarm.v1.VolumeBackup;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ final class HostPathAdmission {
                 "the label %s must list host paths, separated by commas; each may end with =pause, =stop, =live or =off"
                     .formatted(BackupPathsLabel.KEY)));
       }
-warnIfNested(change, entry);
+      warnIfNested(change, entry);
       if (HostData.mounts(change.spec().getTask()).noneMatch(entry::names)) {
         change.warn(
             "the label %s of service %s has no effect on %s, because the service does not mount it as a host path."
@@ -61,10 +61,18 @@ warnIfNested(change, entry);
   private static void warnIfNested(SpecChange change, BackupPathsLabel.Entry entry) {
     List<HostPathMount> mounts = HostData.mounts(change.spec().getTask()).toList();
     mounts.stream()
-        .filter(outer -> entry.mode().equals(Optional.of(VolumeBackup.Mode.OFF)) && !entry.names(outer))
-        .filter(outer -> mounts.stream().anyMatch(inner -> entry.names(inner) && inner.isInside(outer.path())))
+        .filter(
+            outer -> entry.mode().equals(Optional.of(VolumeBackup.Mode.OFF)) && !entry.names(outer))
+        .filter(
+            outer ->
+                mounts.stream()
+                    .anyMatch(inner -> entry.names(inner) && inner.isInside(outer.path())))
         .findFirst()
-        .ifPresent(outer -> change.warn("a backup or a restore of host path %s includes %s, although the label %s says off.".formatted(outer.path(), entry.path(), BackupPathsLabel.KEY)));
+        .ifPresent(
+            outer ->
+                change.warn(
+                    "a backup or a restore of host path %s includes %s, although the label %s says off."
+                        .formatted(outer.path(), entry.path(), BackupPathsLabel.KEY)));
   }
 
   private static void keepConstraints(SpecChange change, Service service) {

@@ -1,8 +1,5 @@
 package dev.swarm.core.control.volume;
 
-import dev.swarm.core.spec.HostPathMount;
-import dev.swarm.v1.HeldPath;
-import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
@@ -14,15 +11,18 @@ import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.CopyUse;
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.VolumeMark;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -214,7 +214,8 @@ public final class VolumeChanges {
     String path = HostPathMount.normalize(name);
     List<Change> changes =
         (keep.isNone()
-                ? HeldPaths.all(state).filter(held -> held.getReason() == HeldPath.Reason.NOT_RESTORED)
+                ? HeldPaths.all(state)
+                    .filter(held -> held.getReason() == HeldPath.Reason.NOT_RESTORED)
                 : HeldPaths.on(state, keep))
             .filter(held -> held.getPath().equals(path))
             .map(held -> HeldPaths.end(path, new NodeId(held.getNodeId())))

@@ -1,11 +1,11 @@
 package dev.swarm.worker.engine.docker;
 
-import java.nio.file.Files;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.v1.UnsavedData;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,9 +97,13 @@ final class ContainerData {
                   .build());
         }
         if (isReplaced(container, mount)) {
-          found.add(data.setKind(UnsavedData.Kind.REPLACED_PATH).setName(mount.path("Source").asText()).build());
+          found.add(
+              data.setKind(UnsavedData.Kind.REPLACED_PATH)
+                  .setName(mount.path("Source").asText())
+                  .build());
         }
-        boundPath(mount).ifPresent(
+        boundPath(mount)
+            .ifPresent(
                 path ->
                     found.add(data.setKind(UnsavedData.Kind.BOUND_VOLUME).setName(path).build()));
       }
@@ -110,15 +114,22 @@ final class ContainerData {
   /** A bind mount keeps its file or directory, whatever has the source's name now. */
   private boolean isReplaced(JsonNode container, JsonNode mount) {
     String source = mount.path("Source").asText();
-    if (!mount.path("Type").asText().equals("bind") || !mount.path("RW").asBoolean() || !HostData.isData(new HostPathMount(source, true, false))) {
+    if (!mount.path("Type").asText().equals("bind")
+        || !mount.path("RW").asBoolean()
+        || !HostData.isData(new HostPathMount(source, true, false))) {
       return false;
     }
     String id = container.path("Id").asText();
-    String process = "/proc/" + api.find("/containers/" + id + "/json").map(found -> found.at("/State/Pid").asInt()).orElse(0);
+    String process =
+        "/proc/"
+            + api.find("/containers/" + id + "/json")
+                .map(found -> found.at("/State/Pid").asInt())
+                .orElse(0);
     try {
       // In another PID namespace, the number is that of an unrelated process.
       return Files.readString(Path.of(process, "cgroup")).contains(id)
-          && !Files.isSameFile(Path.of(source), Path.of(process, "root", mount.path("Destination").asText()));
+          && !Files.isSameFile(
+              Path.of(source), Path.of(process, "root", mount.path("Destination").asText()));
     } catch (IOException | InvalidPathException e) {
       return false;
     }
