@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.NodeId;
@@ -75,7 +76,7 @@ final class SimVolumesService extends VolumesGrpc.VolumesImplBase {
     submit(
         (draft, context) -> {
           simulation.invariants().volumes().operatorDecides(request.getName(), draft);
-          return VolumeControl.resolve(request.getName(), node(request.getKeepNode()))
+          return PathConflicts.resolve(request.getName(), node(request.getKeepNode()))
               .decide(draft, context);
         },
         message -> ResolveVolumeResponse.newBuilder().setMessage(message).build(),

@@ -208,6 +208,10 @@ public final class BackupGaps {
     return state.table(StoredKinds.PROJECTS).stream()
         .map(project -> project.state())
         .filter(ProjectState::hasDirectory)
+        .filter(
+            project ->
+                project.getDirectory().getSourcesList().stream()
+                    .noneMatch(source -> source.getPath().equals(project.getDirectory().getPath())))
         .map(
             project ->
                 "the files in %s that project %s does not mount, such as its Compose file and .env"

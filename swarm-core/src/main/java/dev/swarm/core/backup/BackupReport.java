@@ -57,7 +57,7 @@ public final class BackupReport {
         .addAllVolumes(
             volume.isEmpty()
                 ? lastOfEach(state, snapshots)
-                : snapshots.getOrDefault(volume, List.of()))
+                : snapshots.getOrDefault(PathCoverage.nameInBackups(state, volume), List.of()))
         .addAllNotCovered(BackupGaps.of(state))
         .build();
   }

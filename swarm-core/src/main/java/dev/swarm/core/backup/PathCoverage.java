@@ -105,11 +105,16 @@ final class PathCoverage {
                                 mount.path(),
                                 node,
                                 BackupPathsLabel.of(spec, mount),
-                                mount.writes() || (mount.creates() && !service.mode().isGlobal()),
+                                isNeeded(service, mount),
                                 List.of(service),
                                 mount.writes() || isInDirectory(state, stacks, mount.path(), node)
                                     ? stacks
                                     : List.of())));
+  }
+
+  private static boolean isNeeded(Service service, HostPathMount mount) {
+    return !mount.path().matches("(/var)?/tmp")
+        && (mount.writes() || (mount.creates() && !service.mode().isGlobal()));
   }
 
   private static Stream<NodeId> nodes(Snapshot state, Service service, HostPathMount mount) {

@@ -230,19 +230,13 @@ final class PathRestores {
     if (!restore.hasBackup() && !isAwaited(state, restore)) {
       changes.add(HeldPaths.end(path, to));
     }
-    if (from.equals(to)) {
-      return changes;
-    }
-    source(state, restore).filter(copy -> PathCoverage.isInProjectDirectory(state, copy)).stream()
-        .flatMap(copy -> copy.stacks().stream())
-        .forEach(stack -> changes.addAll(moveDirectory(state, stack, from, to)));
     return changes;
   }
 
   /**
-   * Stores a hold, which the path's services follow, and moves the volumes that are bound to it.
+   * Stores a hold, which the path's services follow, and moves its project and its bound volumes.
    */
-  private static List<Change> transfer(
+  static List<Change> transfer(
       Snapshot state, String path, NodeId from, NodeId to, HeldPath.Reason reason) {
     List<Change> changes = new ArrayList<>(List.of(HeldPaths.begin(path, from, to, reason)));
     if (from.equals(to)) {
@@ -250,11 +244,15 @@ final class PathRestores {
     }
     // This also stops the tasks that still wait for the former node.
     changes.add(
-        HeldPaths.begin(
+        HeldPaths.leave(
             path,
             from,
-            from,
+            to,
             reason == HeldPath.Reason.UNFINISHED ? HeldPath.Reason.SUPERSEDED : reason));
+    PathCoverage.on(state, from).stream()
+        .filter(copy -> copy.path().equals(path) && PathCoverage.isInProjectDirectory(state, copy))
+        .flatMap(copy -> copy.stacks().stream())
+        .forEach(stack -> changes.addAll(moveDirectory(state, stack, from, to)));
     Predicate<String> moves =
         bound ->
             bound.equals(path)

@@ -391,10 +391,20 @@ public final class SwarmRecovery {
                   .clearRestoredNodes()
                   .setAttemptedAt(Durations.toWire(context.now()))));
       if (last.get().getPhase() == Phase.RESUMING) {
+        BackupOperation.Builder operation = last.get().toBuilder();
+        PathConflicts.open(BackupCatalog.after(draft, changes))
+            .forEach(
+                held ->
+                    BackupSteps.note(
+                        operation,
+                        "Warning: %s; %s."
+                            .formatted(
+                                PathConflicts.describe(draft, held),
+                                PathConflicts.remedy(draft, held))));
         changes.addAll(
             BackupSteps.end(
                 draft,
-                last.get().toBuilder(),
+                operation,
                 Phase.DONE,
                 BackupCatalog.plan(draft).getDrill()
                     ? "The swarm is restored as a drill, and its tasks are starting."

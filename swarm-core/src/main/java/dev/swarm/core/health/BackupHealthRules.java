@@ -2,6 +2,7 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
@@ -17,6 +18,15 @@ final class BackupHealthRules {
   private BackupHealthRules() {}
 
   static void check(Snapshot state, ProblemList problems) {
+    PathConflicts.open(state)
+        .forEach(
+            held ->
+                problems.add(
+                    ProblemKind.VOLUME_CONFLICT,
+                    held.getPath(),
+                    PathConflicts.describe(state, held),
+                    "; ",
+                    PathConflicts.remedy(state, held)));
     BackupPlan plan = BackupCatalog.plan(state);
     if (plan.getDrill()) {
       problems.add(

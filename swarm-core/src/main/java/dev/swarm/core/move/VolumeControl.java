@@ -12,7 +12,6 @@ import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.OrchestrationPause;
@@ -139,9 +138,6 @@ public record VolumeControl(String name, NodeId node) {
         return Verdict.reject(
             Refuse.precondition(
                 "cannot resolve volume %s while it is being moved or exported".formatted(name)));
-      }
-      if (HostData.isPath(name)) {
-        return VolumeChanges.resolvePath(draft, name, keep);
       }
       return keep.isNone() || draft.nodes().contains(keep)
           ? VolumeChanges.resolve(draft, name, draft.nodes().find(keep))

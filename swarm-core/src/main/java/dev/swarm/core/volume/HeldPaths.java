@@ -1,21 +1,29 @@
 package dev.swarm.core.volume;
 
 import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.HostPaths;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.Table;
 import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.v1.BackupData;
 import dev.swarm.v1.HeldPath;
+import dev.swarm.v1.VolumeBackup;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -66,28 +74,79 @@ public final class HeldPaths {
 
   private static String explain(Snapshot state, HeldPath held) {
     String path = held.getPath();
-    String node = state.nodeName(new NodeId(held.getNodeId()));
+    String node = NodeNames.argument(state, new NodeId(held.getNodeId()));
     return switch (held.getReason()) {
       case UNFINISHED, UNRECOGNIZED ->
           "the restore of host path %s is unfinished".formatted(path)
               + VolumeRemedy.REPEAT_RESTORE.suffix(path, node);
       case NOT_RESTORED ->
-          "host path %s was not restored".formatted(path) + VolumeRemedy.FILL_PATH.suffix(path);
-      case SUPERSEDED ->
-          "host path %s is older than its restore on another node".formatted(path)
+          "host path %s was not restored".formatted(path)
+              + (held.getSuccessorNodeId().isEmpty()
+                      ? VolumeRemedy.FILL_PATH
+                      : VolumeRemedy.REUSE_PATH)
+                  .suffix(path, node);
+      case SUPERSEDED, LEFT_BEHIND ->
+          "host path %s is superseded by another node's".formatted(path)
               + VolumeRemedy.REUSE_PATH.suffix(path, node);
     };
   }
 
   /** {@code former} is the node whose services follow the path; {@code node} itself if none do. */
   public static Change begin(String path, NodeId former, NodeId node, HeldPath.Reason reason) {
-    BackupData.Builder data = BackupData.newBuilder();
-    data.getHeldPathBuilder()
-        .setPath(path)
-        .setNodeId(node.value())
-        .setFormerNodeId(former.value())
-        .setReason(reason);
-    return new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, data.build()));
+    return put(
+        HeldPath.newBuilder()
+            .setPath(path)
+            .setNodeId(node.value())
+            .setFormerNodeId(former.value())
+            .setReason(reason));
+  }
+
+  /** Holds the path on a node that its services have left. */
+  public static Change leave(String path, NodeId node, NodeId successor, HeldPath.Reason reason) {
+    return put(
+        HeldPath.newBuilder()
+            .setPath(path)
+            .setNodeId(node.value())
+            .setFormerNodeId(node.value())
+            .setSuccessorNodeId(successor.value())
+            .setReason(reason));
+  }
+
+  private static Change put(HeldPath.Builder held) {
+    return new Change.Put<>(
+        StoredKinds.BACKUPS,
+        new BackupObject(Meta.NONE, BackupData.newBuilder().setHeldPath(held).build()));
+  }
+
+  /**
+   * Records a conflict for each path of a service that a restore finds running on a node to which
+   * the path has moved since the backup.
+   */
+  public static List<Change> foundOn(Snapshot state, Service service, NodeId node) {
+    List<HostPathMount> tied = HostPathMount.of(service.spec());
+    return VolumeNodes.ofHostPaths(state, service.id(), new Slot.Replica(1)).stream()
+        .filter(home -> !home.equals(node) && state.featureLevel() >= FeatureLevel.PROJECT_STATE)
+        .flatMap(
+            home ->
+                HostData.mounts(service.spec().getTask())
+                    .filter(mount -> mount.writes() && !isRecordedOn(state, mount.path(), node))
+                    .filter(
+                        mount ->
+                            BackupPathsLabel.of(service.spec(), mount)
+                                .map(mode -> mode != VolumeBackup.Mode.OFF)
+                                .orElse(tied.contains(mount)))
+                    .map(mount -> leave(mount.path(), node, home, HeldPath.Reason.SUPERSEDED)))
+        .toList();
+  }
+
+  private static boolean isRecordedOn(Snapshot state, String path, NodeId node) {
+    return state.services().stream()
+        .filter(service -> HostData.uses(service.spec().getTask(), path))
+        .anyMatch(
+            service ->
+                service.mode().isGlobal()
+                    || state.volumeNodes().getOrDefault(service.id(), Table.empty()).stream()
+                        .anyMatch(node::equals));
   }
 
   public static Change end(String path, NodeId node) {

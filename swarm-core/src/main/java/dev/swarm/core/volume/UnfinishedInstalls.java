@@ -11,7 +11,6 @@ import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
-import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.v1.BackupData;
 import dev.swarm.v1.UnfinishedInstall;
 import dev.swarm.v1.VolumeInventory;
@@ -105,7 +104,7 @@ public final class UnfinishedInstalls {
     disk.getMarksMap()
         .forEach(
             (name, mark) -> {
-              if (mark.getUnfinished() != 0 && VolumeProtocol.nameProblem(name).isEmpty()) {
+              if (mark.getUnfinished() != 0) {
                 attempts.put(name, mark.getUnfinished());
               }
             });

@@ -4,20 +4,25 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupGaps;
 import dev.swarm.core.backup.BackupStop;
+import dev.swarm.core.backup.PathConflicts;
+import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
+import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.move.VolumeControl;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.spec.ProjectLabels;
@@ -88,7 +93,7 @@ class HostPathBackupTest extends BackupScenario {
     NodeId z = loseAllForThreeNodes();
     assertContains("Restoring host path " + PATH + " on node z", allNotes());
     installAndResume();
-assertTrue(status().getVolumesList().stream().allMatch(VolumeBackup::hasSnapshot));
+    assertTrue(status().getVolumesList().stream().allMatch(VolumeBackup::hasSnapshot));
     assertRunOn(z, "pg");
   }
 
@@ -103,7 +108,7 @@ assertTrue(status().getVolumesList().stream().allMatch(VolumeBackup::hasSnapshot
     assertContains("swarm volume resolve " + PATH, allNotes());
     assertWaits("pg", PATH + " was not restored");
     assertContains("swarm volume resolve " + PATH, problems());
-    accept(VolumeControl.resolve(PATH + "/", NodeId.NONE));
+    accept(PathConflicts.resolve(PATH + "/", NodeId.NONE));
     assertRunOn(z, "pg");
   }
 
@@ -146,7 +151,7 @@ assertTrue(status().getVolumesList().stream().allMatch(VolumeBackup::hasSnapshot
     assertRunOn(refuge, "pg");
     cluster.state(a, Node.State.READY);
     assertRunOn(refuge, "pg");
-    assertContains("older", HeldPaths.obstacle(cluster.snapshot(), PATH, a).orElseThrow());
+    assertContains("superseded", HeldPaths.obstacle(cluster.snapshot(), PATH, a).orElseThrow());
   }
 
   @ParameterizedTest
@@ -214,8 +219,10 @@ assertTrue(status().getVolumesList().stream().allMatch(VolumeBackup::hasSnapshot
     assertEquals(List.of(List.of("data"), List.of("/srv/shop")), groups());
     assertEquals(
         Mode.PAUSE, BackupCoverage.groups(cluster.snapshot()).getLast().getFirst().getMode());
-enable();
-assertContains("a part of /srv/shop", refusal(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName(PATH).build())));
+    enable();
+    assertContains(
+        "a part of /srv/shop",
+        refusal(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName(PATH).build())));
   }
 
   @Test
@@ -270,6 +277,43 @@ assertContains("a part of /srv/shop", refusal(CONTROL.restoreVolume(RestoreVolum
     String gaps = status().getNotCoveredList().toString();
     assertContains("service load writes its image's VOLUME at /cache", gaps);
     assertContains("may exist only on a node", gaps);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void pathOfAReturningNodeConflictsUntilTheOperatorChooses(Way way) {
+    start(way.saved());
+    enable();
+    lose(a);
+    beginRestore(PATH);
+    install();
+    assertRunOn(c, "pg");
+    cluster.state(a, Node.State.READY);
+    assertContains("--keep a", problems());
+    accept(PathConflicts.resolve(PATH, NodeId.NONE));
+    assertRunOn(c, "pg");
+    assertFalse(problems().contains("VolumeConflict"), problems());
+    accept(PathConflicts.resolve(PATH, a));
+    assertRunOn(a, "pg");
+    assertFalse(problems().contains("VolumeConflict"), problems());
+  }
+
+  @Test
+  void restoreNamesASurvivorToWhichThePathHasMovedSinceTheBackup() throws RejectedException {
+    start(Way.PROJECT.saved());
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(2).putNodeMap("a", "z"));
+    cluster.state(b, Node.State.READY);
+    node("z");
+    replaceNodes();
+    install();
+    accept(steps().advance(Phase.RESUMING));
+    Returned.Told later =
+        new Returned.Told(new TaskId("later"), service("pg").id(), "pg", 999, 1, true, List.of());
+    accept(SwarmRecovery.finishing(Restoration.finish(List.of(new Returned(b, List.of(later))))));
+    assertContains("may have newer data on node b", allNotes());
+    accept(PathConflicts.resolve(PATH, b));
+    assertRunOn(b, "pg");
   }
 
   private static ServiceSpec mounting(ServiceSpec spec, String path) {

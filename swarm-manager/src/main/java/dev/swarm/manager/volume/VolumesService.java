@@ -1,5 +1,6 @@
 package dev.swarm.manager.volume;
 
+import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeQueries;
 import dev.swarm.core.model.NodeId;
@@ -139,7 +140,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
               request.getKeepNode().isEmpty()
                   ? NodeId.NONE
                   : NodeQueries.resolve(snapshot, request.getKeepNode());
-          String message = submit(VolumeControl.resolve(request.getName(), keep));
+          String message = submit(PathConflicts.resolve(request.getName(), keep));
           return ResolveVolumeResponse.newBuilder().setMessage(message).build();
         });
   }

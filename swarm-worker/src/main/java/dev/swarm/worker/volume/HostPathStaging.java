@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a host path's download on the path's own file system, and swaps it in. A mount point cannot
- * be renamed, so both the download and the replaced files are then inside it. All methods block.
+ * Holds a host path's download on the path's own file system, and swaps it in. For a mount point,
+ * both the download and the replaced files are inside it. All methods block.
  */
 final class HostPathStaging implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostPathStaging.class);
@@ -78,7 +78,8 @@ final class HostPathStaging implements AutoCloseable {
     for (int attempt = 2; Files.exists(kept, LinkOption.NOFOLLOW_LINKS); attempt++) {
       kept = root.resolveSibling(keptName + "-" + attempt);
     }
-    if (inside) {
+    // A renamed directory would take along the shells and programs that work in it.
+    if (!singleFile && Files.isDirectory(target)) {
       if (hasFiles) {
         moveEntries(entries(target), target, Files.createDirectory(kept));
       }

@@ -1,23 +1,26 @@
 package dev.swarm.worker.volume;
 
-import org.junit.jupiter.params.ParameterizedTest;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import java.nio.file.attribute.PosixFilePermissions;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.nio.file.Files;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.io.IOException;
-import java.util.List;
+
 class HostPathStagingTest {
-private static final String KEPT = "data-replaced-20270101-033000";
+  private static final String KEPT = "data-replaced-20270101-033000";
 
   @TempDir Path root = Path.of("");
 
-  private static boolean install(Path target, boolean mountPoint, boolean singleFile, String text) throws IOException {
+  private static boolean install(Path target, boolean mountPoint, boolean singleFile, String text)
+      throws IOException {
     try (HostPathStaging staging = new HostPathStaging(target, mountPoint, 0)) {
       Path data = Files.createDirectory(staging.root().resolve("data"));
       Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-x---"));
@@ -31,14 +34,16 @@ private static final String KEPT = "data-replaced-20270101-033000";
   void repeatedInstallsKeepAllEarlierFiles(boolean mountPoint) throws IOException {
     Path target = root.resolve("shop/data");
     assertFalse(install(target, mountPoint, false, "1"));
+    Object inode = Files.getAttribute(target, "unix:ino");
     assertTrue(install(target, mountPoint, false, "2"));
+    assertEquals(inode, Files.getAttribute(target, "unix:ino"));
     assertTrue(install(target, mountPoint, false, "3"));
     assertEquals("3", Files.readString(target.resolve("file")));
     assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(target)));
-Path aside = mountPoint ? target : root.resolve("shop");
-assertEquals("1", Files.readString(aside.resolve(KEPT + "/file")));
-assertEquals("2", Files.readString(aside.resolve(KEPT + "-2/file")));
-}
+    Path aside = mountPoint ? target : root.resolve("shop");
+    assertEquals("1", Files.readString(aside.resolve(KEPT + "/file")));
+    assertEquals("2", Files.readString(aside.resolve(KEPT + "-2/file")));
+  }
 
   @Test
   void singleFileReplacesTheEmptyDirectoryThatAnEngineMade() throws IOException {

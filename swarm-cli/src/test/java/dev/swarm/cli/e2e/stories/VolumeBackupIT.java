@@ -62,7 +62,7 @@ final class VolumeBackupIT {
     String listing = manager.swarm("backup", "ls").ok();
     assertTrue(
         listing.contains("volume cache on node worker")
-            && listing.contains("service db writes a host path at /host"),
+            && listing.contains("host path /tmp on node worker"),
         listing);
     String first =
         manager.swarm("backup", "ls", "data").ok().lines().toList().get(1).split(" ", 2)[0];

@@ -10,6 +10,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.RestoredNodes;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -122,6 +123,11 @@ public final class Restoration {
             List<Change> takeOver = node.takeOver(now, task);
             changes.addAll(takeOver);
             now = after(now, takeOver, context.now());
+          } else if (changes.size() < CHANGES_MAX && task.runs()) {
+            draft
+                .serviceNamed(task.serviceName())
+                .ifPresent(
+                    service -> changes.addAll(HeldPaths.foundOn(draft, service, node.node())));
           }
         }
       }

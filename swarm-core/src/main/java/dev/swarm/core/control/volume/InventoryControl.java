@@ -82,7 +82,11 @@ public final class InventoryControl {
   }
 
   private List<Change> compare(VolumeInventory inventory) {
-    changes.addAll(UnfinishedInstalls.reported(snapshot, node, inventory));
+    VolumeInventory.Builder valid = inventory.toBuilder();
+    inventory.getMarksMap().keySet().stream()
+        .filter(name -> VolumeProtocol.nameProblem(name).isPresent())
+        .forEach(valid::removeMarks);
+    changes.addAll(UnfinishedInstalls.reported(snapshot, node, valid.build()));
     for (NodeVolume copy : Volumes.on(snapshot, node)) {
       if (isAbsent(inventory, copy.name())
           && copy.mark().getDataId() != 0
@@ -90,10 +94,10 @@ public final class InventoryControl {
         gone(copy);
       }
     }
-    new TreeMap<>(inventory.getMarksMap())
+    new TreeMap<>(valid.getMarksMap())
         .forEach(
             (name, mark) -> {
-              if (mark.getDataId() != 0 && VolumeProtocol.nameProblem(name).isEmpty()) {
+              if (mark.getDataId() != 0) {
                 reported(
                     name,
                     mark.toBuilder()

@@ -11,18 +11,15 @@ import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.CopyUse;
-import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
-import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.VolumeMark;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -203,30 +200,6 @@ public final class VolumeChanges {
             .toList();
     String outcome = changes.isEmpty() ? "has nothing to resolve" : "keeps the data now in use";
     return Verdict.accept(changes, unused -> "volume " + name + " " + outcome);
-  }
-
-  /**
-   * Lets tasks use whatever is in a host path.
-   *
-   * @param keep {@link NodeId#NONE} for all nodes on which the path was not restored
-   */
-  public static Verdict<String> resolvePath(Snapshot state, String name, NodeId keep) {
-    String path = HostPathMount.normalize(name);
-    List<Change> changes =
-        (keep.isNone()
-                ? HeldPaths.all(state)
-                    .filter(held -> held.getReason() == HeldPath.Reason.NOT_RESTORED)
-                : HeldPaths.on(state, keep))
-            .filter(held -> held.getPath().equals(path))
-            .map(held -> HeldPaths.end(path, new NodeId(held.getNodeId())))
-            .toList();
-    return changes.isEmpty()
-        ? Verdict.reject(
-            Refuse.missing(
-                "host path %s has nothing to resolve %s; see 'swarm health'"
-                    .formatted(path, keep.isNone() ? "without --keep" : "on that node")))
-        : Verdict.accept(
-            changes, unused -> "tasks may use the files that are now in host path " + path);
   }
 
   private static Verdict<String> keep(
