@@ -194,7 +194,7 @@ final class RestorePlanner {
   }
 
   private Optional<NodeId> refuge(Choice choice) {
-    return choice.group.paths().isEmpty()
+    return choice.group.paths().stream().noneMatch(PathCopy::isSaved)
         ? new VolumeGroup(state, choice.group.volumes(), choice.home).refuge(context.now())
         : PathRestores.refuge(state, choice.group.paths());
   }
@@ -381,16 +381,17 @@ final class RestorePlanner {
         chooser
             .savedWith(cause.backup, NodeVolume.of(other.path(), other.node()))
             .filter(unused -> other.isSaved());
+    // An unsaved path may be on a shared file system, so it never prevents a restore.
     boolean leaves =
         !other.node().equals(node.id())
-            && (other.isSaved() || VolumeRestores.isLost(state, other.node()));
+            && (other.isSaved() || PathRestores.obstacle(state, other.path(), other.node(), node.id()).isEmpty());
     if (leaves
         || (saved.isPresent() && HeldPaths.obstacle(state, other.path(), node.id()).isPresent())) {
       add(restores, pathRestore(other.path(), other.node(), node.id(), saved), cause);
     } else {
       BackupSteps.note(
           operation,
-          "The same tasks use host path %s, which keeps its present data.".formatted(other.path()));
+          "The same tasks use host path %s, which keeps its present data on node %s.".formatted(other.path(), node.name()));
     }
   }
 

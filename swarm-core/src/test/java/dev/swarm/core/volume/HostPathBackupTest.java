@@ -1,5 +1,6 @@
 package dev.swarm.core.volume;
 
+import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
@@ -314,6 +315,19 @@ class HostPathBackupTest extends BackupScenario {
     assertContains("may have newer data on node b", allNotes());
     accept(PathConflicts.resolve(PATH, b));
     assertRunOn(b, "pg");
+  }
+
+  @Test
+  void unsavedPathThatAllNodesUseNeverPreventsAVolumesRestore() {
+    start(writing(PLAIN, "wal"));
+    cluster.submit(mounting(global("agent"), PATH));
+    enable();
+    lose(a);
+    beginRestore("wal");
+    NodeId refuge = new NodeId(operation().getWork().getRestores(0).getNodeId());
+    install();
+    assertRunOn(refuge, "pg");
+    assertContains("host path " + PATH, allNotes());
   }
 
   private static ServiceSpec mounting(ServiceSpec spec, String path) {

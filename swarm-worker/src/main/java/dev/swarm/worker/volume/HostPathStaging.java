@@ -72,6 +72,10 @@ final class HostPathStaging implements AutoCloseable {
     if (singleFile && (inside || !Files.isRegularFile(data, LinkOption.NOFOLLOW_LINKS))) {
       throw new IOException("the backup cannot replace " + target + " as a single file");
     }
+    // Until its tasks stopped, they could write a download inside a mount point.
+    if (Files.isSymbolicLink(root) || Files.isSymbolicLink(root.resolve("data"))) {
+      throw new IOException("another program has changed the download in " + root);
+    }
     boolean hasFiles =
         Files.isDirectory(target) ? !entries(target).isEmpty() : Files.exists(target);
     Path kept = root.resolveSibling(keptName);
