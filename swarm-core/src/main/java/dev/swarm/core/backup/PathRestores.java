@@ -79,7 +79,9 @@ final class PathRestores {
         .filter(node -> node.isReady() && node.isActive() && VolumeGroup.canRestore(node))
         .filter(
             node ->
-                paths.stream().filter(PathCopy::isSaved).allMatch(
+                paths.stream()
+                    .filter(PathCopy::isSaved)
+                    .allMatch(
                         copy -> obstacle(state, copy.path(), copy.node(), node.id()).isEmpty()))
         .min(
             Comparator.comparing(
@@ -229,9 +231,9 @@ final class PathRestores {
     if (!restore.hasBackup() && !isAwaited(state, restore)) {
       changes.add(HeldPaths.end(path, to));
     }
-if (!restore.hasBackup() && source(state, restore).filter(PathCopy::needed).isEmpty()) {
-changes.add(HeldPaths.end(path, from));
-}
+    if (!restore.hasBackup() && source(state, restore).filter(PathCopy::needed).isEmpty()) {
+      changes.add(HeldPaths.end(path, from));
+    }
     return changes;
   }
 

@@ -384,14 +384,16 @@ final class RestorePlanner {
     // An unsaved path may be on a shared file system, so it never prevents a restore.
     boolean leaves =
         !other.node().equals(node.id())
-            && (other.isSaved() || PathRestores.obstacle(state, other.path(), other.node(), node.id()).isEmpty());
+            && (other.isSaved()
+                || PathRestores.obstacle(state, other.path(), other.node(), node.id()).isEmpty());
     if (leaves
         || (saved.isPresent() && HeldPaths.obstacle(state, other.path(), node.id()).isPresent())) {
       add(restores, pathRestore(other.path(), other.node(), node.id(), saved), cause);
     } else {
       BackupSteps.note(
           operation,
-          "The same tasks use host path %s, which keeps its present data on node %s.".formatted(other.path(), node.name()));
+          "The same tasks use host path %s, which keeps its present data on node %s."
+              .formatted(other.path(), node.name()));
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.swarm.core.volume;
 
-import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
+import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -57,7 +57,9 @@ final class HostFiles {
   /** A Btrfs subvolume counts too, because no rename crosses its border. */
   static boolean isMountPoint(Path path) throws IOException {
     return mountPoints().anyMatch(path::equals)
- || (Files.isDirectory(path) && !Files.getAttribute(path, "unix:dev").equals(Files.getAttribute(NodeVolumes.parent(path), "unix:dev")));
+        || (Files.isDirectory(path)
+            && !Files.getAttribute(path, "unix:dev")
+                .equals(Files.getAttribute(NodeVolumes.parent(path), "unix:dev")));
   }
 
   private static Stream<Path> mountPoints() throws IOException {

@@ -14,6 +14,7 @@ import dev.swarm.cli.terminal.FlagScanner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -53,11 +54,17 @@ final class ComposeHelpIT {
     assertFalse(flags.isEmpty(), help);
     for (MatchResult flag : flags) {
       String value = flag.group(3) == null ? "" : " 1";
-      Optional<List<String>> byName = parse(line.formatted(flag.group(2) + value), problems);
+      Optional<List<String>> byName =
+          parse(line.formatted(flag.group(2) + value), problems, _ -> {});
       if (flag.group(1) != null) {
         String words = line.formatted(flag.group(1) + value);
-        Optional<List<String>> byLetter = parse(words, problems);
-        if (byLetter.isPresent() && !byLetter.equals(byName)) {
+        List<String> warnings = new ArrayList<>();
+        Optional<List<String>> byLetter = parse(words, problems, warnings::add);
+        if (words.equals("compose run -p 1")) {
+          // Version 0.2 took this as the project's name, so it gets advice instead of a refusal.
+          assertEquals(Optional.of(List.of("--project-name=1", "--")), byLetter);
+          assertTrue(warnings.toString().contains("--publish 1"), warnings::toString);
+        } else if (byLetter.isPresent() && !byLetter.equals(byName)) {
           problems.add(words + ": the letter stands for another flag");
         }
       }
@@ -65,13 +72,14 @@ final class ComposeHelpIT {
   }
 
   /** Returns the arguments that the command gets, unless they are refused. */
-  private static Optional<List<String>> parse(String line, List<String> problems) {
+  private static Optional<List<String>> parse(
+      String line, List<String> problems, Consumer<String> warnings) {
     List<String> words = ComposeInvocation.subcommandFirst(List.of(line.split(" ", -1)));
     Command command = CommandCatalog.find("compose " + words.get(1)).orElseThrow();
     try {
       List<String> own =
           ComposeCompatibility.translate(
-              command, command.flags(), words.subList(2, words.size()), _ -> {});
+              command, command.flags(), words.subList(2, words.size()), warnings);
       assertEquals(
           List.of(), FlagScanner.scan(command.flags(), false, own, (_, _) -> {}).operands(), line);
       return Optional.of(own);
