@@ -22,6 +22,7 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class DockerDirectory {
   private static final String RENEWED_CERTIFICATE = "certificates/.swarm-node.crt";
 
   private static final int READ_ATTEMPTS = 10;
+  private static final Duration WRITE_WAIT_STEP = Duration.ofMillis(100);
 
   /**
    * The options of {@code docker swarm init} or {@code join}, from {@code docker-state.json}. An
@@ -164,10 +166,30 @@ public final class DockerDirectory {
       try {
         return readStateOnce(unlockKey);
       } catch (DockerDirectoryException e) {
-        if (attempt == READ_ATTEMPTS || fileVersions().equals(before)) {
+        if (attempt == READ_ATTEMPTS) {
           throw e;
         }
+        if (fileVersions().equals(before)) {
+          awaitUnfinishedWrite(e, attempt);
+        }
       }
+    }
+  }
+
+  /**
+   * Throws {@code failure}, unless a running manager can have caused it. The kernel may suspend a
+   * write halfway, and the record then looks damaged although no file changes.
+   */
+  private void awaitUnfinishedWrite(DockerDirectoryException failure, int attempt)
+      throws DockerDirectoryException {
+    if (failure.reason() != Reason.DAMAGED || !isInUse()) {
+      throw failure;
+    }
+    try {
+      Thread.sleep(WRITE_WAIT_STEP.multipliedBy(attempt));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw failure;
     }
   }
 

@@ -328,7 +328,7 @@ class DockerLogReplayTest {
               return null;
             });
     Thread thread = Thread.ofPlatform().start(manager);
-    try {
+    try (FileChannel ignored = lockAsARunningManager()) {
       DockerDirectory directory = DockerDirectory.open(dir);
       while (!manager.isDone()) {
         long before = stored.get();
@@ -345,6 +345,32 @@ class DockerLogReplayTest {
       thread.interrupt();
       thread.join();
     }
+  }
+
+  @Test
+  void liveReadWaitsForAWriteThatIsSuspendedHalfway() throws Exception {
+    log.append(secretCreation("a"));
+    byte[] whole = Files.readAllBytes(tail());
+    resize(tail(), log.position() - 100);
+
+    try (FileChannel ignored = lockAsARunningManager()) {
+      var read = new FutureTask<>(() -> secretIds(dir));
+      Thread reader = Thread.ofPlatform().start(read);
+      while (!read.isDone() && reader.getState() != Thread.State.TIMED_WAITING) {
+        Thread.onSpinWait();
+      }
+      overwrite(tail(), 0, whole);
+
+      assertEquals(List.of("a"), read.get());
+    }
+  }
+
+  /** Not the log's own lock, which this process would lose whenever the reader closes the file. */
+  private FileChannel lockAsARunningManager() throws IOException {
+    Path tasks = Files.createDirectories(dir.resolve("worker")).resolve("tasks.db");
+    FileChannel file = FileChannel.open(tasks, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    file.lock();
+    return file;
   }
 
   private void runManager(AtomicLong stored, Semaphore permits)
