@@ -7,6 +7,9 @@ public record ProxyObject(Meta meta, ProxyData data) {
   /** No domain has this name, because it lacks a dot. */
   public static final String PLAN_ID = "plan";
 
+  /** The name of the proxy's service. */
+  public static final String SERVICE = "swarm-proxy";
+
   public String id() {
     return data.hasDomain() ? data.getDomain().getName() : PLAN_ID;
   }

@@ -3,6 +3,7 @@ package dev.swarm.core.proxy;
 import dev.swarm.core.control.service.DomainAdmission;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.BackendProtocol;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.store.Snapshot;
 import java.util.ArrayList;
@@ -62,5 +63,9 @@ record Backend(DomainRoute route, Service service, Network network, String addre
                                             service,
                                             network,
                                             ip.getAddr().replaceFirst("/.*", "")))));
+  }
+
+  BackendProtocol protocol() {
+    return BackendProtocol.HTTP;
   }
 }

@@ -91,7 +91,8 @@ final class CaddyConfig {
     domains.values().stream()
         .flatMap(List::stream)
         .forEach(backend -> forward(secure.addObject(), backend));
-    defineForward(servers.withObject("/https/named_routes/forward"));
+    CaddyUpstreams.define(
+        servers.withObject("/https"), domains.values().stream().flatMap(List::stream));
     respond(plain.addObject(), 404);
     respond(secure.addObject(), 404);
     return root.toString();
@@ -125,37 +126,6 @@ final class CaddyConfig {
       match.putArray("path").add(path).add(path + "/*");
     }
     ArrayNode handlers = route.put("terminal", true).putArray("handle");
-    handlers
-        .addObject()
-        .put("handler", "vars")
-        .put("backend", backend.address() + ":" + backend.route().port());
-    handlers.addObject().put("handler", "invoke").put("name", "forward");
-  }
-
-  /** All backends share this route, because the configuration must fit into one Raft entry. */
-  private static void defineForward(ObjectNode route) {
-    ArrayNode routes = handle(route, "subroute").putArray("routes");
-    ObjectNode repeatable = routes.addObject();
-    match(repeatable).putArray("method").add("GET");
-    reverseProxy(repeatable);
-    // An open connection stays with a task that has left the VIP, and breaks when that task stops.
-    // Caddy then repeats only a GET, so any other request needs a new connection.
-    reverseProxy(routes.addObject())
-        .putObject("transport")
-        .put("protocol", "http")
-        .putObject("keep_alive")
-        .put("enabled", false);
-  }
-
-  private static ObjectNode reverseProxy(ObjectNode route) {
-    ObjectNode proxy = handle(route, "reverse_proxy");
-    proxy.putArray("upstreams").addObject().put("dial", "{http.vars.backend}");
-    // Holds requests while a backend's only task is replaced.
-    proxy.putObject("load_balancing").put("try_duration", "20s");
-    proxy
-        .withObject("/headers/request/set")
-        .putArray("X-Real-Ip")
-        .add("{http.request.remote.host}");
-    return proxy;
+    CaddyUpstreams.forward(handlers, backend);
   }
 }

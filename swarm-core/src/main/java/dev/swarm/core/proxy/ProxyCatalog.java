@@ -22,7 +22,7 @@ public final class ProxyCatalog {
   /** Marks the service, secrets and configs that the leader manages. */
   static final String LABEL = "dev.swarm.proxy";
 
-  static final String SERVICE = "swarm-proxy";
+  static final String SERVICE = ProxyObject.SERVICE;
 
   private ProxyCatalog() {}
 

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.backup.DrillRestore;
 import dev.swarm.core.health.Diagnoses;
@@ -32,7 +30,6 @@ import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.SecretSpec;
 import docker.swarmkit.v1.ServiceSpec;
-import java.io.IOException;
 import java.math.BigInteger;
 import java.security.KeyPair;
 import java.security.SecureRandom;
@@ -178,7 +175,7 @@ class ProxyTest {
             .contains("overlay network"));
     issue(SHOP);
     settle();
-    assertTrue(config().matches(".*\"/api/v2\".*:80\".*\"/api\".*:9000\".*:8000\".*"), config());
+    assertTrue(config().matches(".*\"/api/v2\".*\"80\".*\"/api\".*\"9000\".*\"8000\".*"), config());
   }
 
   @Test
@@ -385,20 +382,6 @@ class ProxyTest {
                   .collect(Collectors.joining(","))));
     }
     assertTrue(refusal(() -> cluster.submit(site("shop", "web", SHOP))).contains("1000 routes"));
-  }
-
-  @Test
-  void onlyGetRequestsReuseConnectionsToABackend() throws IOException {
-    serve("shop");
-    JsonNode routes =
-        new ObjectMapper()
-            .readTree(config())
-            .at("/apps/http/servers/https/named_routes")
-            .findPath("routes");
-    assertEquals("[{\"method\":[\"GET\"]}]", routes.at("/0/match").toString());
-    assertFalse(routes.at("/0/handle/0").has("transport"));
-    assertFalse(routes.path(1).has("match"));
-    assertEquals("false", routes.at("/1/handle/0/transport/keep_alive/enabled").toString());
   }
 
   @Test

@@ -4,8 +4,10 @@ import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.names.BackendNames;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.NodeUpdate;
@@ -34,6 +36,9 @@ final class TaskDrainTracker {
   /** Added to the delay for each task and node, because a check visits them all. */
   private static final long DELAY_NANOS_EACH = 20_000;
 
+  /** Lets the proxy forget a task's address, and the last requests to it arrive. */
+  private static final Duration PROXY_DELAY = BackendNames.CACHED_FOR.multipliedBy(2);
+
   private final EventLoop events;
   private final NetworkStatePublisher feeds;
   private final Map<TaskId, DrainingTask> leaving = new TreeMap<>();
@@ -43,8 +48,10 @@ final class TaskDrainTracker {
    * A task marked for shutdown to which other nodes may still route new connections.
    *
    * @param index the Raft log index that those nodes must have applied
+   * @param proxied whether the HTTPS proxy may have cached the task's address
    */
-  private record DrainingTask(TaskId task, NodeId node, long index, List<String> networks) {}
+  private record DrainingTask(
+      TaskId task, NodeId node, long index, List<String> networks, boolean proxied) {}
 
   TaskDrainTracker(EventLoop events, NetworkStatePublisher feeds) {
     this.events = events;
@@ -61,7 +68,7 @@ final class TaskDrainTracker {
         if (changed.after().isEmpty() || task.state().isTerminal()) {
           leaving.remove(task.id());
         } else if (wasRunnable) {
-          add(task, snapshot.index(), fresh);
+          add(task, snapshot, fresh);
         }
       }
     }
@@ -75,12 +82,12 @@ final class TaskDrainTracker {
    */
   void opened(Snapshot snapshot, NodeId node) {
     List<DrainingTask> all = new ArrayList<>();
-    snapshot.tasksOnInOrder(node).forEach(task -> add(task, snapshot.index(), all));
+    snapshot.tasksOnInOrder(node).forEach(task -> add(task, snapshot, all));
     expect(all);
     scheduleCheck();
   }
 
-  private void add(Task task, long index, Collection<DrainingTask> into) {
+  private void add(Task task, Snapshot state, Collection<DrainingTask> into) {
     if (task.isRunnable() || !task.isDispatched() || feeds.get(task.node()) == null) {
       return;
     }
@@ -92,7 +99,13 @@ final class TaskDrainTracker {
                 .toList()
             : List.of();
     if (!networks.isEmpty()) {
-      into.add(new DrainingTask(task.id(), task.node(), index, networks));
+      boolean proxied =
+          state
+              .services()
+              .find(task.serviceId())
+              .filter(service -> !DomainRoute.entries(service.spec()).isEmpty())
+              .isPresent();
+      into.add(new DrainingTask(task.id(), task.node(), state.index(), networks, proxied));
     }
   }
 
@@ -150,9 +163,17 @@ final class TaskDrainTracker {
   }
 
   private void notifyDrained(List<DrainingTask> free) {
+    free.forEach(one -> leaving.remove(one.task()));
+    send(free.stream().filter(one -> !one.proxied()).toList());
+    List<DrainingTask> proxied = free.stream().filter(DrainingTask::proxied).toList();
+    if (!proxied.isEmpty()) {
+      Cancellable unused = events.schedule(PROXY_DELAY, () -> send(proxied));
+    }
+  }
+
+  private void send(List<DrainingTask> free) {
     Map<NodeId, Withdrawn.Builder> withdrawals = new TreeMap<>();
     for (DrainingTask one : free) {
-      leaving.remove(one.task());
       withdrawals
           .computeIfAbsent(one.node(), key -> Withdrawn.newBuilder())
           .addTaskIds(one.task().value());

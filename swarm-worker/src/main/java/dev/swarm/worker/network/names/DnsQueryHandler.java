@@ -71,6 +71,11 @@ final class DnsQueryHandler {
     this.random = random;
   }
 
+  /** Returns a handler for other names. */
+  DnsQueryHandler with(Lookup other) {
+    return new DnsQueryHandler(other, servers, dnsForwarder, random);
+  }
+
   /** Decides whether to answer, forward or ignore a DNS message. Does not block. */
   Outcome handle(String network, Ipv4 asking, byte[] message, Transport transport) {
     return switch (DnsQuery.read(message)) {

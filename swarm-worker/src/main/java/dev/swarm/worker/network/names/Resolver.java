@@ -149,6 +149,10 @@ public final class Resolver implements AutoCloseable {
     }
   }
 
+  DnsQueryHandler handlerFor(DnsQueryHandler.Lookup lookup) {
+    return dnsQueryHandler.with(lookup);
+  }
+
   public Names names() {
     return names;
   }
