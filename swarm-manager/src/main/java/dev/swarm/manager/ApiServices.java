@@ -192,7 +192,7 @@ record ApiServices(
                 "ContinueRestore"),
         GrpcService.of(new ProxyService(control, proxy, clock), MANAGER, OF_PEOPLE)
             .allow(VIEWER, "GetProxy")
-            .allowAudited(ADMIN, "EnableProxy", "DisableProxy", "UpdateDomain"),
+            .allowAudited(ADMIN, "EnableProxy", "UpdateProxy", "DisableProxy", "UpdateDomain"),
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES)
             .allow(ADMIN, "ListInvitations")
             .allowAudited(ADMIN, "CreateInvitation", "RemoveInvitation"),

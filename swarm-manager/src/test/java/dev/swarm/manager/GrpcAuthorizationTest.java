@@ -142,7 +142,7 @@ class GrpcAuthorizationTest {
           Alerts/AddReceiver Alerts/ListReceivers Alerts/RemoveReceiver Alerts/TestReceiver
           Alerts/SilenceReceivers Recovery/RecordBackup Backups/EnableBackups
           Backups/DisableBackups Backups/RunBackup Backups/RestoreVolume Backups/ContinueRestore
-          Proxy/EnableProxy Proxy/DisableProxy Proxy/UpdateDomain
+          Proxy/EnableProxy Proxy/UpdateProxy Proxy/DisableProxy Proxy/UpdateDomain
           TaskMoves/Rebalance Users/GetUserAccess Users/SetUserAccess Users/CreateUser
           Users/ListUsers Users/UpdateUser Users/RenewUser Users/RemoveUser
           """);

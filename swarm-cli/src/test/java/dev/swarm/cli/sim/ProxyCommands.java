@@ -10,6 +10,7 @@ import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.ProxyGrpc;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.UpdateDomainRequest;
+import dev.swarm.v1.UpdateProxyRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -22,6 +23,9 @@ record ProxyCommands(SimClient client) {
     }
     if (!ProxyCatalog.plan(state).getEnabled()) {
       return "swarm proxy enable\n";
+    }
+    if (choose.random().oneIn(6)) {
+      return "swarm proxy update --health-path=/up" + state.index() + "\n";
     }
     Optional<String> served =
         choose.among(
@@ -49,6 +53,14 @@ record ProxyCommands(SimClient client) {
     return switch (line.name()) {
       case "swarm proxy enable" ->
           client.submit(ProxyGrpc.getEnableProxyMethod(), ProxySettings.getDefaultInstance());
+      case "swarm proxy update" ->
+          client.submit(
+              ProxyGrpc.getUpdateProxyMethod(),
+              UpdateProxyRequest.newBuilder()
+                  .setSettings(
+                      ProxySettings.newBuilder()
+                          .setHealthPath(line.value("health-path").orElseThrow()))
+                  .build());
       case "swarm proxy disable" ->
           client.submit(
               ProxyGrpc.getDisableProxyMethod(), DisableProxyRequest.getDefaultInstance());

@@ -9,6 +9,7 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Cron;
+import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
@@ -37,7 +38,7 @@ public final class BackupTargets {
           .setKeepWeekly(4)
           .setKeepMonthly(6)
           .setPauseLimit(Durations.toWire(Duration.ofSeconds(30)))
-          .setImage("restic/restic:0.18.1")
+          .setImage(DefaultImage.SETTING)
           .build();
 
   /** The size limit of a recovery file, and twice that of the settings. */
@@ -99,14 +100,14 @@ public final class BackupTargets {
     }
     if (!request.getRecoveryFile().isEmpty()) {
       RecoveryKeys keys = ownKeys(state, request.getRecoveryFile(), given.getRepository());
-      target.mergeFrom(of(keys));
+      target.mergeFrom(of(state, keys));
       inherited = !BackupCatalog.owns(state, of(keys));
     }
     if (isFor(plan.getTarget(), given)) {
       target.mergeFrom(plan.getTarget());
       inherited |= !BackupCatalog.owns(state, plan.getTarget());
     }
-    target.setSettings(merged(target.getSettings(), given));
+    target.setSettings(merged(state, target.getSettings(), given));
     refuseIfInherited(inherited);
     return target.setGeneration(Generations.of(state)).setForkId(plan.getForkId()).build();
   }
@@ -123,12 +124,13 @@ public final class BackupTargets {
     if (!request.getRecoveryFile().isEmpty()) {
       var unused = ownKeys(state, request.getRecoveryFile(), old.getRepository());
     }
-    return merged(old, request.getSettings());
+    return merged(state, old, request.getSettings());
   }
 
-  private static BackupSettings merged(BackupSettings old, BackupSettings given)
+  private static BackupSettings merged(Snapshot state, BackupSettings old, BackupSettings given)
       throws RejectedException {
     BackupSettings.Builder settings = old.toBuilder().mergeFrom(given);
+    settings.setImage(DefaultImage.RESTIC.stored(settings.getImage(), state.featureLevel()));
     if (given.hasPauseLimit()) {
       settings.setPauseLimit(given.getPauseLimit());
     }
@@ -160,8 +162,15 @@ public final class BackupTargets {
     return target.getSettings().getRepository().equals(settings.getRepository());
   }
 
+  /** A recovery file names the default image, so that any release can use the file. */
+  static BackupTarget of(Snapshot state, RecoveryKeys keys) {
+    BackupTarget.Builder target = of(keys).toBuilder();
+    target.getSettingsBuilder().setImage(DefaultImage.RESTIC.settingFor(keys.getRepository().getImage(), state.featureLevel()));
+    return target.build();
+  }
+
   /** Returns the part of a target that its recovery file has. */
-  static BackupTarget of(RecoveryKeys keys) {
+  private static BackupTarget of(RecoveryKeys keys) {
     BackupRepository repository = keys.getRepository();
     return BackupTarget.newBuilder()
         .setSettings(
@@ -241,7 +250,7 @@ public final class BackupTargets {
         .setUrl(target.getSettings().getRepository())
         .setCredentials(target.getSettings().getCredentials())
         .setPassword(target.getPassword())
-        .setImage(target.getSettings().getImage())
+        .setImage(DefaultImage.RESTIC.resolve(target.getSettings().getImage()))
         .setSwarmId(swarmId(state))
         .build();
   }

@@ -68,7 +68,7 @@ public final class SwarmRecovery {
     BackupPlan.Builder plan = BackupCatalog.plan(kept).toBuilder();
     kept.nodes().keys().stream().sorted().forEach(id -> plan.addRestoredNodes(id.value()));
     plan.getTargetBuilder().getSettingsBuilder().clearCredentials();
-    plan.getTargetBuilder().mergeFrom(BackupTargets.of(keys));
+    plan.getTargetBuilder().mergeFrom(BackupTargets.of(kept, keys));
     return BackupCatalog.after(
         kept,
         List.of(BackupCatalog.put(plan), BackupCatalog.put(backup.toBuilder().setState(saved))));

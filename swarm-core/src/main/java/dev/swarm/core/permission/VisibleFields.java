@@ -156,8 +156,8 @@ final class VisibleFields {
             lacks_earlier_data;
           ResticSnapshot: id files directories size_bytes disk_bytes added_bytes;
           BackupOperation: id kind phase started_at ended_at message notes incomplete;
-          ProxyStatus: settings service_id updating error domains;
-          ProxySettings: acme_directory image;
+          ProxyStatus: settings service_id updating error domains reset_settings;
+          ProxySettings: acme_directory image trusted_proxies proxy_protocol health_path;
           DomainStatus: name backends state error expires_at next_order_at certificate_secret;
           DomainBackend: path service port;
           GetCallerResponse: user engine_api grpc; UserSpec: name role stacks networks secrets configs volumes settings;

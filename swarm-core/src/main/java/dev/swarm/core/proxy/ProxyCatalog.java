@@ -5,6 +5,7 @@ import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -27,7 +28,13 @@ public final class ProxyCatalog {
   private ProxyCatalog() {}
 
   public static ProxyPlan plan(Snapshot state) {
-    return data(state, ProxyObject.PLAN_ID).getPlan();
+    ProxyPlan stored = data(state, ProxyObject.PLAN_ID).getPlan();
+    if (!stored.hasSettings() || stored.getImageChosen()) {
+      return stored;
+    }
+    String image =
+        DefaultImage.CADDY.settingFor(stored.getSettings().getImage(), state.featureLevel());
+    return stored.toBuilder().setSettings(stored.getSettings().toBuilder().setImage(image)).build();
   }
 
   private static ProxyData data(Snapshot state, String id) {

@@ -3,12 +3,11 @@ package dev.swarm.core.proxy;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.pki.CertificateChain;
-import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Drill;
@@ -20,6 +19,7 @@ import dev.swarm.v1.ProxyPlan;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
+import dev.swarm.v1.UpdateProxyRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,10 +27,6 @@ import java.util.Optional;
 
 /** Handles the requests that enable and disable the proxy, and choose a domain's certificate. */
 public final class ProxyControl {
-  private static final String DIRECTORY = "https://acme-v02.api.letsencrypt.org/directory";
-  private static final String IMAGE = "caddy:2.11.2";
-  private static final int SETTINGS_BYTES_MAX = 64 << 10;
-
   private ProxyControl() {}
 
   private interface Request {
@@ -60,69 +56,66 @@ public final class ProxyControl {
 
   /** {@code fresh} becomes the account, unless the swarm has one. */
   public static Decision<ProxyStatus> enable(ProxySettings requested, AcmeAccount fresh) {
-    ProxySettings.Builder settings = requested.toBuilder();
-    settings.setAcmeDirectory(
-        requested.getAcmeDirectory().isEmpty() ? DIRECTORY : requested.getAcmeDirectory());
-    settings.setImage(requested.getImage().isEmpty() ? IMAGE : requested.getImage());
-    return Refuse.unless(
-        check(settings.build()),
-        () ->
-            decide(
-                (draft, context) -> {
-                  requireLevel(draft);
-                  Refuse.ifPresent(
-                      OrchestrationPause.of(draft)
-                          .map(pause -> Refuse.precondition(pause.refusal("start the proxy"))));
-                  ProxyPlan old = ProxyCatalog.plan(draft);
-                  List<Change> changes = new ArrayList<>();
-                  changes.add(
-                      ProxyCatalog.put(
-                          ProxyPlan.newBuilder()
-                              .setEnabled(true)
-                              .setSettings(settings)
-                              .setAccount(old.hasAccount() ? old.getAccount() : fresh)));
-                  if (!old.getSettings().equals(settings.build())) {
-                    // Other settings may be the remedy, and another CA has other limits.
-                    ProxyCatalog.domains(draft)
-                        .forEach(
-                            domain ->
-                                changes.add(
-                                    ProxyCatalog.put(
-                                        domain.toBuilder().clearNotAgainBefore().clearFailures())));
-                  }
-                  changes.addAll(
-                      new ProxyDeployment(ProxyCatalog.after(draft, changes), context.now())
-                          .changes(context));
-                  return changes;
-                }));
+    return (draft, context) -> {
+      ProxySettings old = ProxyCatalog.plan(draft).getSettings();
+      try {
+        return Verdict.accept(
+            start(draft, context, requested, fresh),
+            snapshot ->
+                ProxyReport.status(snapshot, context.now()).toBuilder()
+                    .addAllResetSettings(
+                        ProxyOptions.reset(
+                            old, requested, ProxyCatalog.plan(snapshot).getSettings()))
+                    .build());
+      } catch (RejectedException e) {
+        return Verdict.reject(e.rejection());
+      }
+    };
   }
 
-  private static Optional<Rejection> check(ProxySettings settings) {
-    return Checks.size(settings, SETTINGS_BYTES_MAX, "proxy's settings")
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !settings.getEmail().matches("|[\\w.+-]{1,64}@[A-Za-z0-9.-]{1,253}"),
-                    "the email address must be like ops@example.com"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !settings
-                        .getAcmeDirectory()
-                        .matches("https://[A-Za-z0-9][A-Za-z0-9.-]*(:\\d{1,5})?(/[\\w./~-]*)?"),
-                    "the ACME directory must be a URL like " + DIRECTORY))
-        .or(
-            () -> {
-              try {
-                if (!settings.getAcmeCa().isEmpty()) {
-                  var unused = CertificateChain.parse(settings.getAcmeCaBytes().toByteArray());
-                }
-                return Checks.OK;
-              } catch (CredentialException e) {
-                return Optional.of(
-                    Refuse.invalid("cannot read the ACME directory's CA: " + e.getMessage()));
-              }
-            });
+  /** Changes the named settings, and keeps the others. */
+  public static Decision<ProxyStatus> configure(UpdateProxyRequest request) {
+    return decide(
+        (draft, context) -> {
+          ProxyPlan plan = ProxyCatalog.plan(draft);
+          ProxySettings settings = ProxyOptions.updated(plan.getSettings(), request);
+          if (!plan.getEnabled()) {
+            throw new RejectedException(
+                Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
+          }
+          return start(draft, context, settings, plan.getAccount());
+        });
+  }
+
+  private static List<Change> start(
+      Snapshot draft, Decision.Context context, ProxySettings requested, AcmeAccount fresh)
+      throws RejectedException {
+    ProxySettings settings = ProxyOptions.complete(requested, draft.featureLevel());
+    requireLevel(draft);
+    Refuse.ifPresent(
+        OrchestrationPause.of(draft)
+            .map(pause -> Refuse.precondition(pause.refusal("start the proxy"))));
+    ProxyPlan old = ProxyCatalog.plan(draft);
+    List<Change> changes = new ArrayList<>();
+    changes.add(
+        ProxyCatalog.put(
+            old.toBuilder()
+                .setEnabled(true)
+                .clearError()
+                .setSettings(settings)
+                .setImageChosen(
+                    draft.featureLevel() >= FeatureLevel.PROJECT_STATE
+                        && !settings.getImage().equals(DefaultImage.SETTING))
+                .setAccount(old.hasAccount() ? old.getAccount() : fresh)));
+    if (!old.getSettings().equals(settings)) {
+      // Other settings may be the remedy, and another CA has other limits.
+      ProxyCatalog.domains(draft)
+          .map(domain -> domain.toBuilder().clearNotAgainBefore().clearFailures())
+          .forEach(domain -> changes.add(ProxyCatalog.put(domain)));
+    }
+    changes.addAll(
+        new ProxyDeployment(ProxyCatalog.after(draft, changes), context.now()).changes(context));
+    return changes;
   }
 
   public static Decision<ProxyStatus> disable() {

@@ -1,5 +1,6 @@
 package dev.swarm.core.proxy;
 
+import dev.swarm.core.spec.DefaultImage;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.References;
@@ -169,8 +170,9 @@ public final class ProxyDeployment {
     ContainerSpec.Builder container =
         spec.getTaskBuilder().clearNetworks().getContainerBuilder().clearConfigs().clearSecrets();
     // An update may have pinned the image to a digest.
-    if (!container.getImage().startsWith(plan.getSettings().getImage() + "@")) {
-      container.setImage(plan.getSettings().getImage());
+    String image = DefaultImage.CADDY.resolve(plan.getSettings().getImage());
+if (!container.getImage().startsWith(image + "@")) {
+      container.setImage(image);
     }
     container
         .addConfigsBuilder()

@@ -11,6 +11,7 @@ import dev.swarm.v1.ProxyGrpc;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
+import dev.swarm.v1.UpdateProxyRequest;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -41,6 +42,11 @@ public final class ProxyService extends ProxyGrpc.ProxyImplBase {
       observer.onError(
           Status.FAILED_PRECONDITION.withDescription(e.getMessage()).asRuntimeException());
     }
+  }
+
+  @Override
+  public void updateProxy(UpdateProxyRequest request, StreamObserver<ProxyStatus> observer) {
+    Replies.submit(requests, ProxyControl.configure(request), observer);
   }
 
   @Override

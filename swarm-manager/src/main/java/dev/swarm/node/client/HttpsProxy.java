@@ -9,8 +9,10 @@ import dev.swarm.v1.ProxyGrpc;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
+import dev.swarm.v1.UpdateProxyRequest;
 import dev.swarm.worker.api.SwarmException;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Manages the HTTPS proxy, like {@code swarm proxy}. A service gets a domain from {@link
@@ -25,13 +27,29 @@ public final class HttpsProxy {
   }
 
   /**
-   * Starts the proxy, or replaces its settings. This accepts the CA's terms of service.
+   * Starts the proxy, or replaces all its settings; the result names those that it reset. This
+   * accepts the CA's terms of service.
    *
    * @throws AlreadyExistsException if a service publishes port 80 or 443
    */
   public ProxyStatus enable(ProxySettings settings) {
     Arguments.notNull("settings", settings);
     return connection.callService(ProxyGrpc::newBlockingStub, stub -> stub.enableProxy(settings));
+  }
+
+  /**
+   * Changes the settings that {@code changes} has, and keeps the others.
+   *
+   * @param reset the fields that return to their defaults, such as {@code health_path}
+   */
+  public ProxyStatus update(ProxySettings changes, String... reset) {
+    Arguments.notNull("changes", changes, "reset", reset);
+    var request =
+        UpdateProxyRequest.newBuilder()
+            .setSettings(changes)
+            .addAllResetSettings(List.of(reset))
+            .build();
+    return connection.callService(ProxyGrpc::newBlockingStub, stub -> stub.updateProxy(request));
   }
 
   /** Removes the proxy's service. The certificates stay. */

@@ -88,6 +88,7 @@ import dev.swarm.cli.client.command.system.DoctorCommand;
 import dev.swarm.cli.client.command.system.HealthCommand;
 import dev.swarm.cli.client.command.system.InfoCommand;
 import dev.swarm.cli.client.command.system.ProxyCommands;
+import dev.swarm.cli.client.command.system.ProxySettingsCommands;
 import dev.swarm.cli.client.command.system.StatsCommand;
 import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.client.command.system.WhatIfCommand;
@@ -241,6 +242,7 @@ final class CommandCatalog {
           "compose kill",
           "compose version",
           "proxy enable",
+          "proxy update",
           "proxy ls",
           "proxy renew",
           "proxy certificate",
@@ -317,7 +319,8 @@ final class CommandCatalog {
           case "whatif" -> WhatIfCommand.command();
           case "doctor" -> DoctorCommand.command();
           case "backup" -> BackupCommand.command();
-          case "proxy enable" -> ProxyCommands.enable();
+          case "proxy enable" -> ProxySettingsCommands.enable();
+          case "proxy update" -> ProxySettingsCommands.update();
           case "proxy ls" -> ProxyCommands.ls();
           case "proxy renew" -> ProxyCommands.renew();
           case "proxy certificate" -> ProxyCommands.certificate();

@@ -1,5 +1,6 @@
 package dev.swarm.cli.e2e.lab;
 
+import dev.swarm.core.spec.DefaultImage;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,15 +88,16 @@ public final class RealImages {
 
   private RealImages() {}
 
-  /** Gets the name of the proxy's default image. */
+  /** Gets the name of the proxy's default image, and {@code caddy:2.11.2} for backends. */
   public static void caddy(List<Host> hosts) {
     build(
-        "caddy:2.11.2",
+        DefaultImage.CADDY.reference(),
         hosts,
         "cp \"$(command -v caddy)\" \"$root/bin/\"; ln -s busybox \"$root/bin/wget\";"
             + " add_with_libraries /bin/true",
         "",
         "ENV PATH=/bin");
+    hosts.forEach(host -> host.docker("tag", DefaultImage.CADDY.reference(), "caddy:2.11.2").ok());
   }
 
   /** Gets the name of the default image for backups. */

@@ -1,5 +1,7 @@
 package dev.swarm.cli.e2e.stories;
 
+import java.util.Map;
+import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.swarm.cli.e2e.lab.Host;
@@ -86,20 +88,28 @@ final class ProxyBenchmark {
         Files.writeString(lab.directory().resolve("hosts"), node.address() + " shop.example.com\n");
     ca.host().run("mount", "--bind", hosts.toString(), "/etc/hosts").ok();
 
+    Map<String, Double> medians = new TreeMap<>();
+    medians.put("GET", medianRatio(ca.host(), "GET", ""));
+    medians.put("POST", medianRatio(ca.host(), "POST", "wrk.body = 'x=1'"));
+    medians.forEach((method, ratio) -> lab.journal().atLeast(method + " throughput against a static configuration", ratio, 0.85));
+  }
+
+  private double medianRatio(Host client, String method, String body) throws IOException {
+    Path script = Files.writeString(lab.directory().resolve(method + ".lua"), "wrk.method = '%s'\n%s".formatted(method, body));
     double[] ratios = new double[ROUNDS];
     for (int round = 0; round < ROUNDS; round++) {
-      double ours = rate(ca.host(), 443);
-      double theirs = rate(ca.host(), 8443);
-      lab.journal().step("%.0f against %.0f requests a second".formatted(ours, theirs));
+      double ours = rate(client, script, 443);
+      double theirs = rate(client, script, 8443);
+      lab.journal().step("%.0f against %.0f %ss a second".formatted(ours, theirs, method));
       ratios[round] = ours / theirs;
     }
     Arrays.sort(ratios);
-    lab.journal().atLeast("throughput against a static configuration", ratios[ROUNDS / 2], 0.85);
+    return ratios[ROUNDS / 2];
   }
 
-  private static double rate(Host client, int port) {
+  private static double rate(Host client, Path script, int port) {
     String report =
-        client.run("wrk", "-t1", "-c16", "-d4s", "https://shop.example.com:" + port).ok();
+        client.run("wrk", "-t1", "-c16", "-d4s", "-s" + script, "https://shop.example.com:" + port).ok();
     assertFalse(report.contains("Non-2xx") || report.contains("Socket errors"), report);
     return Double.parseDouble(report.replaceAll("(?s).*Requests/sec: *(\\S+).*", "$1"));
   }

@@ -94,6 +94,7 @@ class ApiAuthorizationTest {
           POST /swarm/volumes/{name}/restore
           GET /swarm/proxy
           POST /swarm/proxy/enable
+          POST /swarm/proxy/update
           POST /swarm/proxy/disable
           POST /swarm/proxy/certificate
           POST /swarm/exec

@@ -87,6 +87,7 @@ class BadRequestsTest {
       POST /swarm/restore/drill | /swarm/restore/drill | {"RecoveryFile":"x","ListenAddr":"a b"} | 400 | ListenAddr
       POST /swarm/backups/from | /swarm/backups/from | {"RecoveryFile":"x","At":"noon"} | 400 | At
       POST /swarm/restore/continue | /swarm/restore/continue | {"Nodes":"all"} | 400 | Nodes
+      POST /swarm/proxy/update | /swarm/proxy/update | {"ResetSettings":["colour"]} | 400 | the proxy has no setting
       GET /swarm/proxy | /v1.9/swarm/proxy | | 400 | client version 1.9 is too old
       POST /swarm/proxy/enable | /swarm/proxy/enable | {"Email":"ops"} | 400 | the email address must be like
       POST /swarm/proxy/disable | /v1.9/swarm/proxy/disable | | 400 | client version 1.9 is too old

@@ -9,6 +9,7 @@ import dev.swarm.cli.json.BackupJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.NumberParser;
@@ -70,7 +71,8 @@ public final class BackupEnableCommand {
         Flag.value(
                 "image",
                 "string",
-                "Image of restic" + remark.apply("default \"restic/restic:0.18.1\""))
+                "Image of restic"
+                    + remark.apply("default: this release's, " + DefaultImage.RESTIC.reference()))
             .notEmpty(),
         Flag.value("keep-daily", "number", "Daily backups to keep" + remark.apply("default 7")),
         Flag.value("keep-monthly", "number", "Monthly backups to keep" + remark.apply("default 6")),

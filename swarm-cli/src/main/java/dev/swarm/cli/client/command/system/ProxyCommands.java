@@ -3,9 +3,7 @@ package dev.swarm.cli.client.command.system;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.client.command.service.DomainWaiter;
-import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.ProxyFormatter;
 import dev.swarm.cli.http.Json;
@@ -13,72 +11,22 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ProxyJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.text.TextDecoder;
-import dev.swarm.v1.DomainStatus;
-import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@code swarm proxy}. */
 public final class ProxyCommands {
-  private static final int FILE_BYTES_MAX = 48 << 10;
 
   private ProxyCommands() {}
 
-  private static ProxyStatus post(CommandContext context, String operation, @Nullable JsonNode body)
+  static ProxyStatus post(CommandContext context, String operation, @Nullable JsonNode body)
       throws IOException {
     context.requireFeatureLevel(FeatureLevel.PROXY, "manage the proxy");
     return ProxyJsonMappings.STATUS.readResponse(
         ProxyStatus.class, context.api().post(RequestTarget.of("swarm", "proxy", operation), body));
-  }
-
-  public static Command enable() {
-    return Command.of(
-        "proxy enable",
-        "",
-        0,
-        0,
-        "Serve the services' domains over HTTPS, and accept the CA's terms of service",
-        List.of(
-            Flag.value("acme-ca", "file", "CA certificates that the ACME server is verified with")
-                .notEmpty(),
-            Flag.value("acme-directory", "url", "ACME directory (default: Let's Encrypt)")
-                .notEmpty(),
-            Flag.value("email", "string", "Contact address for the CA").notEmpty(),
-            Flag.value("image", "string", "Image of Caddy (default \"caddy:2.11.2\")").notEmpty()),
-        (context, flags, _) -> {
-          ProxySettings.Builder settings =
-              ProxySettings.newBuilder()
-                  .setEmail(flags.text("email"))
-                  .setAcmeDirectory(flags.text("acme-directory"))
-                  .setImage(flags.text("image"));
-          if (flags.has("acme-ca")) {
-            try (InputStream in = KeyReader.open(Path.of(flags.text("acme-ca")))) {
-              settings.setAcmeCa(TextDecoder.read(in, flags.text("acme-ca"), FILE_BYTES_MAX));
-            }
-          }
-          ProxyStatus status =
-              post(context, "enable", ProxyJsonMappings.SETTINGS.write(settings.build()));
-          int code =
-              ServiceWaiter.await(
-                  context,
-                  List.of(ServiceWaiter.Watched.changed(status.getServiceId(), "swarm-proxy", 0)),
-                  false);
-          if (code == 0) {
-            context.line("The proxy listens on ports 80 and 443 of every node.");
-            var _ =
-                DomainWaiter.await(
-                    context,
-                    status.getDomainsList().stream().map(DomainStatus::getName).toList(),
-                    false);
-          }
-          return code;
-        });
   }
 
   public static Command disable() {

@@ -194,6 +194,7 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/volumes/{name}/restore", ADMIN, backups::restoreVolume),
         Route.extension("GET", "/swarm/proxy", VIEWER, proxy::status),
         Route.extension("POST", "/swarm/proxy/enable", ADMIN, proxy::enable),
+        Route.extension("POST", "/swarm/proxy/update", ADMIN, proxy::update),
         Route.extension("POST", "/swarm/proxy/disable", ADMIN, proxy::disable),
         Route.extension("POST", "/swarm/proxy/certificate", ADMIN, proxy::updateDomain),
         Route.extension("POST", "/swarm/adopt/check", ADMIN, adoption::check),

@@ -10,6 +10,7 @@ import dev.swarm.v1.ProxyGrpc;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
+import dev.swarm.v1.UpdateProxyRequest;
 import java.io.IOException;
 
 /** Serves {@code /swarm/proxy}. */
@@ -26,6 +27,12 @@ public final class ProxyRoutes extends LeaderRoutes<ProxyGrpc.ProxyBlockingStub>
     reply(
         exchange,
         leader().enableProxy(exchange.body(ProxyJsonMappings.SETTINGS, ProxySettings.class)));
+  }
+
+  public void update(ApiExchange exchange) throws IOException {
+    reply(
+        exchange,
+        leader().updateProxy(exchange.body(ProxyJsonMappings.CHANGES, UpdateProxyRequest.class)));
   }
 
   public void disable(ApiExchange exchange) throws IOException {

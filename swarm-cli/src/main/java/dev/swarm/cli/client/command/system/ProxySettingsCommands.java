@@ -1,0 +1,139 @@
+package dev.swarm.cli.client.command.system;
+
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.KeyReader;
+import dev.swarm.cli.client.command.service.DomainWaiter;
+import dev.swarm.cli.client.command.service.ServiceWaiter;
+import dev.swarm.cli.json.ProxyJsonMappings;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.DefaultImage;
+import dev.swarm.core.text.TextDecoder;
+import dev.swarm.v1.DomainStatus;
+import dev.swarm.v1.ProxySettings;
+import dev.swarm.v1.ProxyStatus;
+import dev.swarm.v1.UpdateProxyRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Implements {@code swarm proxy enable} and {@code swarm proxy update}. */
+public final class ProxySettingsCommands {
+  private static final int FILE_BYTES_MAX = 48 << 10;
+
+  /** Each is named after its field in {@link ProxySettings}. */
+  private static final List<Flag> FLAGS =
+      List.of(
+          Flag.value("acme-ca", "file", "CA certificates that the ACME server is verified with")
+              .notEmpty(),
+          Flag.value("acme-directory", "url", "ACME directory (default: Let's Encrypt)").notEmpty(),
+          Flag.value("email", "string", "Contact address for the CA").notEmpty(),
+          Flag.value("health-path", "string", "Path that answers a load balancer's health check")
+              .notEmpty(),
+          Flag.value(
+                  "image",
+                  "string",
+                  "Image of Caddy (default: this release's, %s)"
+                      .formatted(DefaultImage.CADDY.reference()))
+              .notEmpty(),
+          Flag.toggle("proxy-protocol", "Accept the PROXY protocol from the trusted proxies"),
+          Flag.list(
+              "trusted-proxies",
+              "list",
+              "Addresses or subnets of load balancers and CDNs, separated by commas"));
+
+  private ProxySettingsCommands() {}
+
+  public static Command enable() {
+    return Command.of(
+        "proxy enable",
+        "",
+        0,
+        0,
+        "Serve the services' domains over HTTPS, and accept the CA's terms of service",
+        FLAGS,
+        (context, flags, _) -> {
+          if (flags.hasAny("health-path", "proxy-protocol", "trusted-proxies")
+              || flags.text("image").equals(DefaultImage.SETTING)) {
+            context.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "use these proxy settings");
+          }
+          ProxyStatus status =
+              ProxyCommands.post(
+                  context, "enable", ProxyJsonMappings.SETTINGS.write(settings(flags)));
+          if (status.getResetSettingsCount() > 0) {
+            context.warn(
+                "these settings returned to their defaults: --%s; 'swarm proxy update' keeps the settings that you omit"
+                    .formatted(
+                        String.join(", --", status.getResetSettingsList()).replace('_', '-')));
+          }
+          return await(context, status);
+        });
+  }
+
+  public static Command update() {
+    Flag reset =
+        Flag.list("reset", "list", "Return a setting, such as health-path, to its default");
+    return Command.of(
+        "proxy update",
+        "",
+        0,
+        0,
+        "Change some of the proxy's settings, and keep the others",
+        Stream.concat(FLAGS.stream(), Stream.of(reset)).toList(),
+        (context, flags, _) -> {
+          context.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "update the proxy's settings");
+          UpdateProxyRequest.Builder request =
+              UpdateProxyRequest.newBuilder().setSettings(settings(flags));
+          items(flags, "reset").forEach(name -> request.addResetSettings(name.replace('-', '_')));
+          if (flags.has("proxy-protocol") && !flags.on("proxy-protocol")) {
+            request.addResetSettings("proxy_protocol");
+          }
+          return await(
+              context,
+              ProxyCommands.post(
+                  context, "update", ProxyJsonMappings.CHANGES.write(request.build())));
+        });
+  }
+
+  private static ProxySettings settings(ParsedFlags flags) throws IOException {
+    ProxySettings.Builder settings =
+        ProxySettings.newBuilder()
+            .setEmail(flags.text("email"))
+            .setAcmeDirectory(flags.text("acme-directory"))
+            .setImage(flags.text("image"))
+            .addAllTrustedProxies(items(flags, "trusted-proxies"))
+            .setProxyProtocol(flags.on("proxy-protocol"))
+            .setHealthPath(flags.text("health-path"));
+    if (flags.has("acme-ca")) {
+      try (InputStream in = KeyReader.open(Path.of(flags.text("acme-ca")))) {
+        settings.setAcmeCa(TextDecoder.read(in, flags.text("acme-ca"), FILE_BYTES_MAX));
+      }
+    }
+    return settings.build();
+  }
+
+  private static List<String> items(ParsedFlags flags, String name) {
+    return flags.all(name).stream()
+        .flatMap(value -> Stream.of(value.strip().split("[,\\s]+", -1)))
+        .toList();
+  }
+
+  private static int await(CommandContext context, ProxyStatus status) throws IOException {
+    int code =
+        ServiceWaiter.await(
+            context,
+            List.of(ServiceWaiter.Watched.changed(status.getServiceId(), "swarm-proxy", 0)),
+            false);
+    if (code == 0) {
+      context.line("The proxy listens on ports 80 and 443 of every node.");
+      var _ =
+          DomainWaiter.await(
+              context, status.getDomainsList().stream().map(DomainStatus::getName).toList(), false);
+    }
+    return code;
+  }
+}

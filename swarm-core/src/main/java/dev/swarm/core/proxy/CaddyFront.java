@@ -1,0 +1,56 @@
+package dev.swarm.core.proxy;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.v1.ProxySettings;
+
+/** Adapts Caddy's finished servers to a load balancer or CDN in front of the swarm. */
+final class CaddyFront {
+  private CaddyFront() {}
+
+  static void configure(ObjectNode servers, ProxySettings settings) {
+    ObjectNode secure = servers.withObject("/https");
+    ArrayNode routes = secure.withArray("/routes");
+    ArrayNode plain = servers.withArray("/http/routes");
+    if (!settings.getHealthPath().isEmpty()) {
+      answerHealth(plain.insertObject(0), settings);
+      // Just before the 404, so that a site's own page of this name stays reachable.
+      answerHealth(routes.insertObject(routes.size() - 1), settings);
+    }
+    if (settings.getTrustedProxiesCount() == 0) {
+      return;
+    }
+    ArrayNode ranges = servers.arrayNode();
+    settings
+        .getTrustedProxiesList()
+        .forEach(text -> ranges.add(ProxyOptions.range(text).orElseThrow().prefix()));
+    secure.putObject("trusted_proxies").put("source", "static").set("ranges", ranges);
+    // Reads X-Forwarded-For from the right, because the client writes its left part.
+    secure.put("trusted_proxies_strict", 1);
+    if (settings.getProxyProtocol()) {
+      ArrayNode wrappers = secure.putArray("listener_wrappers");
+      wrappers
+          .addObject()
+          .put("wrapper", "proxy_protocol")
+          .put("fallback_policy", "SKIP")
+          .set("allow", ranges);
+      wrappers.addObject().put("wrapper", "tls");
+    }
+
+    // A trusted proxy that has ended TLS gets the sites on port 80, where a redirect would loop.
+    // One server takes both ports, so that the sites' routes are written once.
+    servers.remove("http");
+    secure.withArray("/listen").add(":80");
+    ObjectNode unencrypted = routes.insertObject(0).put("terminal", true);
+    ObjectNode exception =
+        unencrypted.withObject("/match/0").put("protocol", "http").withObject("/not/0");
+    exception.putObject("vars").putArray("trusted_proxy").add("true");
+    exception.putObject("header").putArray("X-Forwarded-Proto").add("https");
+    unencrypted.withObject("/handle/0").put("handler", "subroute").set("routes", plain);
+  }
+
+  private static void answerHealth(ObjectNode route, ProxySettings settings) {
+    route.withArray("/match/0/path").add(settings.getHealthPath());
+    route.withObject("/handle/0").put("handler", "static_response").put("status_code", 200);
+  }
+}

@@ -1,0 +1,135 @@
+package dev.swarm.core.proxy;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.net.Subnet;
+import dev.swarm.core.pki.CertificateChain;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.DefaultImage;
+import dev.swarm.v1.ProxySettings;
+import dev.swarm.v1.UpdateProxyRequest;
+import java.util.List;
+import java.util.Optional;
+
+/** Completes, merges and checks the proxy's settings. */
+final class ProxyOptions {
+  private static final String DIRECTORY = "https://acme-v02.api.letsencrypt.org/directory";
+  private static final int SETTINGS_BYTES_MAX = 64 << 10;
+  private static final int TRUSTED_PROXIES_MAX = 300;
+
+  private ProxyOptions() {}
+
+  /** Returns the settings to store for a request. */
+  static ProxySettings complete(ProxySettings requested, int featureLevel)
+      throws RejectedException {
+    ProxySettings.Builder settings =
+        ProxySettings.newBuilder()
+            .setAcmeDirectory(DIRECTORY)
+            .setImage(DefaultImage.SETTING)
+            .mergeFrom(requested);
+    settings.setImage(DefaultImage.CADDY.stored(settings.getImage(), featureLevel));
+    Refuse.ifPresent(check(settings.build()));
+    if (featureLevel < FeatureLevel.PROJECT_STATE
+        && (settings.getTrustedProxiesCount() > 0 || !settings.getHealthPath().isEmpty())) {
+      throw new RejectedException(
+          Refuse.precondition(
+              "trusted proxies and a health path need feature level 10: upgrade all managers"));
+    }
+    return settings.build();
+  }
+
+  static ProxySettings updated(ProxySettings old, UpdateProxyRequest request)
+      throws RejectedException {
+    ProxySettings.Builder settings = old.toBuilder();
+    for (String name : request.getResetSettingsList()) {
+      FieldDescriptor field = ProxySettings.getDescriptor().findFieldByName(name);
+      if (field == null) {
+        throw new RejectedException(
+            Refuse.invalid("the proxy has no setting '%s'".formatted(HostPort.excerpt(name))));
+      }
+      settings.clearField(field);
+    }
+    request.getSettings().getAllFields().forEach(settings::setField);
+    return settings.build();
+  }
+
+  /** Returns the names of the settings that changed although the request omitted them. */
+  static List<String> reset(ProxySettings old, ProxySettings requested, ProxySettings stored) {
+    return old.getAllFields().keySet().stream()
+        .filter(field -> !requested.getAllFields().containsKey(field))
+        .filter(field -> !old.getField(field).equals(stored.getField(field)))
+        .map(FieldDescriptor::getName)
+        .toList();
+  }
+
+  /** Reads an address or a subnet. */
+  static Optional<Subnet> range(String text) {
+    return Subnet.parse(text).or(() -> Subnet.single(text));
+  }
+
+  private static Optional<Rejection> check(ProxySettings settings) {
+    return Checks.size(settings, SETTINGS_BYTES_MAX, "proxy's settings")
+        .or(
+            () ->
+                ImageReference.flaw(settings.getImage())
+                    .map(why -> Refuse.invalid("invalid Caddy image: " + why)))
+        .or(() -> checkFront(settings))
+        .or(
+            () ->
+                Checks.refuseIf(
+                    !settings.getEmail().matches("|[\\w.+-]{1,64}@[A-Za-z0-9.-]{1,253}"),
+                    "the email address must be like NAME@DOMAIN"))
+        .or(
+            () ->
+                Checks.refuseIf(
+                    !settings
+                        .getAcmeDirectory()
+                        .matches("https://[A-Za-z0-9][A-Za-z0-9.-]*(:\\d{1,5})?(/[\\w./~-]*)?"),
+                    "the ACME directory must be a URL like " + DIRECTORY))
+        .or(
+            () -> {
+              try {
+                if (!settings.getAcmeCa().isEmpty()) {
+                  var unused = CertificateChain.parse(settings.getAcmeCaBytes().toByteArray());
+                }
+                return Checks.OK;
+              } catch (CredentialException e) {
+                return Optional.of(
+                    Refuse.invalid("cannot read the ACME directory's CA: " + e.getMessage()));
+              }
+            });
+  }
+
+  private static Optional<Rejection> checkFront(ProxySettings settings) {
+    return Checks.range(
+            settings.getTrustedProxiesCount(),
+            0,
+            TRUSTED_PROXIES_MAX,
+            "the number of trusted proxies")
+        .or(
+            () ->
+                Checks.each(
+                    settings.getTrustedProxiesList(),
+                    text ->
+                        Checks.refuseIf(
+                            range(text).isEmpty(),
+                            "invalid trusted proxy '%s': write an address, or a subnet such as 192.0.2.0/24"
+                                .formatted(HostPort.excerpt(text)))))
+        .or(
+            () ->
+                Checks.refuseIf(
+                    settings.getProxyProtocol() && settings.getTrustedProxiesCount() == 0,
+                    "the PROXY protocol needs the load balancer's address as a trusted proxy"))
+        .or(
+            () ->
+                Checks.refuseIf(
+                    !settings.getHealthPath().matches("|(?=.{2,200}$)(/[\\w~-][\\w.~-]*)+"),
+                    "the health path must be like /healthz"));
+  }
+}
