@@ -165,7 +165,10 @@ public final class BackupTargets {
   /** A recovery file names the default image, so that any release can use the file. */
   static BackupTarget of(Snapshot state, RecoveryKeys keys) {
     BackupTarget.Builder target = of(keys).toBuilder();
-    target.getSettingsBuilder().setImage(DefaultImage.RESTIC.settingFor(keys.getRepository().getImage(), state.featureLevel()));
+    target
+        .getSettingsBuilder()
+        .setImage(
+            DefaultImage.RESTIC.settingFor(keys.getRepository().getImage(), state.featureLevel()));
     return target.build();
   }
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.proxy;
 
-import dev.swarm.core.spec.DefaultImage;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.References;
@@ -20,6 +19,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.TaskFiles;
@@ -171,7 +171,7 @@ public final class ProxyDeployment {
         spec.getTaskBuilder().clearNetworks().getContainerBuilder().clearConfigs().clearSecrets();
     // An update may have pinned the image to a digest.
     String image = DefaultImage.CADDY.resolve(plan.getSettings().getImage());
-if (!container.getImage().startsWith(image + "@")) {
+    if (!container.getImage().startsWith(image + "@")) {
       container.setImage(image);
     }
     container

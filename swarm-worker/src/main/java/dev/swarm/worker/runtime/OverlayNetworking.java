@@ -18,7 +18,6 @@ import dev.swarm.worker.network.SystemKernel;
 import dev.swarm.worker.network.gossip.Gossip;
 import dev.swarm.worker.network.names.ConfiguredServers;
 import dev.swarm.worker.network.names.InnerResolvers;
-import dev.swarm.worker.network.names.ProxyResolvers;
 import dev.swarm.worker.network.names.Resolver;
 import dev.swarm.worker.network.plugin.NetworkPlugin;
 import docker.swarmkit.v1.EncryptionKey;
@@ -60,7 +59,6 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   private final NetworkPlugin plugin;
   private final NodeNamespaces namespaces;
   private final Resolver resolver;
-  private final ProxyResolvers proxyResolvers;
   private final Latecomers latecomers;
   private final SystemDataPlane plane;
   private final Gossip gossip;
@@ -76,7 +74,6 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
             RESOLV_CONF,
             ConfiguredServers.from(plugin::nameservers, plugin::namespace),
             new SecureRandom());
-    proxyResolvers = new ProxyResolvers(namesLoop, workers, resolver, plugin::namespace);
     KernelPrograms programs = new KernelPrograms(List.of(), workers);
     this.plugin = plugin;
     namespaces = new NodeNamespaces(programs);
@@ -95,14 +92,12 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
               @Override
               public void coming(NetworkView view) {
                 resolver.expect(view);
-                proxyResolvers.expect(view);
               }
 
               @Override
               public void inPlace(NetworkView view) {
                 NodeFacts facts = plane.facts();
                 resolver.update(view, facts);
-                proxyResolvers.update(facts.node());
                 if (gossips) {
                   gossip.networks(view, facts.node());
                 }
@@ -229,7 +224,6 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   public void close() {
     plane.close();
     resolver.close();
-    proxyResolvers.close();
     gossip.close();
     kernelLoop.close();
     namesLoop.close();

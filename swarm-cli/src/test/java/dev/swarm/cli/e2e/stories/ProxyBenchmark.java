@@ -1,7 +1,5 @@
 package dev.swarm.cli.e2e.stories;
 
-import java.util.Map;
-import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.swarm.cli.e2e.lab.Host;
@@ -18,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -91,11 +91,17 @@ final class ProxyBenchmark {
     Map<String, Double> medians = new TreeMap<>();
     medians.put("GET", medianRatio(ca.host(), "GET", ""));
     medians.put("POST", medianRatio(ca.host(), "POST", "wrk.body = 'x=1'"));
-    medians.forEach((method, ratio) -> lab.journal().atLeast(method + " throughput against a static configuration", ratio, 0.85));
+    medians.forEach(
+        (method, ratio) ->
+            lab.journal()
+                .atLeast(method + " throughput against a static configuration", ratio, 0.85));
   }
 
   private double medianRatio(Host client, String method, String body) throws IOException {
-    Path script = Files.writeString(lab.directory().resolve(method + ".lua"), "wrk.method = '%s'\n%s".formatted(method, body));
+    Path script =
+        Files.writeString(
+            lab.directory().resolve(method + ".lua"),
+            "wrk.method = '%s'\n%s".formatted(method, body));
     double[] ratios = new double[ROUNDS];
     for (int round = 0; round < ROUNDS; round++) {
       double ours = rate(client, script, 443);
@@ -109,7 +115,9 @@ final class ProxyBenchmark {
 
   private static double rate(Host client, Path script, int port) {
     String report =
-        client.run("wrk", "-t1", "-c16", "-d4s", "-s" + script, "https://shop.example.com:" + port).ok();
+        client
+            .run("wrk", "-t1", "-c16", "-d4s", "-s" + script, "https://shop.example.com:" + port)
+            .ok();
     assertFalse(report.contains("Non-2xx") || report.contains("Socket errors"), report);
     return Double.parseDouble(report.replaceAll("(?s).*Requests/sec: *(\\S+).*", "$1"));
   }

@@ -1,29 +1,31 @@
 package dev.swarm.cli.e2e.stories;
 
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.AutoClose;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
+import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.RealImages;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestCa;
-import dev.swarm.cli.e2e.lab.SwarmDriver;
-import dev.swarm.cli.e2e.lab.NeedsHosts;
-import java.util.Set;
-import java.util.Map;
-import dev.swarm.cli.e2e.lab.Host;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.Test;
-import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
-import java.nio.file.Files;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.List;
-import dev.swarm.cli.e2e.lab.Poller;
-import java.io.IOException;
-import java.nio.file.Path;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import dev.swarm.cli.e2e.lab.FullSuiteOnly;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 /** Counts which task gets each request through the proxy, while tasks and nodes come and go. */
 @NeedsHosts
 @NeedsRealPrograms
@@ -65,12 +67,33 @@ final class ProxyDeliveryIT {
     RealImages.caddy(List.of(first, second));
     ca.enableProxy(first).ok();
     // The routing mesh is not under test.
-    first.swarm("service", "update", "--no-resolve-image", "--constraint-add=node.hostname==node1", "swarm-proxy").ok();
+    first
+        .swarm(
+            "service",
+            "update",
+            "--no-resolve-image",
+            "--constraint-add=node.hostname==node1",
+            "swarm-proxy")
+        .ok();
     first.swarm("network", "create", "--driver=overlay", "shop").ok();
     // A task listens only a second after its start, and does not finish its requests.
-    first.swarm("service", "create", "--name=web", "--network=shop", "--no-resolve-image", "--init", "--update-monitor=1s", "--restart-delay=1s",
-        "--mount=type=bind,target=/shared,source=" + shared, "--domain=shop.example.com:8000", "busybox", "sh", "-c",
-        "sleep 1; exec nc -ll -p 8000 -e sh /shared/serve").ok();
+    first
+        .swarm(
+            "service",
+            "create",
+            "--name=web",
+            "--network=shop",
+            "--no-resolve-image",
+            "--init",
+            "--update-monitor=1s",
+            "--restart-delay=1s",
+            "--mount=type=bind,target=/shared,source=" + shared,
+            "--domain=shop.example.com:8000",
+            "busybox",
+            "sh",
+            "-c",
+            "sleep 1; exec nc -ll -p 8000 -e sh /shared/serve")
+        .ok();
 
     spreadOverReplicasAndACanary();
     rollOutUnderLoad();
@@ -81,34 +104,49 @@ final class ProxyDeliveryIT {
 
   /** Returns the answers to sequential requests on one connection. */
   private List<String> requests(int count, String option) {
-    List<String> answers = ca.get(first, SITE + "[1-" + count + "]", "-f", "--fail-early", option).ok().lines().toList();
+    List<String> answers =
+        ca.get(first, SITE + "[1-" + count + "]", "-f", "--fail-early", option)
+            .ok()
+            .lines()
+            .toList();
     assertEquals(count, answers.size());
     return answers;
   }
 
   private static Map<String, Long> byTask(List<String> answers) {
-    return answers.stream().collect(Collectors.groupingBy(answer -> answer.replaceFirst(" .*", ""), Collectors.counting()));
+    return answers.stream()
+        .collect(
+            Collectors.groupingBy(answer -> answer.replaceFirst(" .*", ""), Collectors.counting()));
   }
 
   /** Waits until so many tasks answer, on connections that the proxy keeps. */
   private void awaitTasks(int count) {
-    Poller.await(count + " tasks answer", SwarmDriver.LIMIT, () -> {
-      List<String> answers = requests(60, "--get");
-      return byTask(answers).size() == count && Set.copyOf(answers).size() < 20;
-    });
+    Poller.await(
+        count + " tasks answer",
+        SwarmDriver.LIMIT,
+        () -> {
+          List<String> answers = requests(60, "--get");
+          return byTask(answers).size() == count && Set.copyOf(answers).size() < 20;
+        });
   }
 
   private void spreadOverReplicasAndACanary() {
     lab.journal().step("scale up, and add a canary");
     awaitTasks(1);
     first.swarm("service", "scale", "web=3").ok();
-    first.swarm("service", "update", "--no-resolve-image", "--canary=1", "--env-add=V=2", "web").ok();
+    first
+        .swarm(
+            "service", "update", "--no-resolve-image", "--update-canary=1", "--env-add=V=2", "web")
+        .ok();
     awaitTasks(4);
     for (String option : List.of("--get", "-dx=1")) {
       List<String> answers = requests(600, option);
       Map<String, Long> shares = byTask(answers);
       lab.journal().step(option + " " + shares.values());
-      assertEquals(4, shares.values().stream().filter(share -> share >= 90 && share <= 210).count(), shares::toString);
+      assertEquals(
+          4,
+          shares.values().stream().filter(share -> share >= 90 && share <= 210).count(),
+          shares::toString);
       assertTrue(Set.copyOf(answers).size() < 100, "connections are kept");
     }
   }
@@ -151,8 +189,14 @@ final class ProxyDeliveryIT {
     lab.journal().step("lose a node");
     assertTrue(second.docker("ps").ok().contains("web."));
     String proxy = first.docker("ps", "-ql", "--filter=name=swarm-proxy").line();
-    Poller.await("no request can be on its way", SwarmDriver.LIMIT,
-        () -> !first.docker("exec", proxy, "busybox", "cat", "/proc/net/tcp").ok().contains(":1F40 01"));
+    Poller.await(
+        "no request can be on its way",
+        SwarmDriver.LIMIT,
+        () ->
+            !first
+                .docker("exec", proxy, "busybox", "cat", "/proc/net/tcp")
+                .ok()
+                .contains(":1F40 01"));
     second.partition();
     requests(100, "-dx=1");
     awaitTasks(3);

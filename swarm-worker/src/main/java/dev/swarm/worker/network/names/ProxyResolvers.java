@@ -4,16 +4,16 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.names.BackendNames;
 import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
-import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
 import dev.swarm.worker.network.NamespaceSockets;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,74 +22,70 @@ import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves {@link BackendNames} inside each container of the HTTPS proxy. Thread-safe. */
-public final class ProxyResolvers implements AutoCloseable {
+/** Serves {@link BackendNames} inside each container of the HTTPS proxy. Not thread-safe. */
+final class ProxyResolvers {
   private static final Logger LOG = LoggerFactory.getLogger(ProxyResolvers.class);
 
-  private final EventLoop loop;
+  private record Proxy(TaskId task, String ingress, Ipv4 address) {}
+
+  private final DnsQueryHandler handler;
   private final Executor workers;
   private final BiFunction<String, Ipv4, Optional<Path>> namespaces;
-  private final Resolver resolver;
 
-  /** By the container's network namespace. */
+  /** By the container's network namespace, which a restart replaces. */
   private final Map<Path, DnsListener> listeners = new HashMap<>();
 
   private final Set<Path> warned = new HashSet<>();
+  private final List<Proxy> proxies = new ArrayList<>();
   private volatile NetworkView view = NetworkView.EMPTY;
-  private boolean closed;
 
-  /**
-   * Creates the resolvers.
-   *
-   * @param loop must use a platform thread, because it enters namespaces
-   * @param workers runs each blocking task on its own virtual thread
-   * @param namespaces finds a container's network namespace by its network and address
-   */
-  public ProxyResolvers(
-      EventLoop loop,
+  /** {@code namespaces} finds a container's network namespace by its network and address. */
+  ProxyResolvers(
+      DnsQueryHandler handler,
       Executor workers,
-      Resolver resolver,
       BiFunction<String, Ipv4, Optional<Path>> namespaces) {
-    this.loop = loop;
+    this.handler = handler;
     this.workers = workers;
     this.namespaces = namespaces;
-    this.resolver = resolver;
   }
 
-  /** Answers from {@code next}, even before the kernel has it, so that ended tasks leave early. */
-  public void expect(NetworkView next) {
-    view = next;
+  /** Answers from {@code latest} from now on. */
+  void follow(NetworkView latest) {
+    view = latest;
   }
 
-  /** Opens and closes sockets, asynchronously, for the proxies that now run on this node. */
-  public void update(NodeId self) {
-    loop.execute(() -> reconcile(self));
-  }
-
-  private synchronized void reconcile(NodeId self) {
-    Set<Path> wanted = new HashSet<>();
-    for (NetworkState network : view.networks().values()) {
-      if (closed || !network.shape().ingress()) {
-        continue;
-      }
-      for (NetworkEndpoint proxy : BackendNames.proxies(network, self).toList()) {
-        Path namespace = namespaces.apply(network.shape().id(), proxy.address()).orElse(null);
-        if (namespace != null && wanted.add(namespace) && !listeners.containsKey(namespace)) {
-          open(namespace, network.shape().id(), proxy.task());
-        }
+  /** Notes which proxies run on this node. */
+  void find(NetworkView applied, NodeId self) {
+    proxies.clear();
+    for (NetworkState network : applied.networks().values()) {
+      if (network.shape().ingress()) {
+        BackendNames.proxies(network, self)
+            .map(endpoint -> new Proxy(endpoint.task(), network.shape().id(), endpoint.address()))
+            .forEach(proxies::add);
       }
     }
-    closeAllBut(wanted);
   }
 
-  private void open(Path namespace, String ingress, TaskId proxy) {
-    DnsQueryHandler handler =
-        resolver.handlerFor(
-            (network, asking, question, turn) -> BackendNames.answer(view, proxy, question));
+  /** Opens and closes sockets. Must run on a platform thread, because it enters namespaces. */
+  void reconcile() {
+    Map<Path, Proxy> wanted = new HashMap<>();
+    for (Proxy proxy : proxies) {
+      namespaces.apply(proxy.ingress(), proxy.address()).ifPresent(path -> wanted.put(path, proxy));
+    }
+    closeAllBut(wanted.keySet());
+    wanted.keySet().removeAll(listeners.keySet());
+    wanted.forEach(this::open);
+  }
+
+  private void open(Path namespace, Proxy proxy) {
+    DnsQueryHandler own =
+        handler.with(
+            (network, asking, question, turn) -> BackendNames.answer(view, proxy.task(), question));
     try {
       DnsListener listener =
           NamespaceSockets.in(
-              namespace, () -> DnsListener.open(ingress, BackendNames.SERVER, handler, workers));
+              namespace,
+              () -> DnsListener.open(proxy.ingress(), BackendNames.SERVER, own, workers));
       listeners.put(namespace, listener);
       listener.start();
     } catch (IOException e) {
@@ -97,7 +93,7 @@ public final class ProxyResolvers implements AutoCloseable {
         LOG.warn(
             "cannot serve DNS in the proxy's task {}, so it opens a connection for each request:"
                 + " {}",
-            proxy,
+            proxy.task(),
             Reason.of(e));
       }
     }
@@ -110,13 +106,11 @@ public final class ProxyResolvers implements AutoCloseable {
             listener.close();
           }
         });
-    listeners.keySet().retainAll(wanted);
+    listeners.values().removeIf(listener -> !listener.isOpen());
     warned.retainAll(wanted);
   }
 
-  @Override
-  public synchronized void close() {
-    closed = true;
+  void close() {
     closeAllBut(Set.of());
   }
 }

@@ -55,6 +55,7 @@ public final class Resolver implements AutoCloseable {
   private final Executor workers;
   private final Path namespaces;
   private final DnsQueryHandler dnsQueryHandler;
+  private final ProxyResolvers proxies;
   private final Map<String, OpenListener> open = new HashMap<>();
   private final Set<String> warned = new HashSet<>();
 
@@ -93,11 +94,12 @@ public final class Resolver implements AutoCloseable {
     this.loop = loop;
     this.workers = workers;
     this.namespaces = namespaces;
+    var upstreams =
+        new UpstreamSelector(configured, DnsDefaults.withResolvConf(resolvConf), this::listensOn);
     this.dnsQueryHandler =
         new DnsQueryHandler(
             () -> names,
-            new UpstreamSelector(
-                configured, DnsDefaults.withResolvConf(resolvConf), this::listensOn),
+            upstreams,
             new DnsForwarder(
                 new UpstreamSockets(),
                 random,
@@ -105,6 +107,7 @@ public final class Resolver implements AutoCloseable {
                 workers,
                 new SystemClock()),
             random);
+    proxies = new ProxyResolvers(dnsQueryHandler, workers, upstreams::namespace);
     paths =
         new OverlayConnectivityChecker(
             new DnsForwarder(new UpstreamSockets(), random, CHECK_TIMEOUT), DnsListener.PORT);
@@ -149,10 +152,6 @@ public final class Resolver implements AutoCloseable {
     }
   }
 
-  DnsQueryHandler handlerFor(DnsQueryHandler.Lookup lookup) {
-    return dnsQueryHandler.with(lookup);
-  }
-
   public Names names() {
     return names;
   }
@@ -170,6 +169,8 @@ public final class Resolver implements AutoCloseable {
     Names before = names;
     names =
         (before.isOf(facts.node()) ? before : Names.none(facts.node())).after(ahead.orElse(view));
+    proxies.follow(ahead.orElse(view));
+    proxies.find(view, facts.node());
     ahead = ahead.filter(later -> later != view);
     Map<String, DesiredListener> next = new HashMap<>();
     view.networks()
@@ -211,6 +212,7 @@ public final class Resolver implements AutoCloseable {
     wanted = Map.copyOf(kept);
     shutAllBut(kept.keySet());
     ahead = Optional.of(next);
+    proxies.follow(next);
     loop.execute(this::nameAhead);
   }
 
@@ -231,6 +233,7 @@ public final class Resolver implements AutoCloseable {
     next.cancel();
     shutAllBut(wanted.keySet());
     wanted.forEach(this::keepOpen);
+    proxies.reconcile();
     next = loop.schedule(CHECK_INTERVAL, this::reconcileListeners);
   }
 
@@ -269,6 +272,7 @@ public final class Resolver implements AutoCloseable {
     next.cancel();
     nextCheck.cancel();
     shutAllBut(Set.of());
+    proxies.close();
   }
 
   private final class UpstreamSockets implements DnsForwarder.SocketOpener {

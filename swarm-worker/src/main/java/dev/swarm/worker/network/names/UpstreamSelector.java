@@ -86,8 +86,13 @@ final class UpstreamSelector {
   }
 
   private Optional<Path> namespace(Elsewhere query) {
+    return namespace(query.network(), query.asking());
+  }
+
+  /** Returns a container's network namespace, as this process can enter it. */
+  Optional<Path> namespace(String network, Ipv4 container) {
     return configured
-        .namespace(query.network(), query.asking())
+        .namespace(network, container)
         .flatMap(
             path ->
                 NamespaceSockets.isNamespace(path)
