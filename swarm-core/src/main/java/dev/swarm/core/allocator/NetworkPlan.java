@@ -5,6 +5,7 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeHosts;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.IPAMOptions;
@@ -122,12 +123,21 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
       idsHeld.addAll(idsTaken);
       snapshot
           .removedNetworks()
+          .filter(this::isHeld)
           .sorted(Comparator.comparing(Network::id))
           .forEach(
               network -> {
                 subnets(network).forEach(subnetsHeld::add);
                 idsHeld.addAll(network.vxlanIds());
               });
+    }
+
+    /** Whether a removed network still has users other than draining proxy tasks. */
+    private boolean isHeld(Network removed) {
+      var nodes = snapshot.addressesOf(removed.id()).present().keys();
+      return nodes.isEmpty()
+          || nodes.stream()
+              .anyMatch(node -> StoppingTasks.holdNetwork(snapshot, node, removed.id()));
     }
 
     NetworkPlan make(List<String> hostNetworks) {

@@ -7,6 +7,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,7 +111,10 @@ public final class TaskNetworks {
       if (on.removed()
           .filter(gone -> networks.stream().anyMatch(network -> conflicts.test(gone, network)))
           .isPresent()) {
-        nodes.addAll(on.present().keys());
+        String removed = on.removed().orElseThrow().id();
+        on.present().keys().stream()
+            .filter(node -> StoppingTasks.holdNetwork(snapshot, node, removed))
+            .forEach(nodes::add);
       }
     }
     return nodes;

@@ -12,6 +12,7 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.MoveIndex;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +151,7 @@ public final class TaskMoves {
         snapshot
                 .tasks()
                 .find(move.task())
+                .filter(old -> !StoppingTasks.isDraining(old))
                 .filter(old -> old.occupiesNode() && !snapshot.down().contains(old.node()))
                 .isPresent()
             && moving.old().isEmpty();

@@ -92,6 +92,7 @@ record ServiceObservation(
   List<Task> stopping() {
     return tasks.stream()
         .filter(task -> StoppingTasks.isStopping(task) && task.desired() != TaskState.REMOVE)
+        .filter(task -> !StoppingTasks.isDraining(task))
         .filter(task -> !task.state().isBefore(TaskState.STARTING))
         .filter(task -> nodes.apply(task.node()).filter(Node::isReady).isPresent())
         .toList();

@@ -3,6 +3,7 @@ package dev.swarm.core.proxy;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.spec.ProxyDrain;
 import docker.swarmkit.v1.IPAMConfig;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.SortedMap;
 final class CaddyConfig {
   static final String FILE = "/etc/caddy/swarm.json";
   static final String HEALTH_ADDRESS = "127.0.0.1:2020";
-  static final Duration GRACE_PERIOD = Duration.ofSeconds(25);
+  static final Duration GRACE_PERIOD = ProxyDrain.TIME_MAX;
 
   private CaddyConfig() {}
 
@@ -94,6 +95,7 @@ final class CaddyConfig {
     defineForward(servers.withObject("/https/named_routes/forward"));
     respond(plain.addObject(), 404);
     respond(secure.addObject(), 404);
+    CaddyShutdown.configure(apps.withObject("/http"));
     return root.toString();
   }
 
@@ -149,6 +151,7 @@ final class CaddyConfig {
 
   private static ObjectNode reverseProxy(ObjectNode route) {
     ObjectNode proxy = handle(route, "reverse_proxy");
+    proxy.put("stream_close_delay", GRACE_PERIOD.toSeconds() + "s");
     proxy.putArray("upstreams").addObject().put("dial", "{http.vars.backend}");
     // Holds requests while a backend's only task is replaced.
     proxy.putObject("load_balancing").put("try_duration", "20s");

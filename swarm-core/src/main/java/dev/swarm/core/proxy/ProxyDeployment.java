@@ -9,7 +9,6 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Payload;
-import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -20,20 +19,17 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.DomainRoute;
-import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.ProxyPlan;
 import docker.swarmkit.v1.ConfigSpec;
-import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.CreateServiceRequest;
-import docker.swarmkit.v1.FileTarget;
 import docker.swarmkit.v1.ServiceSpec;
-import docker.swarmkit.v1.UpdateConfig;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,8 +50,6 @@ import java.util.stream.Stream;
 public final class ProxyDeployment {
   /** After this time, a task that has not been replaced is a problem. */
   private static final Duration ROLLOUT_MAX = Duration.ofMinutes(2);
-
-  private static final int OWNER_READS = 0400;
 
   private final Snapshot state;
   private final ProxyPlan plan;
@@ -90,7 +84,7 @@ public final class ProxyDeployment {
   public static Decision<Snapshot> update() {
     return (draft, context) -> {
       ProxyPlan plan = ProxyCatalog.plan(draft);
-      List<Change> changes = new ArrayList<>();
+      List<Change> changes = new ArrayList<>(DrainLimits.enforce(draft, context.now()));
       String error = "";
       try {
         changes.addAll(new ProxyDeployment(draft, context.now()).changes(context));
@@ -164,76 +158,7 @@ public final class ProxyDeployment {
   }
 
   private ServiceSpec spec(Config config) {
-    ServiceSpec.Builder spec =
-        service.map(Service::spec).orElseGet(ProxyDeployment::initialSpec).toBuilder();
-    ContainerSpec.Builder container =
-        spec.getTaskBuilder().clearNetworks().getContainerBuilder().clearConfigs().clearSecrets();
-    // An update may have pinned the image to a digest.
-    if (!container.getImage().startsWith(plan.getSettings().getImage() + "@")) {
-      container.setImage(plan.getSettings().getImage());
-    }
-    container
-        .addConfigsBuilder()
-        .setConfigId(config.id())
-        .setConfigName(config.name())
-        .setFile(file(CaddyConfig.FILE));
-    for (String domain : served.keySet()) {
-      Secret secret =
-          ProxyCatalog.certificate(state, ProxyCatalog.domain(state, domain)).orElseThrow();
-      container
-          .addSecretsBuilder()
-          .setSecretId(secret.id())
-          .setSecretName(secret.name())
-          .setFile(file(CaddyConfig.certificateFile(domain)));
-    }
-    served.values().stream()
-        .flatMap(List::stream)
-        .map(backend -> backend.network().id())
-        .distinct()
-        .sorted()
-        .forEach(network -> spec.getTaskBuilder().addNetworksBuilder().setTarget(network));
-    return spec.build();
-  }
-
-  private static FileTarget.Builder file(String name) {
-    return FileTarget.newBuilder().setName(name).setUid("0").setGid("0").setMode(OWNER_READS);
-  }
-
-  private static ServiceSpec initialSpec() {
-    ServiceSpec.Builder spec =
-        ServiceSpec.newBuilder().setAnnotations(ProxyCatalog.annotations(ProxyCatalog.SERVICE, ""));
-
-    spec.getGlobalBuilder();
-    // Each old task serves until its replacement is healthy, so all nodes can change at once.
-    spec.getUpdateBuilder()
-        .setOrder(UpdateConfig.UpdateOrder.START_FIRST)
-        .setFailureAction(UpdateConfig.FailureAction.CONTINUE);
-    for (int port : List.of(80, 443)) {
-      spec.getEndpointBuilder().addPortsBuilder().setPublishedPort(port).setTargetPort(port);
-    }
-    spec.getTaskBuilder()
-        .getContainerBuilder()
-        .addAllCommand(List.of("caddy", "run", "--config", CaddyConfig.FILE))
-        .addCapabilityDrop("ALL")
-        .addCapabilityAdd("CAP_NET_BIND_SERVICE")
-        .putSysctls("net.ipv4.ip_forward", "0")
-        // A connection for each POST would otherwise use up the local ports.
-        .putSysctls("net.ipv4.tcp_tw_reuse", "1")
-        .setStopGracePeriod(Durations.toWire(CaddyConfig.GRACE_PERIOD.plusSeconds(5)))
-        .getHealthcheckBuilder()
-        .addAllTest(
-            List.of(
-                "CMD",
-                "wget",
-                "-q",
-                "-Y",
-                "off",
-                "-O",
-                "/dev/null",
-                "http://" + CaddyConfig.HEALTH_ADDRESS))
-        .setInterval(Durations.toWire(Duration.ofSeconds(3)))
-        .setRetries(10);
-    return spec.build();
+    return ProxyServiceSpec.of(state, served, config);
   }
 
   /** A certificate outlives its services until it expires, so that a new deploy orders none. */
@@ -260,7 +185,7 @@ public final class ProxyDeployment {
     Stream.concat(
             service.map(Service::template).stream(),
             ProxyCatalog.tasks(state)
-                .filter(task -> !task.state().isTerminal())
+                .filter(task -> !task.state().isTerminal() && !StoppingTasks.isDraining(task))
                 .map(Task::template))
         .map(TaskTemplate::spec)
         .distinct()
@@ -352,6 +277,7 @@ public final class ProxyDeployment {
                 service ->
                     service.containsLabels(DomainRoute.LABEL) || ProxyCatalog.isManaged(service))
         || delta.tasks().stream().anyMatch(changed -> changed.latest().serviceId().equals(proxy))
+        || delta.tasks().stream().anyMatch(changed -> DrainLimits.awaitsAddress(changed.latest()))
         || delta.nodes().stream().anyMatch(Delta::concernsTasks);
   }
 }

@@ -10,12 +10,14 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +37,9 @@ final class ProxyNetworks {
     this.state = state;
     proxy = ProxyCatalog.service(state);
     List<Task> tasks =
-        ProxyCatalog.tasks(state).filter(task -> !task.state().isTerminal()).toList();
+        ProxyCatalog.tasks(state)
+            .filter(task -> !task.state().isTerminal() && !StoppingTasks.isDraining(task))
+            .toList();
     wanted = nodes(tasks.stream().filter(Task::isRunnable));
     serving = nodes(tasks.stream().filter(ProxyNetworks::runs));
     boolean advances =
@@ -123,9 +127,17 @@ final class ProxyNetworks {
                     : 2);
   }
 
+  /** The addresses of draining tasks count as free, because {@link DrainLimits} reclaims them. */
   private Optional<String> shortage(Network network, int count) {
+    long reclaimable =
+        ProxyCatalog.tasks(state)
+            .filter(StoppingTasks::isDraining)
+            .filter(task -> !state.down().contains(task.node()))
+            .flatMap(task -> task.networks().stream())
+            .filter(attachment -> attachment.network().equals(network.id()))
+            .count();
     AddressBook addresses = new AddressBook(state);
-    return IntStream.range(0, count).allMatch(i -> addresses.draw(network).isPresent())
+    return LongStream.range(reclaimable, count).allMatch(i -> addresses.draw(network).isPresent())
         ? Optional.empty()
         : Optional.of("it has too few free addresses");
   }

@@ -120,7 +120,9 @@ public record Delta(
   public static boolean leftItsNode(Changed<Task> changed) {
     return changed.before().isPresent()
         && changed.before().get().occupiesNode()
-        && (changed.after().isEmpty() || !changed.after().get().occupiesNode());
+        && (changed.after().isEmpty()
+            || !changed.after().get().occupiesNode()
+            || StoppingTasks.isDraining(changed.after().get()));
   }
 
   public boolean isEmpty() {

@@ -76,8 +76,10 @@ final class NodeTasksBuilder {
     for (Claim claim : task.claims()) {
       Tables.add(generic, new Claim(claim.kind(), claim.name(), 1), sign * claim.count());
     }
-    nanoCpus += sign * policy.nanoCpus();
-    memoryBytes += sign * policy.memoryBytes();
+    if (!StoppingTasks.isDraining(task)) {
+      nanoCpus += sign * policy.nanoCpus();
+      memoryBytes += sign * policy.memoryBytes();
+    }
     if (task.isRunnable()) {
       active += sign;
       Tables.add(perService, task.serviceId(), sign);

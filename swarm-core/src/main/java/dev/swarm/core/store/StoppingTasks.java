@@ -1,11 +1,13 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.spec.StopGrace;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,14 +28,14 @@ public final class StoppingTasks {
 
   /**
    * Returns the tasks of the same replica as {@code next} that are marked for shutdown but may
-   * still run.
+   * still run, except draining ones.
    */
   public static List<Task> before(Snapshot snapshot, Task next) {
     if (snapshot.slot(next.serviceId(), next.slot()).tasks().equals(List.of(next.id()))) {
       return List.of();
     }
     return snapshot.tasksIn(next.serviceId(), next.slot()).stream()
-        .filter(task -> isStopping(task) || failedToStop(task, next))
+        .filter(task -> (isStopping(task) && !isDraining(task)) || failedToStop(task, next))
         .toList();
   }
 
@@ -42,13 +44,41 @@ public final class StoppingTasks {
     return !task.isRunnable() && task.occupiesNode();
   }
 
+  /** Whether the task is a stopping {@linkplain ProxyDrain proxy}, which must delay nothing. */
+  public static boolean isDraining(Task task) {
+    return isStopping(task)
+        && ProxyDrain.appliesTo(task.template().service(), task.template().spec());
+  }
+
+  /**
+   * Whether the node still needs a removed network. A current daemon disconnects its draining tasks
+   * from such a network.
+   */
+  public static boolean holdNetwork(Snapshot snapshot, NodeId node, String network) {
+    boolean disconnects =
+        snapshot
+            .nodes()
+            .find(node)
+            .filter(found -> found.description().getFeatureLevel() >= FeatureLevel.PROJECT_STATE)
+            .isPresent();
+    return snapshot
+        .tasksOnInOrder(node)
+        .filter(task -> task.holdsAddresses() && !(disconnects && isDraining(task)))
+        .flatMap(task -> task.networks().stream())
+        .anyMatch(attachment -> attachment.network().equals(network));
+  }
+
   /** Whether a task on a connected node is still stopping, although it should have been killed. */
   public static boolean isStuck(Task task, Node node, Instant now) {
     if (!isStopping(task) || !node.isReady()) {
       return false;
     }
     Instant asked = Collections.max(List.of(task.meta().updatedAt(), node.status().since()));
-    return asked.plus(StopGrace.of(task.template().spec())).plus(KILL_MARGIN).isBefore(now);
+    Duration grace =
+        isDraining(task) && task.desired() == TaskState.SHUTDOWN
+            ? ProxyDrain.grace(task.template().spec())
+            : StopGrace.of(task.template().spec());
+    return asked.plus(grace).plus(KILL_MARGIN).isBefore(now);
   }
 
   /**

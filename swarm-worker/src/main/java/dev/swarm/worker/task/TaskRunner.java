@@ -6,6 +6,7 @@ import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.v1.TaskRecord;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
@@ -171,8 +172,12 @@ final class TaskRunner {
           desired);
       desiredState = desired;
     }
+    boolean drained = drains();
     desired = desiredState;
     task = next.toBuilder().setDesiredState(desiredState).build();
+    if (drained && !drains()) {
+      busy = Step.HOLD; // repeats the stop, with the ordinary grace period
+    }
     runnerListener.changed(this);
     advance();
   }
@@ -264,6 +269,11 @@ final class TaskRunner {
   /** Whether the task must stop and its container may still be running. */
   boolean isStopping() {
     return !stoppedForRemoval && (isEnding() || failing || stopUnconfirmed);
+  }
+
+  /** Whether the task is a replaced proxy that may finish its connections. */
+  private boolean drains() {
+    return !removed && status.getState() == TaskState.RUNNING && ProxyDrain.isAllowed(task);
   }
 
   /** Stops driving the task. Its container keeps running. */
@@ -372,11 +382,13 @@ final class TaskRunner {
 
   private Task toStop() {
     Task.Builder stopped = task.toBuilder();
-    if (stopTimeout.isPresent() && task.getSpec().hasContainer()) {
+    Optional<Duration> grace =
+        drains() ? Optional.of(stopTimeout.orElse(ProxyDrain.grace(task.getSpec()))) : stopTimeout;
+    if (grace.isPresent() && task.getSpec().hasContainer()) {
       stopped
           .getSpecBuilder()
           .getContainerBuilder()
-          .setStopGracePeriod(Durations.toWire(stopTimeout.get()));
+          .setStopGracePeriod(Durations.toWire(grace.get()));
     }
     return stopped.build();
   }

@@ -5,6 +5,7 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Disk;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.spec.StopGrace;
 import dev.swarm.core.template.TaskContext;
 import dev.swarm.v1.StopTimeout;
@@ -153,7 +154,7 @@ public final class TaskSet {
   private void awaitStale() {
     runners.forEach(
         (id, runner) -> {
-          if (runner.isEnding()) {
+          if (runner.isEnding() && !ProxyDrain.appliesTo(runner.task())) {
             stale.add(id);
           }
         });
@@ -190,7 +191,7 @@ public final class TaskSet {
                           || task.getSpec().getResources().hasReservations()));
     }
     for (TaskRunner other : runners.values()) {
-      if (other != starting && other.isStopping()) {
+      if (other != starting && other.isStopping() && !ProxyDrain.appliesTo(other.task())) {
         Optional<WritableMounts.Location> shared = starting.volumes().sharedWith(other.volumes());
         if (shared.isPresent()) {
           return Optional.of(

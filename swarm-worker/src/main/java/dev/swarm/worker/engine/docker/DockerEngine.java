@@ -7,6 +7,7 @@ import dev.swarm.core.port.Disk;
 import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.disk.MemoryDisk;
@@ -551,11 +552,17 @@ public final class DockerEngine implements Engine {
     return async(
         () -> {
           Optional<String> id = findAfterPendingCalls(task.getId());
-          Unit unit = id.isEmpty() ? Unit.NONE : containers.end(task, id.get());
+          Unit unit = id.isEmpty() ? Unit.NONE : end(task, id.get());
           networks.noteEnd(task.getId());
           networks.removeUnused();
           return unit;
         });
+  }
+
+  private Unit end(Task task, String containerId) {
+    return ProxyDrain.appliesTo(task)
+        ? new DrainingContainer(containers, networks, containerId).end(task, executor)
+        : containers.end(task, containerId);
   }
 
   private Optional<String> findAfterPendingCalls(String taskId) {

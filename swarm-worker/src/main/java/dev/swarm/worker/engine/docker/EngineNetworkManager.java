@@ -361,6 +361,30 @@ final class EngineNetworkManager {
     return options;
   }
 
+  /** Returns the engine's names of a container's overlay networks, by their IDs in the swarm. */
+  Map<String, String> overlaysOf(InspectedContainer container) {
+    Map<String, String> names = new TreeMap<>();
+    for (JsonNode network : find("label", NODE + nodeId.get())) {
+      if (hasSwarmDriver(network) && container.isOn(name(network))) {
+        names.put(
+            network.path("Labels").path(dev.swarm.core.model.Network.ID_LABEL).asText(),
+            name(network));
+      }
+    }
+    return names;
+  }
+
+  /** Whether this node has an address on the overlay network with this ID. */
+  boolean isAttached(String network) {
+    return addresses.on(network).isPresent();
+  }
+
+  void disconnect(String containerId, String name) {
+    api.post(
+        "/networks/" + EngineApi.escape(name) + "/disconnect",
+        EngineApi.JSON.createObjectNode().put("Container", containerId));
+  }
+
   /** Removes this node's networks that no container uses and no task has reserved. */
   void removeUnused() {
     if (!mayHaveNetworks) {
