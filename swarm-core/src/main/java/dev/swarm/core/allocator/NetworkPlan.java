@@ -132,12 +132,12 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
               });
     }
 
-    /** Whether a removed network still has users other than draining proxy tasks. */
+    /** Whether a removed network still has users other than the proxy's tasks. */
     private boolean isHeld(Network removed) {
       var nodes = snapshot.addressesOf(removed.id()).present().keys();
       return nodes.isEmpty()
           || nodes.stream()
-              .anyMatch(node -> StoppingTasks.holdNetwork(snapshot, node, removed.id()));
+              .anyMatch(node -> TaskNetworks.isHeld(snapshot, node, removed.id()));
     }
 
     NetworkPlan make(List<String> hostNetworks) {

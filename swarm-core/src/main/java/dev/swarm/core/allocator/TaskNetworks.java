@@ -1,5 +1,8 @@
 package dev.swarm.core.allocator;
 
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -113,11 +116,30 @@ public final class TaskNetworks {
           .isPresent()) {
         String removed = on.removed().orElseThrow().id();
         on.present().keys().stream()
-            .filter(node -> StoppingTasks.holdNetwork(snapshot, node, removed))
+            .filter(node -> isHeld(snapshot, node, removed))
             .forEach(nodes::add);
       }
     }
     return nodes;
+  }
+
+  /** Whether a task on the node still needs a removed network. */
+  static boolean isHeld(Snapshot snapshot, NodeId node, String network) {
+    return snapshot.tasksOnInOrder(node)
+        .filter(task -> task.holdsAddresses() && !survivesRemoval(snapshot, task))
+        .flatMap(task -> task.networks().stream())
+        .anyMatch(attachment -> attachment.network().equals(network));
+  }
+
+  /**
+   * Whether the task continues without a network that is removed. A proxy's task does, except on
+   * Docker Engine nodes and older daemons.
+   */
+  public static boolean survivesRemoval(Snapshot snapshot, Task task) {
+    return ProxyDrain.appliesTo(task.template().service(), task.template().spec())
+        && snapshot.nodes().find(task.node())
+            .filter(node -> node.description().getFeatureLevel() >= FeatureLevel.PROJECT_STATE)
+            .isPresent();
   }
 
   /**

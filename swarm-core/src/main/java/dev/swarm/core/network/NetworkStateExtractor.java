@@ -1,5 +1,6 @@
 package dev.swarm.core.network;
 
+import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -94,6 +95,7 @@ final class NetworkStateExtractor {
         && before.holdsAddresses() == after.holdsAddresses()
         && before.isDispatched() == after.isDispatched()
         && before.isRunnable() == after.isRunnable()
+&& StoppingTasks.mayKeepDraining(before) == StoppingTasks.mayKeepDraining(after)
         && isHealthy(before) == isHealthy(after)
         && isStartingInProject(before) == isStartingInProject(after)
         && before.status().run().containerId().equals(after.status().run().containerId());
@@ -108,7 +110,7 @@ final class NetworkStateExtractor {
 
   /**
    * Returns a task's endpoint. Empty if the task is unassigned, has no address on the network, or
-   * is on a removed node. On a Down node, a task that should still run keeps an unhealthy endpoint,
+   * is on a removed node. On a Down node, a task that should still run or drain keeps an unhealthy endpoint,
    * so that its connections survive a brief outage.
    */
   static Optional<NetworkEndpoint> endpoint(Snapshot snapshot, String network, TaskId id) {
@@ -122,7 +124,7 @@ final class NetworkStateExtractor {
                     snapshot
                         .nodes()
                         .find(task.node())
-                        .filter(node -> getsConnections(node) || task.isRunnable())
+                        .filter(node -> getsConnections(node) || task.isRunnable() || StoppingTasks.mayKeepDraining(task))
                         .isPresent());
     return holder.flatMap(
         task ->

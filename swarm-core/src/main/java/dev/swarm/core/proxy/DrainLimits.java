@@ -31,6 +31,8 @@ final class DrainLimits {
   /** A task without long connections exits within this time, and must not displace another. */
   static final Duration COUNTS_AFTER = Duration.ofSeconds(15);
 
+  private static final Duration OUTAGE_MAX = Duration.ofSeconds(30);
+
   /**
    * The task that served most briefly probably has the fewest connections. Ending the oldest
    * instead would let a burst of deploys cut all connections that preceded it.
@@ -72,7 +74,7 @@ final class DrainLimits {
 
   private Stream<Task> toEnd(List<Task> ofNode) {
     List<Task> allowed =
-        ofNode.stream().filter(task -> task.desired() == TaskState.SHUTDOWN).toList();
+        ofNode.stream().filter(StoppingTasks::mayKeepDraining).toList();
     Stream<Task> surplus =
         allowed.stream()
             .filter(task -> !task.meta().updatedAt().plus(COUNTS_AFTER).isAfter(now))
@@ -82,16 +84,24 @@ final class DrainLimits {
         allowed.size() < ofNode.size()
             ? Stream.empty()
             : allowed.reversed().stream().filter(this::isInFullNetwork).limit(1);
-    return Stream.of(allowed.stream().filter(this::blocksNode), surplus, forAddress)
+    return Stream.of(allowed.stream().filter(task -> blocksNode(task) || isLost(task)), surplus, forAddress)
         .flatMap(tasks -> tasks)
         .distinct();
   }
 
-  /** Whether the node is being emptied, or the task binds host ports that its replacement needs. */
+  /** Whether the node is being emptied, or the task and its replacement compete for host ports. */
   private boolean blocksNode(Task task) {
     return !task.template().policy().fixedPorts().isEmpty()
+        || !ProxyCatalog.service(state).orElseThrow().template().policy().fixedPorts().isEmpty()
         || task.networks().isEmpty()
         || state.nodes().find(task.node()).filter(Node::isDrained).isPresent();
+  }
+
+  /** Ending the task makes the other nodes reset its connections, so that clients reconnect. */
+  private boolean isLost(Task task) {
+    return state.nodes().find(task.node())
+        .filter(node -> node.isDown() && node.status().since().plus(OUTAGE_MAX).isBefore(now))
+        .isPresent();
   }
 
   private boolean isInFullNetwork(Task task) {

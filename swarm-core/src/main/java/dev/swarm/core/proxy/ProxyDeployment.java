@@ -249,7 +249,7 @@ public final class ProxyDeployment {
     return proxy.isOverdue(now) ? proxy.outdated().map(Task::node).distinct().toList() : List.of();
   }
 
-  /** Whether the proxy is about to leave the network, which cannot be removed until then. */
+  /** Whether the proxy is about to leave the network, whose removal should wait for that. */
   public static boolean isLeaving(Snapshot state, String networkIdOrName) {
     Service proxy = ProxyCatalog.service(state).orElse(null);
     String id = Networks.find(networkIdOrName, state).map(Network::id).orElse("");

@@ -50,22 +50,9 @@ public final class StoppingTasks {
         && ProxyDrain.appliesTo(task.template().service(), task.template().spec());
   }
 
-  /**
-   * Whether the node still needs a removed network. A current daemon disconnects its draining tasks
-   * from such a network.
-   */
-  public static boolean holdNetwork(Snapshot snapshot, NodeId node, String network) {
-    boolean disconnects =
-        snapshot
-            .nodes()
-            .find(node)
-            .filter(found -> found.description().getFeatureLevel() >= FeatureLevel.PROJECT_STATE)
-            .isPresent();
-    return snapshot
-        .tasksOnInOrder(node)
-        .filter(task -> task.holdsAddresses() && !(disconnects && isDraining(task)))
-        .flatMap(task -> task.networks().stream())
-        .anyMatch(attachment -> attachment.network().equals(network));
+  /** Whether the task is draining, and the leader has not cut that short. */
+  public static boolean mayKeepDraining(Task task) {
+    return task.desired() == TaskState.SHUTDOWN && isDraining(task);
   }
 
   /** Whether a task on a connected node is still stopping, although it should have been killed. */
@@ -75,7 +62,7 @@ public final class StoppingTasks {
     }
     Instant asked = Collections.max(List.of(task.meta().updatedAt(), node.status().since()));
     Duration grace =
-        isDraining(task) && task.desired() == TaskState.SHUTDOWN
+        mayKeepDraining(task)
             ? ProxyDrain.grace(task.template().spec())
             : StopGrace.of(task.template().spec());
     return asked.plus(grace).plus(KILL_MARGIN).isBefore(now);

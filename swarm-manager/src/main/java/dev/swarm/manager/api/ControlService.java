@@ -86,7 +86,9 @@ import java.util.function.Predicate;
  * reads are served from the latest committed state.
  */
 public final class ControlService extends UnsupportedControlMethods {
-  private static final int PROXY_LEAVE_SECONDS_MAX = 25;
+  /** Shorter than the deadline of a call from the Engine API. */
+  private static final int PROXY_LEAVE_SECONDS_MAX = 15;
+
 
   private final Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when;
   private final Requests requests;

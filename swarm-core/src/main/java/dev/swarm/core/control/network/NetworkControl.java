@@ -1,5 +1,6 @@
 package dev.swarm.core.control.network;
 
+import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.allocator.SubnetUsage;
 import dev.swarm.core.control.ListFilters;
@@ -162,6 +163,7 @@ public final class NetworkControl {
             () ->
                 draft.tasks().stream()
                     .filter(task -> isLive(task) && uses(task, network))
+.filter(task -> !TaskNetworks.survivesRemoval(draft, task))
                     .min(Comparator.comparing(Task::id))
                     .map(
                         task ->
