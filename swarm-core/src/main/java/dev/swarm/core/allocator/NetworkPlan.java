@@ -5,7 +5,6 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeHosts;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.StoppingTasks;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.IPAMOptions;
@@ -136,8 +135,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     private boolean isHeld(Network removed) {
       var nodes = snapshot.addressesOf(removed.id()).present().keys();
       return nodes.isEmpty()
-          || nodes.stream()
-              .anyMatch(node -> TaskNetworks.isHeld(snapshot, node, removed.id()));
+          || nodes.stream().anyMatch(node -> TaskNetworks.isHeld(snapshot, node, removed.id()));
     }
 
     NetworkPlan make(List<String> hostNetworks) {

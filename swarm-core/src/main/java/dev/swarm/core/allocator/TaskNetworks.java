@@ -1,16 +1,15 @@
 package dev.swarm.core.allocator;
 
-import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.model.Task;
-import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.model.Attachment;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.StoppingTasks;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -125,7 +124,8 @@ public final class TaskNetworks {
 
   /** Whether a task on the node still needs a removed network. */
   static boolean isHeld(Snapshot snapshot, NodeId node, String network) {
-    return snapshot.tasksOnInOrder(node)
+    return snapshot
+        .tasksOnInOrder(node)
         .filter(task -> task.holdsAddresses() && !survivesRemoval(snapshot, task))
         .flatMap(task -> task.networks().stream())
         .anyMatch(attachment -> attachment.network().equals(network));
@@ -137,7 +137,9 @@ public final class TaskNetworks {
    */
   public static boolean survivesRemoval(Snapshot snapshot, Task task) {
     return ProxyDrain.appliesTo(task.template().service(), task.template().spec())
-        && snapshot.nodes().find(task.node())
+        && snapshot
+            .nodes()
+            .find(task.node())
             .filter(node -> node.description().getFeatureLevel() >= FeatureLevel.PROJECT_STATE)
             .isPresent();
   }

@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -14,6 +13,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.network.PublishedPort.Transport;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
@@ -95,7 +95,7 @@ final class NetworkStateExtractor {
         && before.holdsAddresses() == after.holdsAddresses()
         && before.isDispatched() == after.isDispatched()
         && before.isRunnable() == after.isRunnable()
-&& StoppingTasks.mayKeepDraining(before) == StoppingTasks.mayKeepDraining(after)
+        && StoppingTasks.mayKeepDraining(before) == StoppingTasks.mayKeepDraining(after)
         && isHealthy(before) == isHealthy(after)
         && isStartingInProject(before) == isStartingInProject(after)
         && before.status().run().containerId().equals(after.status().run().containerId());
@@ -110,8 +110,8 @@ final class NetworkStateExtractor {
 
   /**
    * Returns a task's endpoint. Empty if the task is unassigned, has no address on the network, or
-   * is on a removed node. On a Down node, a task that should still run or drain keeps an unhealthy endpoint,
-   * so that its connections survive a brief outage.
+   * is on a removed node. On a Down node, a task that should still run or drain keeps an unhealthy
+   * endpoint, so that its connections survive a brief outage.
    */
   static Optional<NetworkEndpoint> endpoint(Snapshot snapshot, String network, TaskId id) {
     Optional<Task> holder =
@@ -124,7 +124,11 @@ final class NetworkStateExtractor {
                     snapshot
                         .nodes()
                         .find(task.node())
-                        .filter(node -> getsConnections(node) || task.isRunnable() || StoppingTasks.mayKeepDraining(task))
+                        .filter(
+                            node ->
+                                getsConnections(node)
+                                    || task.isRunnable()
+                                    || StoppingTasks.mayKeepDraining(task))
                         .isPresent());
     return holder.flatMap(
         task ->

@@ -73,8 +73,7 @@ final class DrainLimits {
   }
 
   private Stream<Task> toEnd(List<Task> ofNode) {
-    List<Task> allowed =
-        ofNode.stream().filter(StoppingTasks::mayKeepDraining).toList();
+    List<Task> allowed = ofNode.stream().filter(StoppingTasks::mayKeepDraining).toList();
     Stream<Task> surplus =
         allowed.stream()
             .filter(task -> !task.meta().updatedAt().plus(COUNTS_AFTER).isAfter(now))
@@ -84,7 +83,8 @@ final class DrainLimits {
         allowed.size() < ofNode.size()
             ? Stream.empty()
             : allowed.reversed().stream().filter(this::isInFullNetwork).limit(1);
-    return Stream.of(allowed.stream().filter(task -> blocksNode(task) || isLost(task)), surplus, forAddress)
+    return Stream.of(
+            allowed.stream().filter(task -> blocksNode(task) || isLost(task)), surplus, forAddress)
         .flatMap(tasks -> tasks)
         .distinct();
   }
@@ -99,7 +99,9 @@ final class DrainLimits {
 
   /** Ending the task makes the other nodes reset its connections, so that clients reconnect. */
   private boolean isLost(Task task) {
-    return state.nodes().find(task.node())
+    return state
+        .nodes()
+        .find(task.node())
         .filter(node -> node.isDown() && node.status().since().plus(OUTAGE_MAX).isBefore(now))
         .isPresent();
   }

@@ -89,7 +89,6 @@ public final class ControlService extends UnsupportedControlMethods {
   /** Shorter than the deadline of a call from the Engine API. */
   private static final int PROXY_LEAVE_SECONDS_MAX = 15;
 
-
   private final Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when;
   private final Requests requests;
   private final LinearizableReader linearizableReader;

@@ -1,8 +1,8 @@
 package dev.swarm.core.control.network;
 
-import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.allocator.SubnetUsage;
+import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.control.ListFilters;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.References;
@@ -163,7 +163,7 @@ public final class NetworkControl {
             () ->
                 draft.tasks().stream()
                     .filter(task -> isLive(task) && uses(task, network))
-.filter(task -> !TaskNetworks.survivesRemoval(draft, task))
+                    .filter(task -> !TaskNetworks.survivesRemoval(draft, task))
                     .min(Comparator.comparing(Task::id))
                     .map(
                         task ->

@@ -7,7 +7,6 @@ import com.google.protobuf.Duration;
 import dev.swarm.core.names.ContainerDns;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.spec.ExecLabels;
-import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.template.TaskContext;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.secret.FileMount;
@@ -65,12 +64,7 @@ final class ContainerCreateRequest {
     List<Ipv4> resolvers =
         attachments.stream().flatMap(attachment -> attachment.resolver().stream()).toList();
     if (!resolvers.isEmpty()) {
-      // A proxy task outlives its sites' networks, so it prefers the ingress network, which is
-      // last.
-      ContainerDns dns =
-          ContainerDns.of(
-              ProxyDrain.appliesTo(task) ? resolvers.reversed() : resolvers,
-              spec.getDnsConfig().getOptionsList());
+      ContainerDns dns = ContainerDns.of(resolvers, spec.getDnsConfig().getOptionsList());
       strings(host, "Dns", dns.servers());
       strings(host, "DnsOptions", dns.options());
     }
