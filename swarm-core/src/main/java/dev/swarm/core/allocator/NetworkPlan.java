@@ -122,12 +122,20 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
       idsHeld.addAll(idsTaken);
       snapshot
           .removedNetworks()
+          .filter(this::isHeld)
           .sorted(Comparator.comparing(Network::id))
           .forEach(
               network -> {
                 subnets(network).forEach(subnetsHeld::add);
                 idsHeld.addAll(network.vxlanIds());
               });
+    }
+
+    /** Whether a removed network still has users other than the proxy's tasks. */
+    private boolean isHeld(Network removed) {
+      var nodes = snapshot.addressesOf(removed.id()).present().keys();
+      return nodes.isEmpty()
+          || nodes.stream().anyMatch(node -> TaskNetworks.isHeld(snapshot, node, removed.id()));
     }
 
     NetworkPlan make(List<String> hostNetworks) {

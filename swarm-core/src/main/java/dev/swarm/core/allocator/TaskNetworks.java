@@ -1,10 +1,13 @@
 package dev.swarm.core.allocator;
 
 import dev.swarm.core.model.Attachment;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
@@ -110,10 +113,35 @@ public final class TaskNetworks {
       if (on.removed()
           .filter(gone -> networks.stream().anyMatch(network -> conflicts.test(gone, network)))
           .isPresent()) {
-        nodes.addAll(on.present().keys());
+        String removed = on.removed().orElseThrow().id();
+        on.present().keys().stream()
+            .filter(node -> isHeld(snapshot, node, removed))
+            .forEach(nodes::add);
       }
     }
     return nodes;
+  }
+
+  /** Whether a task on the node still needs a removed network. */
+  static boolean isHeld(Snapshot snapshot, NodeId node, String network) {
+    return snapshot
+        .tasksOnInOrder(node)
+        .filter(task -> task.holdsAddresses() && !survivesRemoval(snapshot, task))
+        .flatMap(task -> task.networks().stream())
+        .anyMatch(attachment -> attachment.network().equals(network));
+  }
+
+  /**
+   * Whether the task continues without a network that is removed. A proxy's task does, except on
+   * Docker Engine nodes and older daemons.
+   */
+  public static boolean survivesRemoval(Snapshot snapshot, Task task) {
+    return ProxyDrain.appliesTo(task.template().service(), task.template().spec())
+        && snapshot
+            .nodes()
+            .find(task.node())
+            .filter(node -> node.description().getFeatureLevel() >= FeatureLevel.PROJECT_STATE)
+            .isPresent();
   }
 
   /**

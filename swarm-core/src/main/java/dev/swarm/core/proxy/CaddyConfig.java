@@ -3,6 +3,7 @@ package dev.swarm.core.proxy;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.spec.ProxyDrain;
 import docker.swarmkit.v1.IPAMConfig;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.SortedMap;
 final class CaddyConfig {
   static final String FILE = "/etc/caddy/swarm.json";
   static final String HEALTH_ADDRESS = "127.0.0.1:2020";
-  static final Duration GRACE_PERIOD = Duration.ofSeconds(25);
+  static final Duration GRACE_PERIOD = ProxyDrain.TIME_MAX;
 
   private CaddyConfig() {}
 
@@ -95,6 +96,7 @@ final class CaddyConfig {
         servers.withObject("/https"), domains.values().stream().flatMap(List::stream));
     respond(plain.addObject(), 404);
     respond(secure.addObject(), 404);
+    CaddyShutdown.configure(apps.withObject("/http"));
     return root.toString();
   }
 

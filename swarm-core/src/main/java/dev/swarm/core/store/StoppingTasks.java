@@ -6,6 +6,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.spec.StopGrace;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,14 +27,14 @@ public final class StoppingTasks {
 
   /**
    * Returns the tasks of the same replica as {@code next} that are marked for shutdown but may
-   * still run.
+   * still run, except draining ones.
    */
   public static List<Task> before(Snapshot snapshot, Task next) {
     if (snapshot.slot(next.serviceId(), next.slot()).tasks().equals(List.of(next.id()))) {
       return List.of();
     }
     return snapshot.tasksIn(next.serviceId(), next.slot()).stream()
-        .filter(task -> isStopping(task) || failedToStop(task, next))
+        .filter(task -> (isStopping(task) && !isDraining(task)) || failedToStop(task, next))
         .toList();
   }
 
@@ -42,13 +43,28 @@ public final class StoppingTasks {
     return !task.isRunnable() && task.occupiesNode();
   }
 
+  /** Whether the task is a stopping {@linkplain ProxyDrain proxy}, which must delay nothing. */
+  public static boolean isDraining(Task task) {
+    return isStopping(task)
+        && ProxyDrain.appliesTo(task.template().service(), task.template().spec());
+  }
+
+  /** Whether the task is draining, and the leader has not cut that short. */
+  public static boolean mayKeepDraining(Task task) {
+    return task.desired() == TaskState.SHUTDOWN && isDraining(task);
+  }
+
   /** Whether a task on a connected node is still stopping, although it should have been killed. */
   public static boolean isStuck(Task task, Node node, Instant now) {
     if (!isStopping(task) || !node.isReady()) {
       return false;
     }
     Instant asked = Collections.max(List.of(task.meta().updatedAt(), node.status().since()));
-    return asked.plus(StopGrace.of(task.template().spec())).plus(KILL_MARGIN).isBefore(now);
+    Duration grace =
+        mayKeepDraining(task)
+            ? ProxyDrain.grace(task.template().spec())
+            : StopGrace.of(task.template().spec());
+    return asked.plus(grace).plus(KILL_MARGIN).isBefore(now);
   }
 
   /**
