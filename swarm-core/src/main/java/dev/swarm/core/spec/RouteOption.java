@@ -1,0 +1,67 @@
+package dev.swarm.core.spec;
+
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * An option of a service's {@linkplain DomainRoute routes}. Its label's key is {@link #label},
+ * followed by {@code .NAME} for a header, and by {@code @DOMAIN[/PATH]} to select a route.
+ */
+public enum RouteOption {
+  ACCESS_LOG("access-log", "true or false"),
+  ALLOW("allow", "addresses or subnets such as 192.0.2.7,10.0.0.0/8, or false"),
+  BASIC_AUTH(
+      "basic-auth",
+      "the name of a secret that the service has (under \"secrets:\", or with --secret), or false"),
+  COMPRESS("compress", "true or false"),
+  HEADER("header", "one line of ASCII text without braces, or nothing to remove the header"),
+  PROTOCOL("protocol", "http, h2c or https"),
+  REDIRECT("redirect", "another domain such as shop.example.com, without a path, or false"),
+  STRIP_PREFIX("strip-prefix", "true or false");
+
+  public static final String PREFIX = DomainRoute.LABEL + ".";
+
+  private final String key;
+  private final String syntax;
+
+  RouteOption(String key, String syntax) {
+    this.key = key;
+    this.syntax = syntax;
+  }
+
+  public String label() {
+    return PREFIX + key;
+  }
+
+  String syntax() {
+    return syntax;
+  }
+
+  /** Whether the key is reserved for route options. Admission rejects a misspelled option. */
+  public static boolean isLabel(String key) {
+    return key.startsWith(PREFIX);
+  }
+
+  /** Returns the option that a label's key names. */
+  public static Optional<RouteOption> of(String key) {
+    String name = key.split("@", 2)[0];
+    return name.startsWith(HEADER.label() + ".")
+        ? Optional.of(HEADER)
+        : Stream.of(values()).filter(option -> option.label().equals(name)).findFirst();
+  }
+
+  /** Returns the service's labels that are reserved for route options. */
+  public static SortedMap<String, String> labels(ServiceSpec spec) {
+    SortedMap<String, String> labels = new TreeMap<>(spec.getAnnotations().getLabelsMap());
+    labels.keySet().removeIf(key -> !isLabel(key));
+    return labels;
+  }
+
+  /** Whether the service has an option, which a leader below feature level 10 would ignore. */
+  public static boolean anyIn(ServiceSpec spec) {
+    return labels(spec).keySet().stream().anyMatch(key -> of(key).isPresent());
+  }
+}
