@@ -37,7 +37,8 @@ record ProxyCommands(SimClient client) {
     swarm network create %1$s
     swarm service create --detach --name=%1$s --network=%1$s --domain=%1$s.%2$stest web:1 serve
     """
-        .formatted(site, choose.random().oneIn(4) ? "bad." : "");
+            .formatted(site, choose.random().oneIn(4) ? "bad." : "")
+        + RouteOptionCommands.update(choose, state, site);
   }
 
   static boolean handles(ScriptLine line) {

@@ -9,6 +9,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.AccessLogLine;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.NodeImage;
 import dev.swarm.v1.ServiceProgress;
@@ -83,11 +84,19 @@ public final class ResponseFilter {
     Map<String, Boolean> tasks = new HashMap<>();
     SubscribeLogsMessage.Builder kept = SubscribeLogsMessage.newBuilder();
     for (LogMessage line : logs.getMessagesList()) {
-      if (tasks.computeIfAbsent(line.getContext().getTaskId(), this::isReadable)) {
+      if (tasks.computeIfAbsent(line.getContext().getTaskId(), this::isReadable)
+          || isOwnAccessLog(line)) {
         kept.addMessages(line);
       }
     }
     return kept.build();
+  }
+
+  private boolean isOwnAccessLog(LogMessage line) {
+    return AccessLogLine.serviceId(line)
+        .flatMap(id -> scope.state().services().find(new ServiceId(id)))
+        .filter(service -> scope.ownership().ownsService(service.spec().getAnnotations()))
+        .isPresent();
   }
 
   private boolean isReadable(String taskId) {

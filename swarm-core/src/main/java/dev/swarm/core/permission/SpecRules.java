@@ -11,6 +11,7 @@ import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.spec.VolumeBackupLabel;
@@ -114,7 +115,11 @@ final class SpecRules {
     return all(
         container.getMountsList().stream().flatMap(mount -> of(mount, stack)),
         ALLOWED.others(spec).map(Setting::ofField),
-        other("deploy.labels", "annotations.labels", reserved(labels, stack), SERVICE_LABELS),
+        other(
+            "deploy.labels",
+            "annotations.labels",
+            reserved(labels, stack).filter(key -> !RouteOption.isLabel(key)),
+            SERVICE_LABELS),
         other(
             "labels", "task.container.labels", reserved(container.getLabelsMap(), stack), Set.of()),
         Stream.of(ContainerOption.values())

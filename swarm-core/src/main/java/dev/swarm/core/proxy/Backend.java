@@ -1,13 +1,18 @@
 package dev.swarm.core.proxy;
 
 import dev.swarm.core.control.service.DomainAdmission;
+import dev.swarm.core.control.service.RouteOptionAdmission;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.BackendProtocol;
 import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.spec.RouteOptionException;
+import dev.swarm.core.spec.RouteOptions;
 import dev.swarm.core.store.Snapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -16,8 +21,15 @@ import java.util.stream.Stream;
  * A route, and how the proxy reaches its service.
  *
  * @param address the service's virtual IP, which no other stack can claim as it could a name
+ * @param optionError if present, the route must not be served, because its access rules are unknown
  */
-record Backend(DomainRoute route, Service service, Network network, String address) {
+record Backend(
+    DomainRoute route,
+    Service service,
+    Network network,
+    String address,
+    RouteOptions options,
+    Optional<String> optionError) {
   /**
    * Returns each domain's backends, the longest path first. If services claim the same, as during a
    * deploy or after a rollback, the oldest wins.
@@ -52,15 +64,31 @@ record Backend(DomainRoute route, Service service, Network network, String addre
             network ->
                 service.endpoint().getVirtualIpsList().stream()
                     .filter(ip -> ip.getNetworkId().equals(network.id()))
-                    .flatMap(
-                        ip ->
-                            DomainRoute.of(service.spec()).stream()
-                                .map(
-                                    route ->
-                                        new Backend(
-                                            route,
-                                            service,
-                                            network,
-                                            ip.getAddr().replaceFirst("/.*", "")))));
+                    .map(ip -> ip.getAddr().replaceFirst("/.*", ""))
+                    .flatMap(address -> of(state, service, network, address)));
+  }
+
+  private static Stream<Backend> of(
+      Snapshot state, Service service, Network network, String address) {
+    try {
+      return RouteOptionAdmission.options(state, service.spec()).entrySet().stream()
+          .map(
+              route ->
+                  new Backend(
+                      route.getKey(),
+                      service,
+                      network,
+                      address,
+                      route.getValue(),
+                      Optional.empty()));
+    } catch (RouteOptionException e) {
+      Optional<String> error = Optional.of("service " + service.name() + ": " + e.getMessage());
+      return DomainRoute.of(service.spec()).stream()
+          .map(route -> new Backend(route, service, network, address, RouteOptions.NONE, error));
+    }
+  }
+
+  BackendProtocol protocol() {
+    return options.protocol();
   }
 }

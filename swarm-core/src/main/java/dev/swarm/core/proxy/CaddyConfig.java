@@ -3,6 +3,7 @@ package dev.swarm.core.proxy;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.IPAMConfig;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,7 @@ final class CaddyConfig {
   }
 
   /** {@code domains} must all have certificates. */
-  static String of(SortedMap<String, List<Backend>> domains, String thumbprint) {
+  static String of(Snapshot state, SortedMap<String, List<Backend>> domains, String thumbprint) {
     ObjectNode root = JsonNodeFactory.instance.objectNode();
     root.putObject("admin").put("disabled", true).putObject("config").put("persist", false);
     ObjectNode apps = root.putObject("apps");
@@ -88,9 +89,10 @@ final class CaddyConfig {
           .putArray("Location")
           .add("https://{http.request.host}{http.request.uri}");
     }
+    CaddyOptions options = new CaddyOptions(root, state, domains);
     domains.values().stream()
         .flatMap(List::stream)
-        .forEach(backend -> forward(secure.addObject(), backend));
+        .forEach(backend -> forward(secure.addObject(), backend, options));
     defineForward(servers.withObject("/https/named_routes/forward"));
     respond(plain.addObject(), 404);
     respond(secure.addObject(), 404);
@@ -117,7 +119,7 @@ final class CaddyConfig {
     return handle(route, "static_response").put("status_code", status);
   }
 
-  private static void forward(ObjectNode route, Backend backend) {
+  private static void forward(ObjectNode route, Backend backend, CaddyOptions options) {
     ObjectNode match = match(route);
     match.putArray("host").add(backend.route().domain());
     String path = backend.route().path();
@@ -125,6 +127,7 @@ final class CaddyConfig {
       match.putArray("path").add(path).add(path + "/*");
     }
     ArrayNode handlers = route.put("terminal", true).putArray("handle");
+    options.add(handlers, backend);
     handlers
         .addObject()
         .put("handler", "vars")

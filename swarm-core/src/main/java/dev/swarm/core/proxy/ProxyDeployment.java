@@ -62,6 +62,7 @@ public final class ProxyDeployment {
   private final ProxyNetworks networks;
   private final Optional<Service> service;
   private final SortedMap<String, List<Backend>> served;
+  private final OptionResources resources;
 
   ProxyDeployment(Snapshot state, Instant now) {
     this.state = state;
@@ -75,11 +76,12 @@ public final class ProxyDeployment {
     networks = new ProxyNetworks(state, now.minus(ROLLOUT_MAX));
     served.values().forEach(backends -> backends.removeIf(one -> obstacle(one).isPresent()));
     served.values().removeIf(List::isEmpty);
+    resources = new OptionResources(state, served);
   }
 
   /** Returns why the proxy leaves out a backend. */
   Optional<String> obstacle(Backend backend) {
-    return networks.obstacle(backend.network());
+    return backend.optionError().or(() -> networks.obstacle(backend.network()));
   }
 
   boolean includes(String domain) {
@@ -128,7 +130,10 @@ public final class ProxyDeployment {
               .withId(id);
       changes.add(new Change.PutConfig(config));
     }
-    ServiceSpec spec = spec(config);
+    if (resources.needsNewSecret()) {
+      changes.add(resources.createSecret(context));
+    }
+    ServiceSpec spec = resources.addTo(spec(config));
     Decision<?> write =
         service.isEmpty()
             ? ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build())
@@ -146,7 +151,8 @@ public final class ProxyDeployment {
   }
 
   private ByteString json() {
-    return ByteString.copyFromUtf8(CaddyConfig.of(served, plan.getAccount().getThumbprint()));
+    return ByteString.copyFromUtf8(
+        CaddyConfig.of(state, served, plan.getAccount().getThumbprint()));
   }
 
   private Optional<Config> config(ByteString json) {
@@ -159,7 +165,8 @@ public final class ProxyDeployment {
 
   private boolean isCurrent() {
     return config(json())
-        .filter(config -> spec(config).equals(service.orElseThrow().spec()))
+        .filter(config -> !resources.needsNewSecret())
+        .filter(config -> resources.addTo(spec(config)).equals(service.orElseThrow().spec()))
         .isPresent();
   }
 

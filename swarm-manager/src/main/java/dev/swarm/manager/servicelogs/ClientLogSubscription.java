@@ -1,5 +1,9 @@
 package dev.swarm.manager.servicelogs;
 
+import docker.swarmkit.v1.LogMessage;
+import com.google.protobuf.ByteString;
+import dev.swarm.core.wire.LogCursor;
+import dev.swarm.core.wire.AccessLogLine;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -41,6 +45,7 @@ final class ClientLogSubscription {
    */
   static final int NODE_BYTES_MAX = 4 << 20;
 
+  private static final ByteString GAP = ByteString.copyFromUtf8(LogCursor.GAP_PREFIX);
   private static final int REASONS_MAX = 20;
   private static final String INCOMPLETE =
       WireMarker.INCOMPLETE_LOGS.text()
@@ -51,6 +56,7 @@ final class ClientLogSubscription {
   final Instant openedAt;
   final SortedMap<NodeId, NodeLogRequest> parts = new TreeMap<>();
   private final ServiceLogReader reader;
+  private final Set<String> requestedServices;
   private final Set<String> services;
   private final Set<String> tasks;
   private final TreeSet<TaskId> unscheduled = new TreeSet<>();
@@ -63,7 +69,9 @@ final class ClientLogSubscription {
 
   private record Queued(NodeLogRequest from, SubscribeLogsMessage message) {}
 
+  /** Agents get {@code selector}, which differs from {@code requested} for an access log. */
   ClientLogSubscription(
+      LogSelector requested,
       LogSelector selector,
       LogSubscriptionOptions options,
       Instant openedAt,
@@ -72,6 +80,7 @@ final class ClientLogSubscription {
     this.options = options;
     this.openedAt = openedAt;
     this.reader = reader;
+    requestedServices = new HashSet<>(requested.getServiceIdsList());
     services = new HashSet<>(selector.getServiceIdsList());
     tasks = new HashSet<>(selector.getTaskIdsList());
   }
@@ -83,6 +92,17 @@ final class ClientLogSubscription {
   /** Whether the subscription needs no more logs from agents. */
   boolean isOver() {
     return ending.isPresent();
+  }
+
+  /** Whether the client gets the line. The proxy's output mixes the access logs of all services. */
+  boolean accept(LogMessage line) {
+    if (!options.getAccessLog()) {
+      return true;
+    }
+    if (line.getData().startsWith(GAP)) {
+      problem("node " + line.getContext().getNodeId() + " could not read all of the proxy's log");
+    }
+    return AccessLogLine.serviceId(line).filter(requestedServices::contains).isPresent();
   }
 
   boolean selects(Task task) {

@@ -71,6 +71,8 @@ public final class LogBroker implements CommitListener, AutoCloseable {
     if (wrong.isPresent()) {
       throw new Rejection.RejectedException(wrong.get());
     }
+    LogSelector source =
+        options.getAccessLog() ? AccessLogSource.of(selector, options, snapshots.get()) : selector;
     if (registry.subscribed.incrementAndGet() > SUBSCRIPTIONS_MAX) {
       registry.subscribed.decrementAndGet();
       throw new Rejection.RejectedException(
@@ -80,7 +82,7 @@ public final class LogBroker implements CommitListener, AutoCloseable {
                   .formatted(SUBSCRIPTIONS_MAX)));
     }
     ClientLogSubscription clientLogSubscription =
-        new ClientLogSubscription(selector, options, clock.now(), reader);
+        new ClientLogSubscription(selector, source, options, clock.now(), reader);
     loop.execute(() -> registry.open(clientLogSubscription));
     return new Handle(clientLogSubscription);
   }

@@ -131,7 +131,7 @@ public final class Publication implements AgentLink.LogPublication {
     }
     SubscribeLogsMessage.Builder fresh = SubscribeLogsMessage.newBuilder();
     for (LogMessage line : message.getMessagesList()) {
-      if (nodeRequest.cursor.advance(line)) {
+      if (nodeRequest.cursor.advance(line) && nodeRequest.subscription.accept(line)) {
         fresh.addMessages(line);
       }
     }

@@ -59,24 +59,9 @@ public final class ExecSession implements AutoCloseable {
     this.call = call;
   }
 
-  /** An older leader would ignore the options. */
-  private static void requireOptionSupport(RetryingManagerConnection connection) {
-    int level =
-        connection
-            .call(control -> control.listClusters(ListClustersRequest.getDefaultInstance()))
-            .getClusters(0)
-            .getFeatureLevel();
-    if (level < FeatureLevel.PROJECT_STATE) {
-      throw new InvalidRequestException(
-          "cannot exec with these options: they require feature level %d; upgrade all managers"
-              .formatted(FeatureLevel.PROJECT_STATE),
-          null);
-    }
-  }
-
   static ExecSession open(RetryingManagerConnection connection, ExecRequest request) {
     if (ExecProtocol.hasNodeOptions(request.start()) || request.start().getNewestVersion()) {
-      requireOptionSupport(connection);
+      connection.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "exec with these options");
     }
     ExecSession session;
     // A caller that is itself serving an RPC must not propagate that RPC's cancellation.

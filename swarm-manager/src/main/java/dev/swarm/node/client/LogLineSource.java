@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.wire.LogCursor;
@@ -39,6 +40,9 @@ final class LogLineSource
 
   static Feed<LogLine> open(
       RetryingManagerConnection retryingManagerConnection, LogSelector selector, LogQuery query) {
+    if (query.options().getAccessLog()) {
+      retryingManagerConnection.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "read an access log");
+    }
     return new ResumingFeed<>(
         retryingManagerConnection,
         LogsGrpc.getSubscribeLogsMethod(),

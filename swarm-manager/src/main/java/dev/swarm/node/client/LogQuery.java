@@ -53,6 +53,15 @@ public final class LogQuery {
     return new LogQuery(options.toBuilder().setFollow(true));
   }
 
+  /**
+   * Returns a query for the {@linkplain HttpsProxy proxy}'s access log of a service or stack, with
+   * one JSON object for each request. It needs the {@linkplain ServiceBuilder#routeOption(String,
+   * String) route option} {@code access-log}, and allows no {@link #tail} other than 0.
+   */
+  public LogQuery accessLog() {
+    return new LogQuery(options.toBuilder().setAccessLog(true));
+  }
+
   LogSubscriptionOptions options() {
     return options;
   }

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import docker.swarmkit.v1.ListClustersRequest;
 import dev.swarm.core.retry.Backoff;
 import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.manager.tls.CallingUser;
@@ -75,6 +76,17 @@ final class RetryingManagerConnection {
 
   Deadline deadline() {
     return after(timeout);
+  }
+
+  /** Rejects an operation with a setting that an older leader would ignore. */
+  void requireFeatureLevel(int level, String operation) {
+    var clusters = call(control -> control.listClusters(ListClustersRequest.getDefaultInstance()));
+    if (clusters.getClusters(0).getFeatureLevel() < level) {
+      throw new InvalidRequestException(
+          "cannot %s: that requires feature level %d; upgrade all managers"
+              .formatted(operation, level),
+          null);
+    }
   }
 
   /** Sends a request that is safe to repeat. */

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.spec.RouteOption;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -122,6 +123,26 @@ public final class ServiceBuilder {
   public ServiceBuilder domain(String... routes) {
     Arguments.notNull("routes", routes);
     return label(DomainRoute.LABEL, String.join(",", routes));
+  }
+
+  /**
+   * Sets an option of all the service's {@linkplain #domain routes}.
+   *
+   * @param option {@code access-log}, {@code allow}, {@code basic-auth}, {@code compress}, {@code
+   *     header.NAME}, {@code protocol}, {@code redirect} or {@code strip-prefix}
+   */
+  public ServiceBuilder routeOption(String option, String value) {
+    Arguments.notNull("option", option, "value", value);
+    return label(RouteOption.PREFIX + option, value);
+  }
+
+  /**
+   * Sets an option of one route, like {@code shop.example.com/admin}, and of the service's routes
+   * below its path.
+   */
+  public ServiceBuilder routeOption(String route, String option, String value) {
+    Arguments.notNull("route", route, "option", option);
+    return routeOption(option + "@" + route, value);
   }
 
   /**

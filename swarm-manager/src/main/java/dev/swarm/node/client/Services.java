@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.spec.RouteOption;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import dev.swarm.core.Arguments;
@@ -72,6 +73,7 @@ public final class Services extends SwarmObjects<Service> {
    */
   public Rollout create(ServiceSpec spec) {
     Arguments.notNull("spec", spec);
+    requireSupport(spec);
     return create(CreateServiceRequest.newBuilder().setSpec(resolveReferences(spec)).build());
   }
 
@@ -113,6 +115,7 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private Rollout declare(ServiceSpec declared, long version) {
+    requireSupport(declared);
     Declaration declaration =
         Declaration.newBuilder().setDigest(digest(declared)).setVersion(version).build();
     String name = declared.getAnnotations().getName();
@@ -194,7 +197,9 @@ public final class Services extends SwarmObjects<Service> {
         current -> {
           ServiceBuilder builder = Specs.from(current.getSpec());
           edit.accept(builder);
-          return resolveReferences(builder.build());
+          ServiceSpec edited = builder.build();
+          requireSupport(edited);
+          return resolveReferences(edited);
         });
   }
 
@@ -323,6 +328,12 @@ public final class Services extends SwarmObjects<Service> {
         .setServiceId(current.getId())
         .setServiceVersion(current.getMeta().getVersion())
         .setSpec(spec);
+  }
+
+  private void requireSupport(ServiceSpec spec) {
+    if (RouteOption.anyIn(spec)) {
+      connection.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "set route options");
+    }
   }
 
   /** Fills in missing secret and config IDs, because managers require both the name and the ID. */

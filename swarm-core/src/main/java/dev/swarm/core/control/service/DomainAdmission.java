@@ -32,6 +32,10 @@ public final class DomainAdmission {
   private DomainAdmission() {}
 
   static Optional<Rejection> check(SpecChange change) {
+    return routes(change).or(() -> RouteOptionAdmission.check(change));
+  }
+
+  private static Optional<Rejection> routes(SpecChange change) {
     ServiceSpec spec = change.spec();
     List<String> entries = DomainRoute.entries(spec);
     Optional<ServiceSpec> old = change.old().map(Service::spec);

@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.service;
 
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.AutoRebalance;
@@ -60,6 +61,9 @@ public final class LabelSupportValidator {
     }
     if (MoveVolumes.isRequested(spec)) {
       commandContext.requireFeatureLevel(FeatureLevel.VOLUME_MARKS, "use --move-volumes");
+    }
+    if (RouteOption.anyIn(spec) && !RouteOption.labels(spec).equals(RouteOption.labels(before))) {
+      commandContext.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "set route options");
     }
     if (added.isPresent()) {
       commandContext.requireFeatureLevel(LEVEL, "set the service label " + added.get());

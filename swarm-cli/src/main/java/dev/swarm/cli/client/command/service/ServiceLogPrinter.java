@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.service;
 
+import dev.swarm.core.model.FeatureLevel;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -33,6 +34,7 @@ public final class ServiceLogPrinter {
 
   public static List<Flag> flags() {
     return List.of(
+        Flag.toggle("access", "Show the HTTPS proxy's access log instead of the tasks' output"),
         Flag.toggle("details", "Show the extra details that the logging driver adds"),
         Flag.toggle("follow", "Keep streaming new log lines").withLetter('f'),
         Flag.toggle("no-resolve", "Show IDs instead of names"),
@@ -53,7 +55,7 @@ public final class ServiceLogPrinter {
   /** Prints the lines of a service or task as they arrive. */
   void print(String kind, String reference, TaskView.Template template, long slots)
       throws IOException {
-    boolean tty = template.containerSpec().tty();
+    boolean tty = template.containerSpec().tty() && !parsedFlags.on("access");
     if (tty && !parsedFlags.on("raw")) {
       throw new IOException("logs of tasks that use a TTY can only be shown with --raw");
     }
@@ -143,6 +145,10 @@ public final class ServiceLogPrinter {
             .with("tail", parsedFlags.text("tail").isEmpty() ? "all" : parsedFlags.text("tail"));
     if (parsedFlags.on("follow")) {
       requestTarget = requestTarget.with("follow", "1");
+    }
+    if (parsedFlags.on("access")) {
+      commandContext.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "read an access log");
+      requestTarget = requestTarget.with("access", "1");
     }
     if (!selected.isEmpty()) {
       requestTarget = requestTarget.with("services", String.join(",", selected));

@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.stack;
 
+import dev.swarm.core.spec.RouteOption;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
@@ -31,6 +32,9 @@ record StackRequests(CommandContext context, String stack) {
       throws IOException {
     if (request.getMoveVolumes()) {
       context.requireFeatureLevel(FeatureLevel.VOLUME_MARKS, "use --move-volumes");
+    }
+    if (request.getSpec().getServicesList().stream().anyMatch(one -> RouteOption.anyIn(one.getSpec()))) {
+      context.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "set route options");
     }
     if (!DeployRequests.fits(request)
         || (request.getKeepCount() > 0 && context.featureLevel() < FeatureLevel.COMPOSE_PROJECTS)) {

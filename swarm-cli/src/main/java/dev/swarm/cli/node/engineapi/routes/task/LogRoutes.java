@@ -85,7 +85,7 @@ public final class LogRoutes {
     if (spec.hasAttachment()) {
       throw ApiErrorException.badRequest("logs only supported on container tasks");
     }
-    boolean multiplexed = !spec.getContainer().getTty();
+    boolean multiplexed = options.getAccessLog() || !spec.getContainer().getTty();
     SubscribeLogsRequest request =
         SubscribeLogsRequest.newBuilder().setSelector(selector).setOptions(options).build();
     ServiceLogEncoder.Style style =
@@ -133,6 +133,7 @@ public final class LogRoutes {
     if (options.getStreamsCount() == 0) {
       throw ApiErrorException.badRequest("must specify at least one of 'stdout' or 'stderr'");
     }
+    options.setAccessLog(apiExchange.flag("access"));
     options.setTail(tail(apiExchange.parameter("tail").orElse("all")));
     apiExchange
         .parameter("since")

@@ -1,0 +1,133 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.spec.RouteOption;
+import dev.swarm.core.spec.RouteOptionException;
+import dev.swarm.core.spec.RouteOptionParser;
+import dev.swarm.core.spec.RouteOptions;
+import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.text.Nearest;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Checks the options of a service's routes, also when their secret is rotated. */
+public final class RouteOptionAdmission {
+  /** Keeps the password hashes within a secret's size limit, and half of the config's free. */
+  private static final int ALL_KIB_MAX = 480;
+
+  private RouteOptionAdmission() {}
+
+  /** Returns the options of each of the service's routes. */
+  public static Map<DomainRoute, RouteOptions> options(Snapshot state, ServiceSpec spec)
+      throws RouteOptionException {
+    // An older manager could become the leader, and would serve the route without its options.
+    if (state.featureLevel() < FeatureLevel.PROJECT_STATE && RouteOption.anyIn(spec)) {
+      throw new RouteOptionException(
+          "route options need feature level %d, but the swarm is at level %d: upgrade all managers"
+              .formatted(FeatureLevel.PROJECT_STATE, state.featureLevel()));
+    }
+    return RouteOptionParser.parse(spec, id -> state.secrets().find(id).map(Secret::data));
+  }
+
+  static Optional<Rejection> check(SpecChange change) {
+    ServiceSpec spec = change.spec();
+    ServiceSpec old = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
+    Set<String> keys = RouteOption.labels(spec).keySet();
+    if (keys.isEmpty() || inputs(spec).equals(inputs(old))) {
+      return Checks.OK;
+    }
+    return Checks.each(
+            keys,
+            key ->
+                change.origin().restores() || old.getAnnotations().containsLabels(key)
+                    ? Checks.OK
+                    : known(key))
+        .or(() -> values(change, old));
+  }
+
+  private static List<Object> inputs(ServiceSpec spec) {
+    return List.of(
+        RouteOption.labels(spec),
+        DomainRoute.entries(spec),
+        StackLabel.of(spec.getAnnotations()),
+        TaskFiles.secrets(spec.getTask()));
+  }
+
+  private static Optional<Rejection> known(String key) {
+    return RouteOption.of(key).isPresent() ? Checks.OK : Optional.of(Refuse.invalid(
+            "unknown route option %s; did you mean %s?"
+                .formatted(HostPort.excerpt(key), nearest(key))));
+  }
+
+  private static String nearest(String key) {
+    String option = key.substring(RouteOption.PREFIX.length()).split("[.@]", 2)[0];
+    return Nearest.to(
+        RouteOption.PREFIX + option,
+        Stream.of(RouteOption.values()).map(RouteOption::label).toList());
+  }
+
+  private static Optional<Rejection> values(SpecChange change, ServiceSpec old) {
+    Snapshot state = change.state();
+    Map<DomainRoute, RouteOptions> routes;
+    try {
+      routes = options(state, change.spec());
+    } catch (RouteOptionException e) {
+      return Optional.of(Refuse.invalid(String.valueOf(e.getMessage())));
+    }
+    routes.forEach(
+        (route, options) -> {
+          if (options.restrictsAccess() && !route.path().isEmpty()) {
+            warnOfOtherDomains(change, route, routes);
+          }
+        });
+    int growth = RouteOptionParser.configBytes(routes) - bytes(state, old);
+    return Checks.refuseIf(
+        growth > 0
+            && growth + state.services().stream().mapToLong(one -> bytes(state, one.spec())).sum()
+                > ALL_KIB_MAX << 10,
+        "the route options of all services need over %d KiB in the proxy's configuration: use fewer routes, users, addresses or headers"
+            .formatted(ALL_KIB_MAX));
+  }
+
+  private static int bytes(Snapshot state, ServiceSpec spec) {
+    try {
+      return RouteOptionParser.configBytes(options(state, spec));
+    } catch (RouteOptionException e) {
+      return 0; // the proxy leaves out the service's routes
+    }
+  }
+
+  /** A rule for shop.example.com/admin does not protect www.example.com/admin. */
+  private static void warnOfOtherDomains(
+      SpecChange change, DomainRoute restricted, Map<DomainRoute, RouteOptions> routes) {
+    List<String> covered =
+        routes.keySet().stream()
+            .filter(route -> route.path().equals(restricted.path()))
+            .map(DomainRoute::domain)
+            .toList();
+    routes.entrySet().stream()
+        .filter(one -> !one.getValue().restrictsAccess() && one.getValue().redirect().isEmpty())
+        .map(Map.Entry::getKey)
+        .filter(open -> open.path().isEmpty() && open.port() == restricted.port())
+        .filter(open -> !covered.contains(open.domain()))
+        .findFirst()
+        .ifPresent(
+            open ->
+                change.warn(
+                    "access to %1$s%2$s is restricted, but %3$s%2$s is open: restrict it too, or redirect %3$s"
+                        .formatted(restricted.domain(), restricted.path(), open.domain())));
+  }
+}

@@ -1,0 +1,145 @@
+package dev.swarm.core.proxy;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.control.service.DomainAdmission;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.spec.RouteOptions;
+import dev.swarm.core.store.Snapshot;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+
+/** Writes the handlers that apply a route's options before Caddy forwards a request. */
+final class CaddyOptions {
+  /**
+   * Caddy resolves dot segments to choose a route, but forwards the path as it came. Some backends
+   * keep dot segments, drop a semicolon's parameters, or read a backslash as a slash.
+   */
+  private static final String AMBIGUOUS_PATH = "/\\.\\.?(?:/|$)|[;\\\\[:cntrl:]]";
+
+  private static final String PATH_CHECK = "check-path";
+
+  private final ObjectNode root;
+  private final SortedMap<String, List<Backend>> served;
+  private final CaddyPasswords passwords;
+
+  /** For a served route, the longer paths that the proxy leaves out. */
+  private final Map<DomainRoute, Set<String>> leftOut = new HashMap<>();
+
+  /** {@code served} lists each domain's longest path first. */
+  CaddyOptions(ObjectNode root, Snapshot state, SortedMap<String, List<Backend>> served) {
+    this.root = root;
+    this.served = served;
+    passwords = new CaddyPasswords(served.values().stream().flatMap(List::stream).toList());
+    state.services().stream().forEach(this::findLeftOut);
+  }
+
+  private void findLeftOut(Service service) {
+    for (DomainRoute route : DomainRoute.of(service.spec())) {
+      served.getOrDefault(route.domain(), List.of()).stream()
+          .filter(backend -> DomainAdmission.haveOneOwner(backend.service().spec(), service.spec()))
+          .map(Backend::route)
+          .filter(receiver -> (route.path() + "/").startsWith(receiver.path() + "/"))
+          .findFirst()
+          .filter(receiver -> !receiver.path().equals(route.path()))
+          .ifPresent(
+              receiver ->
+                  leftOut.computeIfAbsent(receiver, key -> new TreeSet<>()).add(route.path()));
+    }
+  }
+
+  /** Adds the backend's handlers, and the shared definitions that they need. */
+  void add(ArrayNode handlers, Backend backend) {
+    RouteOptions options = backend.options();
+    if (options.accessLog()) {
+      CaddyAccessLog.add(root, handlers, backend);
+    }
+    if (!options.headers().isEmpty()) {
+      setHeaders(handlers, options.headers());
+    }
+    protectOtherPaths(handlers, backend.route());
+    if (!options.allowed().isEmpty()) {
+      ArrayNode ranges = reject(handlers, 403).withArray("/not/0/client_ip/ranges");
+      options.allowed().forEach(ranges::add);
+    }
+    if (options.redirect().isPresent()) {
+      handler(handlers, "static_response")
+          .put("status_code", 308)
+          .withArray("/headers/Location")
+          .add("https://" + options.redirect().get() + "{http.request.uri}");
+      return;
+    }
+    options.passwords().ifPresent(file -> passwords.require(handlers, file));
+    if (options.stripPrefix()) {
+      stripPrefix(handlers, backend.route().path());
+    }
+    if (options.compress()) {
+      ObjectNode encode = handler(handlers, "encode");
+      for (String encoding : List.of("zstd", "gzip")) {
+        encode.withObject("/encodings").putObject(encoding);
+        encode.withArray("/prefer").add(encoding);
+      }
+    }
+  }
+
+  /** Keeps a request from avoiding the access rules of one path through the route of another. */
+  private void protectOtherPaths(ArrayNode handlers, DomainRoute route) {
+    Set<String> closed = leftOut.getOrDefault(route, Set.of());
+    if (!closed.isEmpty()) {
+      ArrayNode paths = reject(handlers, 503).putArray("path");
+      closed.forEach(path -> paths.add(path).add(path + "/*"));
+    }
+    if (!closed.isEmpty()
+        || served.getOrDefault(route.domain(), List.of()).stream()
+            .anyMatch(other -> other.options().restrictsAccess() && !other.route().equals(route))) {
+      ObjectNode check = root.withObject("/apps/http/servers/https/named_routes/" + PATH_CHECK);
+      reject(check.putArray("handle"), 400)
+          .withObject("/vars_regexp/{http.request.uri.path}")
+          .put("pattern", AMBIGUOUS_PATH);
+      handler(handlers, "invoke").put("name", PATH_CHECK);
+    }
+  }
+
+  private static void setHeaders(ArrayNode handlers, Map<String, String> headers) {
+    // Deferred changes replace the backend's headers.
+    ObjectNode response = handler(handlers, "headers").putObject("response").put("deferred", true);
+    headers.forEach(
+        (name, value) -> {
+          if (value.isEmpty()) {
+            response.withArray("/delete").add(name);
+          } else {
+            response.withObject("/set").putArray(name).add(value);
+          }
+        });
+  }
+
+  private static void stripPrefix(ArrayNode handlers, String prefix) {
+    // The rest of /api%2Fx would lack its leading slash.
+    handler(handlers, "rewrite")
+        .put("strip_path_prefix", prefix)
+        .withObject("/path_regexp/0")
+        .put("find", "^/?")
+        .put("replace", "/");
+    handler(handlers, "headers").withArray("/request/set/X-Forwarded-Prefix").add(prefix);
+  }
+
+  /** Returns the matcher of the requests that get {@code status}. */
+  private static ObjectNode reject(ArrayNode handlers, int status) {
+    ObjectNode route = subroute(handlers);
+    handler(route.putArray("handle"), "static_response").put("status_code", status);
+    return route.putArray("match").addObject();
+  }
+
+  static ObjectNode subroute(ArrayNode handlers) {
+    return handler(handlers, "subroute").putArray("routes").addObject();
+  }
+
+  static ObjectNode handler(ArrayNode handlers, String name) {
+    return handlers.addObject().put("handler", name);
+  }
+}

@@ -1,0 +1,88 @@
+package dev.swarm.core.spec;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The validated options of one route. Only {@link RouteOptionParser} sets them. */
+public final class RouteOptions {
+  public static final RouteOptions NONE = new RouteOptions();
+
+  /** The JSON around an option's values is shorter than this. */
+  private static final int OPTION_BYTES = 400;
+
+  boolean accessLog;
+  List<String> allowed = List.of();
+  Optional<PasswordFile> passwords = Optional.empty();
+  boolean compress;
+  final SortedMap<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  BackendProtocol protocol = BackendProtocol.HTTP;
+  Optional<String> redirect = Optional.empty();
+  boolean stripPrefix;
+
+  RouteOptions() {}
+
+  public boolean accessLog() {
+    return accessLog;
+  }
+
+  /** Returns the subnets of the allowed clients; empty if all clients are allowed. */
+  public List<String> allowed() {
+    return allowed;
+  }
+
+  public Optional<PasswordFile> passwords() {
+    return passwords;
+  }
+
+  public boolean compress() {
+    return compress;
+  }
+
+  /** Returns the response headers to set. An empty value removes the header. */
+  public SortedMap<String, String> headers() {
+    return Collections.unmodifiableSortedMap(headers);
+  }
+
+  public BackendProtocol protocol() {
+    return protocol;
+  }
+
+  /** Returns the domain to which the route redirects. */
+  public Optional<String> redirect() {
+    return redirect;
+  }
+
+  public boolean stripPrefix() {
+    return stripPrefix;
+  }
+
+  public boolean restrictsAccess() {
+    return !allowed.isEmpty() || passwords.isPresent();
+  }
+
+  /** Returns an upper limit of what the options add to the proxy's config, or to its secret. */
+  int configBytes(DomainRoute route) {
+    return (accessLog ? OPTION_BYTES + route.domain().length() : 0)
+        + bytes(allowed, 1, 3)
+        + passwords.map(file -> bytes(file.hashes().keySet(), 4, 100)).orElse(0)
+        + (compress ? OPTION_BYTES : 0)
+        + bytes(headers.entrySet().stream().map(String::valueOf).toList(), 2, 8)
+        + bytes(redirect.stream().toList(), 1, 0)
+        + (stripPrefix ? OPTION_BYTES + 2 * route.path().length() : 0);
+  }
+
+  private static int bytes(Collection<String> values, int expansion, int perValue) {
+    return values.isEmpty()
+        ? 0
+        : OPTION_BYTES
+            + values.stream()
+                .mapToInt(
+                    value -> expansion * value.getBytes(StandardCharsets.UTF_8).length + perValue)
+                .sum();
+  }
+}

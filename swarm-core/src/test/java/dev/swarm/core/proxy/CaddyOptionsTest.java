@@ -1,0 +1,172 @@
+package dev.swarm.core.proxy;
+
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.List;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import org.junit.jupiter.api.io.TempDir;
+import dev.swarm.core.wire.AccessLogLine;
+import java.io.IOException;
+import com.google.protobuf.ByteString;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import org.junit.jupiter.api.AfterEach;
+import docker.swarmkit.v1.LogMessage;
+import java.nio.file.Files;
+import java.io.BufferedReader;
+import java.util.ArrayList;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import org.junit.jupiter.api.Test;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.Optional;
+import org.junit.jupiter.api.Timeout;
+import static dev.swarm.core.proxy.RouteOptionFixture.HASH;
+
+/** Runs the real Caddy with the generated config, in a network namespace. */
+@Tag("root")
+@Timeout(120)
+class CaddyOptionsTest {
+  private static final List<String> USERS = List.of("al", "ann", "anna", "j.o+e@a.test");
+
+  /** Listens on every virtual IP, and describes the request. */
+  private static final String BACKEND =
+      """
+      {"listen": [":8000"], "protocols": ["h1", "h2", "h2c"], "automatic_https": {"disable": true},
+       "routes": [{"handle": [{"handler": "static_response",
+         "headers": {"X-Frame-Options": ["SAMEORIGIN"], "X-Powered-By": ["test"], "X-Token": ["hidden"]},
+         "body": "{http.request.scheme} {http.request.proto} {http.request.uri} {http.request.header.X-Forwarded-Prefix}"}]}]}
+      """;
+
+  private final RouteOptionFixture shop = new RouteOptionFixture();
+  private final Path directory;
+  private Optional<Process> caddy = Optional.empty();
+
+  CaddyOptionsTest(@TempDir Path directory) {
+    this.directory = directory;
+  }
+
+  @BeforeEach
+  void requireCaddy() throws IOException {
+    assumeTrue(run(List.of("sh", "-c", "unshare -n which caddy curl openssl ip && echo found")).endsWith("found"), "needs root, caddy, curl, openssl and ip");
+  }
+
+  @AfterEach
+  void stop() {
+    caddy.ifPresent(process -> process.destroyForcibly().onExit().join());
+  }
+
+  @Test
+  void noSpellingOfAPathAvoidsItsAccessRules() throws IOException {
+    shop.rotate(USERS.stream().map(user -> user + ":" + HASH.replace("$2a", "$2y") + "\n").collect(Collectors.joining()));
+    shop.serve("web", "a.test:8000,a.test/admin:8000,a.test/admin/api:8000,a.test/admin/hook:8000,a.test/office:8000",
+        "basic-auth@a.test/admin=users", "basic-auth@a.test/admin/hook=false", "allow@a.test/office=127.0.0.02, [fd00::1]/64 ::ffff:192.0.2.1");
+    shop.store("broken", "a.test/broken:8000", "basic-auth=missing");
+    start();
+
+    assertStatus(200, "/", "/administrator", "/admin/hook", "/a..b?x=/../;");
+    assertStatus(401, "/admin", "/admin/api", "//admin", "/ADMIN/", "/%61dmin", "/admin%2Fx");
+    assertStatus(400, "/x/../admin", "/admin/../x", "/admin/%2e%2e/x", "/admin;x", "/x/..;/admin", "/admin%5Cx", "/admin%00");
+    assertStatus(503, "/broken", "//Broken/x");
+    for (String user : USERS) {
+      assertEquals("200", status("/admin", "-u", user + ":secret"), user);
+    }
+    assertEquals("401", status("/admin", "-u", "ann:wrong"));
+    assertEquals("401", status("/admin", "-u", "an:secret"));
+    assertEquals("403", status("/office", "-H", "X-Forwarded-For: 127.0.0.2"));
+    assertEquals("200", status("/office", "--interface", "127.0.0.2"));
+  }
+
+  @Test
+  void optionsChangeRequestsAndResponses() throws IOException {
+    shop.serve("web", "a.test:8000,www.a.test:8000,a.test/api:8000,a.test/h2c:8000,a.test/tls:8443",
+        "redirect=https://a.test/", "compress=true", "strip-prefix@a.test/api=true", "header.x-frame-options=\"DENY\"", "header.X-Powered-By=", "protocol@a.test/h2c=h2c", "protocol@a.test/tls=https");
+    start();
+
+    assertEquals("https://a.test/x?y={env.HOME}", get("www.a.test/x?y={env.HOME}", "-w", "%header{location}"));
+    assertEquals("http HTTP/1.1 /x%2Fy?z /api", get("a.test/API/x%2Fy?z"));
+    assertEquals("http HTTP/1.1 / /api", get("a.test/api"));
+    assertEquals("http HTTP/1.1 /%2Fx /api", get("a.test/api%2Fx"));
+    assertEquals("gzip \"DENY\"", get("a.test/" + "x".repeat(1000), "-HAccept-Encoding: gzip", "-o/dev/null", "-w%header{content-encoding} %header{x-frame-options} %header{x-powered-by}"));
+    assertEquals("http HTTP/2.0 /h2c", get("a.test/h2c"));
+    assertEquals("https HTTP/2.0 /tls", get("a.test/tls"));
+  }
+
+  @Test
+  void accessLogHasOnlyItsRoutesAndNoCredentials() throws IOException {
+    shop.serve("web", "a.test:8000,b.test:8000");
+    shop.serve("api", "a.test/api:8000", "access-log=true", "basic-auth=users");
+    start();
+
+    get("a.test/");
+    get("b.test/");
+    get("a.test/api/x?key=hidden", "-uann:secret", "-HX-Key: hidden", "-HHost: A.test:443", "-A{env.SWARM_HASH_0}");
+    get("a.test/", "--http1.1", "--request-target", "https://ann:hidden@a.test/api/" + "x".repeat(20_000));
+
+    BufferedReader log = caddy.orElseThrow().inputReader(StandardCharsets.UTF_8);
+    String api = shop.cluster.snapshot().serviceNamed("shop_api").orElseThrow().id().value();
+    for (String expected : List.of("\"user_id\":\"ann\"", "\"status\":401")) {
+      String line = log.readLine();
+      System.out.println(line);
+      assertEquals(Optional.of(api), AccessLogLine.serviceId(LogMessage.newBuilder().setData(ByteString.copyFromUtf8(line)).build()), line);
+      assertTrue(line.contains(expected) && line.contains("\"uri\":\"/api/x"), line);
+      assertFalse(line.contains("hidden") || line.contains(HASH) || line.length() > 2000, line);
+    }
+    assertFalse(Files.readString(directory.resolve("errors")).contains("handled request"));
+  }
+
+  private void start() throws IOException {
+    ObjectMapper json = new ObjectMapper();
+    JsonNode config = json.readTree(shop.config().replaceAll("/run/secrets/[\\w.]+", "site.pem"));
+    ObjectNode servers = config.withObject("/apps/http/servers");
+    servers.set("plain", json.readTree(BACKEND));
+    servers.set("secure", json.readTree(BACKEND.replace("8000", "8443")));
+    servers.withArray("/secure/tls_connection_policies").addObject();
+    Files.writeString(directory.resolve("config.json"), config.toString());
+    Files.writeString(directory.resolve("hashes"), shop.hashes());
+    String script =
+        """
+        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test \\
+          -addext subjectAltName=DNS:a.test,DNS:www.a.test,DNS:b.test -keyout key -out chain
+        cat chain key >site.pem
+        ip link set lo up
+        ip route add local 10.0.0.0/8 dev lo
+        echo isolated
+        exec env -i HOME=$PWD $(which caddy) run --config config.json --envfile=hashes
+        """;
+    Process process = new ProcessBuilder("unshare", "-n", "sh", "-ec", script).directory(directory.toFile()).redirectError(directory.resolve("errors").toFile()).start();
+    caddy = Optional.of(process);
+    assertEquals("isolated", process.inputReader(StandardCharsets.UTF_8).readLine());
+    while (!status("/").equals("200")) {
+      assertTrue(process.isAlive() && !Thread.interrupted(), Files.readString(directory.resolve("errors")));
+    }
+  }
+
+  private void assertStatus(int expected, String... paths) throws IOException {
+    for (String path : paths) {
+      assertEquals(String.valueOf(expected), status(path), path);
+    }
+  }
+
+  private String status(String path, String... flags) throws IOException {
+    return get("a.test" + path, Stream.concat(Stream.of("-o/dev/null", "-w%{http_code}"), Stream.of(flags)).toArray(String[]::new));
+  }
+
+  private String get(String url, String... flags) throws IOException {
+    List<String> command = new ArrayList<>(List.of("nsenter", "-n", "-t" + caddy.orElseThrow().pid()));
+    command.addAll(List.of("curl", "-gks", "-m30", "--path-as-is", "--noproxy", "*"));
+    command.addAll(List.of("--connect-to", "::127.0.0.1:", "https://" + url));
+    command.addAll(List.of(flags));
+    return run(command);
+  }
+
+  private static String run(List<String> command) throws IOException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+  }
+}

@@ -1,0 +1,109 @@
+package dev.swarm.core.proxy;
+
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.Annotations;
+import dev.swarm.core.spec.RouteOption;
+import dev.swarm.core.stage.ClusterFixture;
+import docker.swarmkit.v1.CreateSecretRequest;
+import java.time.Duration;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.control.secret.SecretControl;
+import dev.swarm.core.pki.SiteCertificate;
+import dev.swarm.v1.AcmeAccount;
+import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.spec.DomainRoute;
+import docker.swarmkit.v1.SecretSpec;
+import com.google.protobuf.ByteString;
+import dev.swarm.v1.RotateDataRequest;
+import java.time.Instant;
+import dev.swarm.core.control.revision.DataVersionControl;
+import docker.swarmkit.v1.TaskSpec;
+import java.util.stream.Collectors;
+import dev.swarm.v1.ProxySettings;
+import java.util.Optional;
+import dev.swarm.core.spec.StackLabel;
+import dev.swarm.v1.DataKind;
+import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.Service;
+
+/** A swarm with the proxy, and the stack {@code shop} with the secret {@code shop_users}. */
+final class RouteOptionFixture {
+  /** Of the password "secret". */
+  static final String HASH = "$2a$04$5aAgsBpmAlAhr3SMKzetfeLfZKKWwkJhILyR1LqPx6Wh4FPD0pWu6";
+
+  final ClusterFixture cluster = new ClusterFixture();
+
+  RouteOptionFixture() {
+    cluster.historyLimit(5);
+    cluster.makeNativeNode(cluster.node("a"));
+    cluster.network(NetworkSpec.newBuilder().setAnnotations(named("ingress")).setIngress(true).build());
+    cluster.network(NetworkSpec.newBuilder().setAnnotations(named("shop")).build());
+    SecretSpec users = SecretSpec.newBuilder().setAnnotations(named("shop_users")).setData(ByteString.copyFromUtf8("ann:" + HASH)).build();
+    cluster.accept(SecretControl.create(CreateSecretRequest.newBuilder().setSpec(users).build()));
+    cluster.accept(ProxyControl.enable(ProxySettings.getDefaultInstance(), AcmeAccount.newBuilder().setThumbprint("print").build()));
+  }
+
+  private static Annotations named(String name) {
+    return Annotations.newBuilder().setName(name).build();
+  }
+
+  /** Each option is {@code KEY=VALUE}, without the labels' prefix. */
+  ServiceSpec site(String name, String routes, String... options) {
+    ServiceSpec.Builder spec = ServiceSpecFixtures.network(ServiceSpecFixtures.replicated("shop_" + name, 1), "shop").toBuilder();
+    spec.getAnnotationsBuilder().putLabels(StackLabel.KEY, "shop").putLabels(DomainRoute.LABEL, routes);
+    for (String option : options) {
+      String[] parts = option.split("=", 2);
+      spec.getAnnotationsBuilder().putLabels(RouteOption.PREFIX + parts[0], parts[1]);
+    }
+    Secret users = cluster.snapshot().secrets().stream().filter(secret -> secret.name().equals("shop_users")).findAny().orElseThrow();
+    spec.getTaskBuilder().getContainerBuilder().addSecretsBuilder().setSecretId(users.id()).setSecretName(users.name()).getFileBuilder().setName("htpasswd").setUid("0").setGid("0");
+    return spec.build();
+  }
+
+  /** Deploys a site with its certificates, and returns the warnings. */
+  String serve(String name, String routes, String... options) {
+    ServiceSpec spec = site(name, routes, options);
+    String warnings = cluster.submit(spec);
+    Instant now = cluster.now();
+    for (String domain : DomainRoute.of(spec).stream().map(DomainRoute::domain).distinct().toList()) {
+      cluster.accept(CertificateOrders.issued(domain, ProxyCatalog.plan(cluster.snapshot()).getSettings().getAcmeDirectory(), new SiteCertificate(new byte[] {1}, "leaf", now, now.plus(Duration.ofDays(90)))));
+    }
+    settle();
+    return warnings;
+  }
+
+  /** Stores options without validating them, as an older leader does. */
+  void store(String name, String routes, String... options) {
+    serve(name, routes);
+    Service old = cluster.snapshot().serviceNamed("shop_" + name).orElseThrow();
+    cluster.apply(new Change.PutService(old.withSpec(site(name, routes, options), old.endpoint(), old.specVersion(), Optional.empty())));
+    settle();
+  }
+
+  void rotate(String users) {
+    cluster.accept(DataVersionControl.rotate(RotateDataRequest.newBuilder().setKind(DataKind.DATA_KIND_SECRET).setName("shop_users").setData(ByteString.copyFromUtf8(users)).build()));
+    settle();
+  }
+
+  private void settle() {
+    for (int i = 0; i < 3; i++) {
+      cluster.run();
+      cluster.accept(ProxyDeployment.update());
+    }
+  }
+
+  TaskSpec proxy() {
+    return ProxyCatalog.service(cluster.snapshot()).orElseThrow().spec().getTask();
+  }
+
+  String config() {
+    String id = proxy().getContainer().getConfigs(0).getConfigId();
+    return cluster.snapshot().configs().find(id).orElseThrow().data().toStringUtf8();
+  }
+
+  /** Returns the data of all the proxy's secrets that hold password hashes. */
+  String hashes() {
+    return cluster.snapshot().secrets().stream().filter(secret -> ProxyCatalog.isManaged(secret.annotations())).map(secret -> secret.data().toStringUtf8()).filter(data -> data.contains("$2")).collect(Collectors.joining());
+  }
+}
