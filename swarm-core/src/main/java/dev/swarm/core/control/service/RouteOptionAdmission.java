@@ -67,9 +67,12 @@ public final class RouteOptionAdmission {
   }
 
   private static Optional<Rejection> known(String key) {
-    return RouteOption.of(key).isPresent() ? Checks.OK : Optional.of(Refuse.invalid(
-            "unknown route option %s; did you mean %s?"
-                .formatted(HostPort.excerpt(key), nearest(key))));
+    return RouteOption.of(key).isPresent()
+        ? Checks.OK
+        : Optional.of(
+            Refuse.invalid(
+                "unknown route option %s; did you mean %s?"
+                    .formatted(HostPort.excerpt(key), nearest(key))));
   }
 
   private static String nearest(String key) {
