@@ -1,11 +1,13 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.store.Snapshot;
+
 /** Generates the commands that set a site's route options. */
 final class RouteOptionCommands {
-  private static final String USERS = "ann:$2a$04$5aAgsBpmAlAhr3SMKzetfeLfZKKWwkJhILyR1LqPx6Wh4FPD0pWu6";
+  private static final String USERS =
+      "ann:$2a$04$5aAgsBpmAlAhr3SMKzetfeLfZKKWwkJhILyR1LqPx6Wh4FPD0pWu6";
 
   private RouteOptionCommands() {}
 
@@ -16,11 +18,22 @@ final class RouteOptionCommands {
     }
     if (choose.has(Feature.SECRETS) && choose.random().percent(50)) {
       return """
-          swarm secret create %1$s %2$s
-          swarm service update --detach --secret-add=%1$s --label-add=%3$s=%1$s %1$s
-          """.formatted(site, USERS, RouteOption.BASIC_AUTH.label());
+      swarm secret create %1$s %2$s
+      swarm service update --detach --secret-add=%1$s --label-add=%3$s=%1$s %1$s
+      """
+          .formatted(site, USERS, RouteOption.BASIC_AUTH.label());
     }
-    String option = choose.of("access-log=true", "allow=192.0.2.0/24", "allow=office", "compress=true", "header.X-Frame-Options=DENY", "protocol=h2c", "redirect=other.test", "strip-prefix=true");
-    return "swarm service update --detach --label-add=%s%s %s\n".formatted(RouteOption.PREFIX, option, site);
+    String option =
+        choose.of(
+            "access-log=true",
+            "allow=192.0.2.0/24",
+            "allow=office",
+            "compress=true",
+            "header.X-Frame-Options=DENY",
+            "protocol=h2c",
+            "redirect=other.test",
+            "strip-prefix=true");
+    return "swarm service update --detach --label-add=%s%s %s\n"
+        .formatted(RouteOption.PREFIX, option, site);
   }
 }

@@ -209,8 +209,8 @@ public final class RouteOptionParser {
     String scoped = StackLabel.of(spec.getAnnotations()) + "_" + label.value;
     SecretReference secret =
         Stream.of(
-                mounted.stream().filter(one -> one.getSecretName().equals(scoped)),
-                mounted.stream().filter(one -> one.getSecretName().equals(label.value)),
+                mounted.stream().filter(one -> isVersionOf(one, scoped)),
+                mounted.stream().filter(one -> isVersionOf(one, label.value)),
                 mounted.stream().filter(one -> one.getFile().getName().equals(label.value)))
             .flatMap(matches -> matches)
             .findFirst()
@@ -221,6 +221,10 @@ public final class RouteOptionParser {
             .apply(secret.getSecretId())
             .orElseThrow(() -> invalid(label.key, name + " does not exist")),
         name);
+  }
+
+  private static boolean isVersionOf(SecretReference secret, String name) {
+    return (secret.getSecretName() + "@").startsWith(name + "@");
   }
 
   private static String headerName(Label label) throws RouteOptionException {

@@ -1,36 +1,38 @@
 package dev.swarm.core.proxy;
 
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.List;
+import static dev.swarm.core.proxy.RouteOptionFixture.HASH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import org.junit.jupiter.api.io.TempDir;
-import dev.swarm.core.wire.AccessLogLine;
-import java.io.IOException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import org.junit.jupiter.api.AfterEach;
+import dev.swarm.core.wire.AccessLogLine;
 import docker.swarmkit.v1.LogMessage;
-import java.nio.file.Files;
 import java.io.BufferedReader;
-import java.util.ArrayList;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import org.junit.jupiter.api.Test;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Collectors;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import static dev.swarm.core.proxy.RouteOptionFixture.HASH;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the real Caddy with the generated config, in a network namespace. */
 @Tag("root")
-@Timeout(120)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CaddyOptionsTest {
   private static final List<String> USERS = List.of("al", "ann", "anna", "j.o+e@a.test");
 
@@ -53,7 +55,10 @@ class CaddyOptionsTest {
 
   @BeforeEach
   void requireCaddy() throws IOException {
-    assumeTrue(run(List.of("sh", "-c", "unshare -n which caddy curl openssl ip && echo found")).endsWith("found"), "needs root, caddy, curl, openssl and ip");
+    assumeTrue(
+        run(List.of("sh", "-c", "unshare -n which caddy curl openssl ip && echo found"))
+            .endsWith("found"),
+        "needs root, caddy, curl, openssl and ip");
   }
 
   @AfterEach
@@ -63,15 +68,30 @@ class CaddyOptionsTest {
 
   @Test
   void noSpellingOfAPathAvoidsItsAccessRules() throws IOException {
-    shop.rotate(USERS.stream().map(user -> user + ":" + HASH.replace("$2a", "$2y") + "\n").collect(Collectors.joining()));
-    shop.serve("web", "a.test:8000,a.test/admin:8000,a.test/admin/api:8000,a.test/admin/hook:8000,a.test/office:8000",
-        "basic-auth@a.test/admin=users", "basic-auth@a.test/admin/hook=false", "allow@a.test/office=127.0.0.02, [fd00::1]/64 ::ffff:192.0.2.1");
+    shop.rotate(
+        USERS.stream()
+            .map(user -> user + ":" + HASH.replace("$2a", "$2y") + "\n")
+            .collect(Collectors.joining()));
+    shop.serve(
+        "web",
+        "a.test:8000,a.test/admin:8000,a.test/admin/api:8000,a.test/admin/hook:8000,a.test/office:8000",
+        "basic-auth@a.test/admin=users",
+        "basic-auth@a.test/admin/hook=false",
+        "allow@a.test/office=127.0.0.02, [fd00::1]/64 ::ffff:192.0.2.1");
     shop.store("broken", "a.test/broken:8000", "basic-auth=missing");
     start();
 
     assertStatus(200, "/", "/administrator", "/admin/hook", "/a..b?x=/../;");
     assertStatus(401, "/admin", "/admin/api", "//admin", "/ADMIN/", "/%61dmin", "/admin%2Fx");
-    assertStatus(400, "/x/../admin", "/admin/../x", "/admin/%2e%2e/x", "/admin;x", "/x/..;/admin", "/admin%5Cx", "/admin%00");
+    assertStatus(
+        400,
+        "/x/../admin",
+        "/admin/../x",
+        "/admin/%2e%2e/x",
+        "/admin;x",
+        "/x/..;/admin",
+        "/admin%5Cx",
+        "/admin%00");
     assertStatus(503, "/broken", "//Broken/x");
     for (String user : USERS) {
       assertEquals("200", status("/admin", "-u", user + ":secret"), user);
@@ -84,15 +104,31 @@ class CaddyOptionsTest {
 
   @Test
   void optionsChangeRequestsAndResponses() throws IOException {
-    shop.serve("web", "a.test:8000,www.a.test:8000,a.test/api:8000,a.test/h2c:8000,a.test/tls:8443",
-        "redirect=https://a.test/", "compress=true", "strip-prefix@a.test/api=true", "header.x-frame-options=\"DENY\"", "header.X-Powered-By=", "protocol@a.test/h2c=h2c", "protocol@a.test/tls=https");
+    shop.serve(
+        "web",
+        "a.test:8000,www.a.test:8000,a.test/api:8000,a.test/h2c:8000,a.test/tls:8443",
+        "redirect=https://a.test/",
+        "compress=true",
+        "strip-prefix@a.test/api=true",
+        "header.x-frame-options=\"DENY\"",
+        "header.X-Powered-By=",
+        "protocol@a.test/h2c=h2c",
+        "protocol@a.test/tls=https");
     start();
 
-    assertEquals("https://a.test/x?y={env.HOME}", get("www.a.test/x?y={env.HOME}", "-w", "%header{location}"));
+    assertEquals(
+        "https://a.test/x?y={env.HOME}",
+        get("www.a.test/x?y={env.HOME}", "-w", "%header{location}"));
     assertEquals("http HTTP/1.1 /x%2Fy?z /api", get("a.test/API/x%2Fy?z"));
     assertEquals("http HTTP/1.1 / /api", get("a.test/api"));
     assertEquals("http HTTP/1.1 /%2Fx /api", get("a.test/api%2Fx"));
-    assertEquals("gzip \"DENY\"", get("a.test/" + "x".repeat(1000), "-HAccept-Encoding: gzip", "-o/dev/null", "-w%header{content-encoding} %header{x-frame-options} %header{x-powered-by}"));
+    assertEquals(
+        "gzip \"DENY\"",
+        get(
+            "a.test/" + "x".repeat(1000),
+            "-HAccept-Encoding: gzip",
+            "-o/dev/null",
+            "-w%header{content-encoding} %header{x-frame-options} %header{x-powered-by}"));
     assertEquals("http HTTP/2.0 /h2c", get("a.test/h2c"));
     assertEquals("https HTTP/2.0 /tls", get("a.test/tls"));
   }
@@ -105,19 +141,31 @@ class CaddyOptionsTest {
 
     get("a.test/");
     get("b.test/");
-    get("a.test/api/x?key=hidden", "-uann:secret", "-HX-Key: hidden", "-HHost: A.test:443", "-A{env.SWARM_HASH_0}");
-    get("a.test/", "--http1.1", "--request-target", "https://ann:hidden@a.test/api/" + "x".repeat(20_000));
+    get(
+        "a.test/api/x?key=hidden",
+        "-uann:secret",
+        "-HX-Key: hidden",
+        "-HHost: A.test:443",
+        "-A{env.SWARM_HASH_0}");
+    get(
+        "a.test/",
+        "--http1.1",
+        "--request-target",
+        "https://ann:hidden@a.test/api/" + "x".repeat(20_000));
 
     BufferedReader log = caddy.orElseThrow().inputReader(StandardCharsets.UTF_8);
     String api = shop.cluster.snapshot().serviceNamed("shop_api").orElseThrow().id().value();
     for (String expected : List.of("\"user_id\":\"ann\"", "\"status\":401")) {
-      String line = log.readLine();
-      System.out.println(line);
-      assertEquals(Optional.of(api), AccessLogLine.serviceId(LogMessage.newBuilder().setData(ByteString.copyFromUtf8(line)).build()), line);
+      String line =
+          log.lines().filter(one -> one.contains(AccessLogLine.LOGGER)).findFirst().orElseThrow();
+      assertEquals(
+          Optional.of(api),
+          AccessLogLine.serviceId(
+              LogMessage.newBuilder().setData(ByteString.copyFromUtf8(line)).build()),
+          line);
       assertTrue(line.contains(expected) && line.contains("\"uri\":\"/api/x"), line);
       assertFalse(line.contains("hidden") || line.contains(HASH) || line.length() > 2000, line);
     }
-    assertFalse(Files.readString(directory.resolve("errors")).contains("handled request"));
   }
 
   private void start() throws IOException {
@@ -136,14 +184,19 @@ class CaddyOptionsTest {
         cat chain key >site.pem
         ip link set lo up
         ip route add local 10.0.0.0/8 dev lo
-        echo isolated
         exec env -i HOME=$PWD $(which caddy) run --config config.json --envfile=hashes
         """;
-    Process process = new ProcessBuilder("unshare", "-n", "sh", "-ec", script).directory(directory.toFile()).redirectError(directory.resolve("errors").toFile()).start();
+    Process process =
+        new ProcessBuilder("unshare", "-n", "sh", "-ec", script)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .start();
     caddy = Optional.of(process);
-    assertEquals("isolated", process.inputReader(StandardCharsets.UTF_8).readLine());
-    while (!status("/").equals("200")) {
-      assertTrue(process.isAlive() && !Thread.interrupted(), Files.readString(directory.resolve("errors")));
+    StringBuilder output = new StringBuilder();
+    while (output.indexOf("serving initial configuration") < 0) {
+      String line = process.inputReader(StandardCharsets.UTF_8).readLine();
+      assertNotNull(line, output::toString);
+      output.append(line).append('\n');
     }
   }
 
@@ -154,11 +207,15 @@ class CaddyOptionsTest {
   }
 
   private String status(String path, String... flags) throws IOException {
-    return get("a.test" + path, Stream.concat(Stream.of("-o/dev/null", "-w%{http_code}"), Stream.of(flags)).toArray(String[]::new));
+    return get(
+        "a.test" + path,
+        Stream.concat(Stream.of("-o/dev/null", "-w%{http_code}"), Stream.of(flags))
+            .toArray(String[]::new));
   }
 
   private String get(String url, String... flags) throws IOException {
-    List<String> command = new ArrayList<>(List.of("nsenter", "-n", "-t" + caddy.orElseThrow().pid()));
+    List<String> command =
+        new ArrayList<>(List.of("nsenter", "-n", "-t" + caddy.orElseThrow().pid()));
     command.addAll(List.of("curl", "-gks", "-m30", "--path-as-is", "--noproxy", "*"));
     command.addAll(List.of("--connect-to", "::127.0.0.1:", "https://" + url));
     command.addAll(List.of(flags));

@@ -1,31 +1,31 @@
 package dev.swarm.core.proxy;
 
-import docker.swarmkit.v1.ServiceSpec;
-import docker.swarmkit.v1.NetworkSpec;
-import docker.swarmkit.v1.Annotations;
-import dev.swarm.core.spec.RouteOption;
-import dev.swarm.core.stage.ClusterFixture;
-import docker.swarmkit.v1.CreateSecretRequest;
-import java.time.Duration;
-import dev.swarm.core.store.Change;
-import dev.swarm.core.control.secret.SecretControl;
-import dev.swarm.core.pki.SiteCertificate;
-import dev.swarm.v1.AcmeAccount;
-import dev.swarm.core.stage.ServiceSpecFixtures;
-import dev.swarm.core.spec.DomainRoute;
-import docker.swarmkit.v1.SecretSpec;
 import com.google.protobuf.ByteString;
-import dev.swarm.v1.RotateDataRequest;
-import java.time.Instant;
 import dev.swarm.core.control.revision.DataVersionControl;
-import docker.swarmkit.v1.TaskSpec;
-import java.util.stream.Collectors;
-import dev.swarm.v1.ProxySettings;
-import java.util.Optional;
-import dev.swarm.core.spec.StackLabel;
-import dev.swarm.v1.DataKind;
+import dev.swarm.core.control.secret.SecretControl;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.pki.SiteCertificate;
+import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.spec.RouteOption;
+import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.store.Change;
+import dev.swarm.v1.AcmeAccount;
+import dev.swarm.v1.DataKind;
+import dev.swarm.v1.ProxySettings;
+import dev.swarm.v1.RotateDataRequest;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.CreateSecretRequest;
+import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.SecretSpec;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** A swarm with the proxy, and the stack {@code shop} with the secret {@code shop_users}. */
 final class RouteOptionFixture {
@@ -37,11 +37,19 @@ final class RouteOptionFixture {
   RouteOptionFixture() {
     cluster.historyLimit(5);
     cluster.makeNativeNode(cluster.node("a"));
-    cluster.network(NetworkSpec.newBuilder().setAnnotations(named("ingress")).setIngress(true).build());
+    cluster.network(
+        NetworkSpec.newBuilder().setAnnotations(named("ingress")).setIngress(true).build());
     cluster.network(NetworkSpec.newBuilder().setAnnotations(named("shop")).build());
-    SecretSpec users = SecretSpec.newBuilder().setAnnotations(named("shop_users")).setData(ByteString.copyFromUtf8("ann:" + HASH)).build();
+    SecretSpec users =
+        SecretSpec.newBuilder()
+            .setAnnotations(named("shop_users"))
+            .setData(ByteString.copyFromUtf8("ann:" + HASH))
+            .build();
     cluster.accept(SecretControl.create(CreateSecretRequest.newBuilder().setSpec(users).build()));
-    cluster.accept(ProxyControl.enable(ProxySettings.getDefaultInstance(), AcmeAccount.newBuilder().setThumbprint("print").build()));
+    cluster.accept(
+        ProxyControl.enable(
+            ProxySettings.getDefaultInstance(),
+            AcmeAccount.newBuilder().setThumbprint("print").build()));
   }
 
   private static Annotations named(String name) {
@@ -50,14 +58,30 @@ final class RouteOptionFixture {
 
   /** Each option is {@code KEY=VALUE}, without the labels' prefix. */
   ServiceSpec site(String name, String routes, String... options) {
-    ServiceSpec.Builder spec = ServiceSpecFixtures.network(ServiceSpecFixtures.replicated("shop_" + name, 1), "shop").toBuilder();
-    spec.getAnnotationsBuilder().putLabels(StackLabel.KEY, "shop").putLabels(DomainRoute.LABEL, routes);
+    ServiceSpec.Builder spec =
+        ServiceSpecFixtures.network(ServiceSpecFixtures.replicated("shop_" + name, 1), "shop")
+            .toBuilder();
+    spec.getAnnotationsBuilder()
+        .putLabels(StackLabel.KEY, "shop")
+        .putLabels(DomainRoute.LABEL, routes);
     for (String option : options) {
       String[] parts = option.split("=", 2);
       spec.getAnnotationsBuilder().putLabels(RouteOption.PREFIX + parts[0], parts[1]);
     }
-    Secret users = cluster.snapshot().secrets().stream().filter(secret -> secret.name().equals("shop_users")).findAny().orElseThrow();
-    spec.getTaskBuilder().getContainerBuilder().addSecretsBuilder().setSecretId(users.id()).setSecretName(users.name()).getFileBuilder().setName("htpasswd").setUid("0").setGid("0");
+    Secret users =
+        cluster.snapshot().secrets().stream()
+            .filter(secret -> secret.name().equals("shop_users"))
+            .findAny()
+            .orElseThrow();
+    spec.getTaskBuilder()
+        .getContainerBuilder()
+        .addSecretsBuilder()
+        .setSecretId(users.id())
+        .setSecretName(users.name())
+        .getFileBuilder()
+        .setName("htpasswd")
+        .setUid("0")
+        .setGid("0");
     return spec.build();
   }
 
@@ -66,8 +90,14 @@ final class RouteOptionFixture {
     ServiceSpec spec = site(name, routes, options);
     String warnings = cluster.submit(spec);
     Instant now = cluster.now();
-    for (String domain : DomainRoute.of(spec).stream().map(DomainRoute::domain).distinct().toList()) {
-      cluster.accept(CertificateOrders.issued(domain, ProxyCatalog.plan(cluster.snapshot()).getSettings().getAcmeDirectory(), new SiteCertificate(new byte[] {1}, "leaf", now, now.plus(Duration.ofDays(90)))));
+    for (String domain :
+        DomainRoute.of(spec).stream().map(DomainRoute::domain).distinct().toList()) {
+      cluster.accept(CertificateOrders.started(domain));
+      cluster.accept(
+          CertificateOrders.issued(
+              domain,
+              ProxyCatalog.plan(cluster.snapshot()).getSettings().getAcmeDirectory(),
+              new SiteCertificate(new byte[] {1}, "leaf", now, now.plus(Duration.ofDays(90)))));
     }
     settle();
     return warnings;
@@ -77,12 +107,21 @@ final class RouteOptionFixture {
   void store(String name, String routes, String... options) {
     serve(name, routes);
     Service old = cluster.snapshot().serviceNamed("shop_" + name).orElseThrow();
-    cluster.apply(new Change.PutService(old.withSpec(site(name, routes, options), old.endpoint(), old.specVersion(), Optional.empty())));
+    cluster.apply(
+        new Change.PutService(
+            old.withSpec(
+                site(name, routes, options), old.endpoint(), old.specVersion(), Optional.empty())));
     settle();
   }
 
   void rotate(String users) {
-    cluster.accept(DataVersionControl.rotate(RotateDataRequest.newBuilder().setKind(DataKind.DATA_KIND_SECRET).setName("shop_users").setData(ByteString.copyFromUtf8(users)).build()));
+    cluster.accept(
+        DataVersionControl.rotate(
+            RotateDataRequest.newBuilder()
+                .setKind(DataKind.DATA_KIND_SECRET)
+                .setName("shop_users")
+                .setData(ByteString.copyFromUtf8(users))
+                .build()));
     settle();
   }
 
@@ -104,6 +143,10 @@ final class RouteOptionFixture {
 
   /** Returns the data of all the proxy's secrets that hold password hashes. */
   String hashes() {
-    return cluster.snapshot().secrets().stream().filter(secret -> ProxyCatalog.isManaged(secret.annotations())).map(secret -> secret.data().toStringUtf8()).filter(data -> data.contains("$2")).collect(Collectors.joining());
+    return cluster.snapshot().secrets().stream()
+        .filter(secret -> ProxyCatalog.isManaged(secret.annotations()))
+        .map(secret -> secret.data().toStringUtf8())
+        .filter(data -> data.contains("$2"))
+        .collect(Collectors.joining());
   }
 }

@@ -1,28 +1,29 @@
 package dev.swarm.core.proxy;
 
-import java.nio.charset.StandardCharsets;
-import dev.swarm.core.control.service.RouteOptionAdmission;
-import dev.swarm.core.model.FeatureLevel;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.List;
+import static dev.swarm.core.proxy.RouteOptionFixture.HASH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.control.service.RouteOptionAdmission;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.RouteOptionException;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.CsvSource;
+import dev.swarm.core.spec.RouteOptionParser;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import java.io.IOException;
-import java.util.stream.IntStream;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import org.junit.jupiter.api.Test;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.Base64;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import static dev.swarm.core.proxy.RouteOptionFixture.HASH;
-import dev.swarm.core.spec.RouteOptionParser;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RouteOptionsTest {
   private final RouteOptionFixture shop = new RouteOptionFixture();
@@ -35,11 +36,15 @@ class RouteOptionsTest {
   }
 
   private static String repeat(int count, String format, String separator) {
-    return IntStream.range(0, count).mapToObj(format::formatted).collect(Collectors.joining(separator));
+    return IntStream.range(0, count)
+        .mapToObj(format::formatted)
+        .collect(Collectors.joining(separator));
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "basicauth@a.test/admin=users | did you mean dev.swarm.domain.basic-auth?",
         "headers.X-Frame-Options=DENY | did you mean dev.swarm.domain.header?",
         "basic-auth=bank_users | a secret that the service has",
@@ -59,14 +64,16 @@ class RouteOptionsTest {
         "header.content-length=1 | corrupt",
         "protocol=grpc | http, h2c or https",
         "redirect=b.test/{env.HOME} | another domain",
-        "redirect@a.test=a.test | another domain"})
+        "redirect@a.test=a.test | another domain"
+      })
   void invalidOptionIsRejected(String option, String cause) {
     assertRejected(cause, () -> shop.serve("web", "a.test", option));
   }
 
   @Test
   void twoSpellingsOfOneOptionAreRejected() {
-    assertRejected("same option", () -> shop.serve("web", "a.test", "allow@A.test=::1", "allow@a.test=false"));
+    assertRejected(
+        "same option", () -> shop.serve("web", "a.test", "allow@A.test=::1", "allow@a.test=false"));
   }
 
   @Test
@@ -95,12 +102,20 @@ class RouteOptionsTest {
     List<String> users = List.of("al", "ann", "anna");
     shop.rotate(users.stream().map(user -> user + ":" + HASH + "\n").collect(Collectors.joining()));
     shop.serve("web", "a.test", "basic-auth=users");
-    Pattern known = Pattern.compile(new ObjectMapper().readTree(shop.config()).findPath("{http.request.header.Authorization}").path("pattern").asText());
+    Pattern known =
+        Pattern.compile(
+            new ObjectMapper()
+                .readTree(shop.config())
+                .findPath("{http.request.header.Authorization}")
+                .path("pattern")
+                .asText());
 
     for (String user : List.of("a", "al", "al9", "an", "ann", "ann;", "anna", "anna8")) {
       for (char first = 0; first < 256; first++) {
         byte[] credentials = (user + ":" + first).getBytes(StandardCharsets.ISO_8859_1);
-        assertEquals(users.contains(user), known.matcher("Basic " + Base64.getEncoder().encodeToString(credentials)).find());
+        assertEquals(
+            users.contains(user),
+            known.matcher("Basic " + Base64.getEncoder().encodeToString(credentials)).find());
       }
     }
   }
@@ -123,8 +138,13 @@ class RouteOptionsTest {
 
     assertFalse(shop.config().contains("a.test"));
     assertTrue(shop.config().contains("b.test"));
-    assertTrue(ProxyReport.status(shop.cluster.snapshot(), shop.cluster.now()).getDomains(0).getError().contains("basic-auth"));
-    shop.cluster.submit(ServiceSpecFixtures.replicas(shop.site("web", "a.test", "basic-auth=missing"), 2));
+    assertTrue(
+        ProxyReport.status(shop.cluster.snapshot(), shop.cluster.now())
+            .getDomains(0)
+            .getError()
+            .contains("basic-auth"));
+    shop.cluster.submit(
+        ServiceSpecFixtures.replicas(shop.site("web", "a.test", "basic-auth=missing"), 2));
   }
 
   @Test
@@ -139,17 +159,30 @@ class RouteOptionsTest {
   void optionsAddNoHandlerToAnotherSiteAndLimitTheLog() throws IOException {
     shop.serve("web", "a.test");
     shop.serve("blog", "b.test,b.test/x");
-    JsonNode before = new ObjectMapper().readTree(shop.config()).at("/apps/http/servers/https/routes");
+    JsonNode before =
+        new ObjectMapper().readTree(shop.config()).at("/apps/http/servers/https/routes");
     shop.serve("blog", "b.test,b.test/x", "access-log=true", "allow@b.test/x=::1");
-    JsonNode after = new ObjectMapper().readTree(shop.config()).at("/apps/http/servers/https/routes");
+    JsonNode after =
+        new ObjectMapper().readTree(shop.config()).at("/apps/http/servers/https/routes");
 
     assertEquals(before.size(), after.size());
-    assertEquals(2, IntStream.range(0, after.size()).filter(i -> !after.get(i).equals(before.get(i))).count());
+    assertEquals(
+        2,
+        IntStream.range(0, after.size()).filter(i -> !after.get(i).equals(before.get(i))).count());
     assertTrue(shop.proxy().getLogDriver().containsOptions("max-size"));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"access-log=true", "allow=::1", "basic-auth=users", "compress=true", "header.X=\"\\", "redirect=b.test", "strip-prefix=true"})
+  @ValueSource(
+      strings = {
+        "access-log=true",
+        "allow=::1",
+        "basic-auth=users",
+        "compress=true",
+        "header.X=\"\\",
+        "redirect=b.test",
+        "strip-prefix=true"
+      })
   void estimatedSizeCoversTheConfig(String option) throws RouteOptionException {
     String routes = repeat(40, "a.test/%d", ",");
     shop.serve("web", routes);
@@ -157,7 +190,10 @@ class RouteOptionsTest {
     shop.serve("web", routes, option);
 
     int growth = shop.config().length() - before;
-    int estimate = RouteOptionParser.configBytes(RouteOptionAdmission.options(shop.cluster.snapshot(), shop.site("web", routes, option)));
+    int estimate =
+        RouteOptionParser.configBytes(
+            RouteOptionAdmission.options(
+                shop.cluster.snapshot(), shop.site("web", routes, option)));
     assertTrue(growth > 0 && growth <= estimate, growth + " of " + estimate);
   }
 

@@ -1,9 +1,6 @@
 package dev.swarm.manager.servicelogs;
 
-import docker.swarmkit.v1.LogMessage;
 import com.google.protobuf.ByteString;
-import dev.swarm.core.wire.LogCursor;
-import dev.swarm.core.wire.AccessLogLine;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -11,6 +8,9 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.AccessLogLine;
+import dev.swarm.core.wire.LogCursor;
+import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogSubscriptionOptions;
 import docker.swarmkit.v1.SubscribeLogsMessage;

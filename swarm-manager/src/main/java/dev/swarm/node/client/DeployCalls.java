@@ -1,8 +1,8 @@
 package dev.swarm.node.client;
 
-import dev.swarm.core.spec.RouteOption;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.deploy.StackParts;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
@@ -64,7 +64,8 @@ record DeployCalls(RetryingManagerConnection connection) {
   }
 
   private <R> R stream(MethodDescriptor<DeployRequest, R> method, DeployRequest request) {
-    if (request.getSpec().getServicesList().stream().anyMatch(one -> RouteOption.anyIn(one.getSpec()))) {
+    if (request.getSpec().getServicesList().stream()
+        .anyMatch(one -> RouteOption.anyIn(one.getSpec()))) {
       connection.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "set route options");
     }
     List<DeployRequest> parts = split(request);

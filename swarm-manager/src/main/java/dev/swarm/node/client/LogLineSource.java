@@ -41,7 +41,8 @@ final class LogLineSource
   static Feed<LogLine> open(
       RetryingManagerConnection retryingManagerConnection, LogSelector selector, LogQuery query) {
     if (query.options().getAccessLog()) {
-      retryingManagerConnection.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "read an access log");
+      retryingManagerConnection.requireFeatureLevel(
+          FeatureLevel.PROJECT_STATE, "read an access log");
     }
     return new ResumingFeed<>(
         retryingManagerConnection,

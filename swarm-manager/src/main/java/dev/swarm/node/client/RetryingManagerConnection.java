@@ -1,6 +1,5 @@
 package dev.swarm.node.client;
 
-import docker.swarmkit.v1.ListClustersRequest;
 import dev.swarm.core.retry.Backoff;
 import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.manager.tls.CallingUser;
@@ -12,6 +11,7 @@ import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
+import docker.swarmkit.v1.ListClustersRequest;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.Deadline;

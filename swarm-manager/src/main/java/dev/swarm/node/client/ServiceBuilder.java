@@ -1,6 +1,5 @@
 package dev.swarm.node.client;
 
-import dev.swarm.core.spec.RouteOption;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -15,6 +14,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Privilege;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.spec.TaskFiles;

@@ -1,6 +1,5 @@
 package dev.swarm.node.client;
 
-import dev.swarm.core.spec.RouteOption;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import dev.swarm.core.Arguments;
@@ -8,6 +7,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.Sha256;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.Declaration;
 import dev.swarm.worker.api.ConflictException;

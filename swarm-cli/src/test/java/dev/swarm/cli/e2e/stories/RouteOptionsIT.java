@@ -1,27 +1,29 @@
 package dev.swarm.cli.e2e.stories;
 
-import dev.swarm.cli.e2e.lab.Poller;
-import java.util.stream.Stream;
-import dev.swarm.cli.e2e.lab.SwarmSetup;
-import dev.swarm.cli.e2e.lab.SwarmDriver;
-import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
-import dev.swarm.cli.e2e.lab.Host;
-import org.junit.jupiter.api.AutoClose;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import dev.swarm.cli.e2e.lab.RealImages;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import dev.swarm.cli.e2e.lab.FullSuiteOnly;
-import dev.swarm.cli.e2e.lab.TestCa;
-import dev.swarm.cli.e2e.lab.NeedsHosts;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.swarm.cli.e2e.lab.CommandResult;
-import java.io.IOException;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.RealImages;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.SwarmSetup;
+import dev.swarm.cli.e2e.lab.TestCa;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.testing.ComposeFixture;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
 /** A deployer protects a path with its project's secret, and reads the access log. */
 @NeedsHosts
 @NeedsRealPrograms
@@ -71,7 +73,15 @@ final class RouteOptionsIT {
     ca.enableProxy(node).ok();
     node.swarm("user", "enable").ok();
     for (String user : List.of("shop", "blog")) {
-      node.swarm("user", "create", user, "--role=deployer", "--stack=" + user, "--setting=domains=" + user + ".example.com", "--output=" + credential(user)).ok();
+      node.swarm(
+              "user",
+              "create",
+              user,
+              "--role=deployer",
+              "--stack=" + user,
+              "--setting=domains=" + user + ".example.com",
+              "--output=" + credential(user))
+          .ok();
     }
     Path project = ComposeFixture.write(node.disk().resolve("shop"), SHOP);
     String[] up = {"compose", "--project-directory=" + project, "up", "--pull=never"};
@@ -85,7 +95,9 @@ final class RouteOptionsIT {
     lab.journal().step("change the password, which replaces the proxy's task");
     Path staff = Files.writeString(project.resolve("staff.htpasswd"), "ann:other");
     CommandResult malformed = as("shop", up);
-    assertTrue(malformed.code() != 0 && malformed.err().contains("line 1 of secret shop_staff"), malformed::toString);
+    assertTrue(
+        malformed.code() != 0 && malformed.err().contains("line 1 of secret shop_staff"),
+        malformed::toString);
     Files.writeString(staff, Files.readString(project.resolve("next.htpasswd")));
     as("shop", up).ok();
     assertEquals("401", ca.get(node, SITE + "/admin", "-uann:secret", "-w%{http_code}").line());
@@ -93,7 +105,10 @@ final class RouteOptionsIT {
 
     lab.journal().step("read the access log");
     String[] logs = {"service", "logs", "--access", "shop_web"};
-    Poller.await("the last request is logged", SwarmDriver.LIMIT, () -> as("shop", logs).ok().contains("/admin/after"));
+    Poller.await(
+        "the last request is logged",
+        SwarmDriver.LIMIT,
+        () -> as("shop", logs).ok().contains("/admin/after"));
     String log = as("shop", logs).ok();
     assertTrue(log.contains("/admin/before") && !log.contains("/api"), log);
     assertTrue(as("shop", "stack", "logs", "--access", "shop").ok().contains("/api"));
@@ -108,8 +123,14 @@ final class RouteOptionsIT {
   }
 
   private CommandResult as(String user, String... words) {
-    Stream<String> program = Stream.of("env", "DOCKER_HOST=" + node.engine().url(), DaemonProcess.program().toString(), "--credential=" + credential(user));
-    CommandResult result = node.run(Stream.concat(program, Stream.of(words)).toArray(String[]::new));
+    Stream<String> program =
+        Stream.of(
+            "env",
+            "DOCKER_HOST=" + node.engine().url(),
+            DaemonProcess.program().toString(),
+            "--credential=" + credential(user));
+    CommandResult result =
+        node.run(Stream.concat(program, Stream.of(words)).toArray(String[]::new));
     lab.journal().ran(result);
     return result;
   }

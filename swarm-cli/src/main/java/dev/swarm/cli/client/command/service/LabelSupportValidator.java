@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.service;
 
-import dev.swarm.core.spec.RouteOption;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.AutoRebalance;
@@ -9,6 +8,7 @@ import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.ReadOnlySocket;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.SystemService;
 import docker.swarmkit.v1.ServiceSpec;

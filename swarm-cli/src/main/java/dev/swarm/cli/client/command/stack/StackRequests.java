@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.stack;
 
-import dev.swarm.core.spec.RouteOption;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
@@ -16,6 +15,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.RollBackStackRequest;
@@ -33,7 +33,8 @@ record StackRequests(CommandContext context, String stack) {
     if (request.getMoveVolumes()) {
       context.requireFeatureLevel(FeatureLevel.VOLUME_MARKS, "use --move-volumes");
     }
-    if (request.getSpec().getServicesList().stream().anyMatch(one -> RouteOption.anyIn(one.getSpec()))) {
+    if (request.getSpec().getServicesList().stream()
+        .anyMatch(one -> RouteOption.anyIn(one.getSpec()))) {
       context.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "set route options");
     }
     if (!DeployRequests.fits(request)
