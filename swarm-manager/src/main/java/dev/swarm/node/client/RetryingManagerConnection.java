@@ -11,6 +11,7 @@ import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
+import docker.swarmkit.v1.ListClustersRequest;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -75,6 +76,17 @@ final class RetryingManagerConnection {
 
   Deadline deadline() {
     return after(timeout);
+  }
+
+  /** Rejects an operation with a setting that an older leader would ignore. */
+  void requireFeatureLevel(int level, String operation) {
+    var clusters = call(control -> control.listClusters(ListClustersRequest.getDefaultInstance()));
+    if (clusters.getClusters(0).getFeatureLevel() < level) {
+      throw new InvalidRequestException(
+          "cannot %s: that requires feature level %d; upgrade all managers"
+              .formatted(operation, level),
+          null);
+    }
   }
 
   /** Sends a request that is safe to repeat. */

@@ -7,6 +7,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.Sha256;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.Declaration;
 import dev.swarm.worker.api.ConflictException;
@@ -72,6 +73,7 @@ public final class Services extends SwarmObjects<Service> {
    */
   public Rollout create(ServiceSpec spec) {
     Arguments.notNull("spec", spec);
+    requireSupport(spec);
     return create(CreateServiceRequest.newBuilder().setSpec(resolveReferences(spec)).build());
   }
 
@@ -113,6 +115,7 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private Rollout declare(ServiceSpec declared, long version) {
+    requireSupport(declared);
     Declaration declaration =
         Declaration.newBuilder().setDigest(digest(declared)).setVersion(version).build();
     String name = declared.getAnnotations().getName();
@@ -194,7 +197,9 @@ public final class Services extends SwarmObjects<Service> {
         current -> {
           ServiceBuilder builder = Specs.from(current.getSpec());
           edit.accept(builder);
-          return resolveReferences(builder.build());
+          ServiceSpec edited = builder.build();
+          requireSupport(edited);
+          return resolveReferences(edited);
         });
   }
 
@@ -323,6 +328,12 @@ public final class Services extends SwarmObjects<Service> {
         .setServiceId(current.getId())
         .setServiceVersion(current.getMeta().getVersion())
         .setSpec(spec);
+  }
+
+  private void requireSupport(ServiceSpec spec) {
+    if (RouteOption.anyIn(spec)) {
+      connection.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "set route options");
+    }
   }
 
   /** Fills in missing secret and config IDs, because managers require both the name and the ID. */

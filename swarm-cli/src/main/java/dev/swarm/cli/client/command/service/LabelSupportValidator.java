@@ -8,6 +8,7 @@ import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.ReadOnlySocket;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.SystemService;
 import docker.swarmkit.v1.ServiceSpec;
@@ -60,6 +61,9 @@ public final class LabelSupportValidator {
     }
     if (MoveVolumes.isRequested(spec)) {
       commandContext.requireFeatureLevel(FeatureLevel.VOLUME_MARKS, "use --move-volumes");
+    }
+    if (RouteOption.anyIn(spec) && !RouteOption.labels(spec).equals(RouteOption.labels(before))) {
+      commandContext.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "set route options");
     }
     if (added.isPresent()) {
       commandContext.requireFeatureLevel(LEVEL, "set the service label " + added.get());

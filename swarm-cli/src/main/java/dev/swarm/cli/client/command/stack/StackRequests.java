@@ -15,6 +15,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.RollBackStackRequest;
@@ -31,6 +32,10 @@ record StackRequests(CommandContext context, String stack) {
       throws IOException {
     if (request.getMoveVolumes()) {
       context.requireFeatureLevel(FeatureLevel.VOLUME_MARKS, "use --move-volumes");
+    }
+    if (request.getSpec().getServicesList().stream()
+        .anyMatch(one -> RouteOption.anyIn(one.getSpec()))) {
+      context.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "set route options");
     }
     if (!DeployRequests.fits(request)
         || (request.getKeepCount() > 0 && context.featureLevel() < FeatureLevel.COMPOSE_PROJECTS)) {
