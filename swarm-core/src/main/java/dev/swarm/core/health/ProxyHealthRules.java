@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Reports domains without a good certificate, and proxies that serve an old one. */
+/** Reports domains without a good certificate or backend, and outdated proxies. */
 final class ProxyHealthRules {
   private static final Duration NOTICE = Duration.ofDays(14);
 
@@ -42,14 +42,21 @@ final class ProxyHealthRules {
                   outdated.size() == 1 ? "" : " and %d more".formatted(outdated.size() - 1)),
           "for the reason, run 'swarm service ps swarm-proxy'");
     }
-    proxy.getDomainsList().forEach(domain -> check(domain, now, problems));
+    proxy.getDomainsList().forEach(domain -> check(state, domain, now, problems));
   }
 
-  private static void check(DomainStatus domain, Instant now, ProblemList problems) {
+  private static void check(Snapshot state, DomainStatus domain, Instant now, ProblemList problems) {
     boolean supplied = !domain.getCertificateSecret().isEmpty();
     Instant end = Durations.toJava(domain.getExpiresAt());
     String rotate = "rotate the secret %s and its key".formatted(domain.getCertificateSecret());
-    if (!domain.getError().isEmpty()) {
+    if (ProxyReport.hasCheckError(state, domain)) {
+      problems.add(
+          ProblemKind.DOMAIN_FAILED,
+          domain.getName(),
+          "https://%s is not served: %s".formatted(domain.getName(), domain.getError()),
+          "; ",
+          "check the port, and the service's tasks and logs");
+    } else if (!domain.getError().isEmpty()) {
       problems.add(
           ProblemKind.DOMAIN_FAILED,
           domain.getName(),
@@ -60,7 +67,7 @@ final class ProxyHealthRules {
               + domain.getError(),
           "; ",
           supplied
-              ? "check its DNS record, or " + rotate
+              ? "remove the cause, or " + rotate
               : "remove the cause; to retry now, run 'swarm proxy renew %s'"
                   .formatted(domain.getName()));
     } else if (supplied && end.isBefore(now.plus(NOTICE))) {

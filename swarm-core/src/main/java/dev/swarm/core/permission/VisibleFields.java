@@ -158,7 +158,7 @@ final class VisibleFields {
           BackupOperation: id kind phase started_at ended_at message notes incomplete;
           ProxyStatus: settings service_id updating error domains;
           ProxySettings: acme_directory image;
-          DomainStatus: name backends state error expires_at next_order_at certificate_secret;
+          DomainStatus: name backends state error expires_at next_order_at certificate_secret current;
           DomainBackend: path service port;
           GetCallerResponse: user engine_api grpc; UserSpec: name role stacks networks secrets configs volumes settings;
           """);

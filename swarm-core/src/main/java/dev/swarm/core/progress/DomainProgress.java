@@ -1,5 +1,7 @@
 package dev.swarm.core.progress;
 
+import java.util.List;
+import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ProxyStatus;
@@ -23,19 +25,32 @@ public final class DomainProgress {
       return Progresses.failed(
           domain == null ? "no service has this domain" : "the proxy is disabled");
     }
-    if (!proxy.getError().isEmpty()) {
+    if (!proxy.getError().isEmpty() && !domain.getCurrent()) {
       return Progresses.failed("cannot update the proxy: " + proxy.getError());
     }
     boolean ordering = !domain.hasNextOrderAt() && domain.getCertificateSecret().isEmpty();
     if (ordering && (renewal || domain.getState() != DomainStatus.State.SERVING)) {
       return Progresses.waiting("ordering a certificate");
     }
+    boolean serving = domain.getState() == DomainStatus.State.SERVING;
     if (domain.getState() == DomainStatus.State.FAILED
-        || (renewal && !domain.getError().isEmpty())) {
+        || (renewal && serving && !domain.getError().isEmpty())) {
       return Progresses.failed(domain.getError());
     }
-    return domain.getState() == DomainStatus.State.SERVING && !proxy.getUpdating()
-        ? Progresses.done().toBuilder().setMessage(domain.getError()).build()
-        : Progresses.waiting("waiting for the tasks of service swarm-proxy");
+    if (serving && (domain.getCurrent() || !proxy.getUpdating())) {
+      return Progresses.done().toBuilder().setMessage(domain.getError()).build();
+    }
+    return Progresses.waiting(
+        proxy.getUpdating()
+            ? "waiting for the tasks of service swarm-proxy"
+            : "waiting for a response through the proxy");
+  }
+
+  /** Returns the domains that a domain's name or a wildcard stands for. */
+  public static List<String> matching(ProxyStatus proxy, String name) {
+    return proxy.getDomainsList().stream()
+        .map(DomainStatus::getName)
+        .filter(one -> one.equalsIgnoreCase(name) || SiteCertificate.wildcardFor(one).equalsIgnoreCase(name))
+        .toList();
   }
 }

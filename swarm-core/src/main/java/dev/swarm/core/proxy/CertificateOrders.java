@@ -1,5 +1,6 @@
 package dev.swarm.core.proxy;
 
+import dev.swarm.core.model.FeatureLevel;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.control.Refuse;
@@ -27,61 +28,66 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides when each domain's certificate is ordered and checked, and records the results. The times
+ * Decides when each domain's certificate is ordered, and records the results. The times
  * are in the Raft log, so that elections and restarts cannot exhaust a CA's rate limits.
  */
 public final class CertificateOrders {
   /** Let's Encrypt allows five failed validations an hour, and five certificates a week. */
   private static final int PER_WINDOW_MAX = 4;
 
-  private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration WEEK = Duration.ofDays(7);
   private static final List<Duration> RETRIES =
       Stream.of(1, 5, 15, 30, 60, 60, 120, 240, 480).map(Duration::ofMinutes).toList();
+
+  /** Leaves half of an hour's orders for the time when the challenge URL starts to work. */
+  private static final Duration UNREACHABLE_RETRY_MIN = Duration.ofMinutes(30);
+
   static final String NONE_IN_DRILL = "cannot order a certificate: " + Drill.REASON;
   private static final int ERROR_CHARS_MAX = 500;
 
   /**
    * What the leader must do now.
    *
-   * @param handshakes the domains whose certificates the proxy should serve by now
+   * @param probes the domains to order as soon as their challenge URLs work
    * @param next when another order is due
    */
   public record Work(
-      List<String> orders, List<String> imports, List<String> handshakes, Instant next) {}
+      List<String> orders, List<String> imports, List<String> probes, Instant next) {}
 
   private CertificateOrders() {}
 
   public static Work due(Snapshot state, Instant now) {
     List<String> orders = new ArrayList<>();
     List<String> imports = new ArrayList<>();
-    List<String> handshakes = new ArrayList<>();
+    List<String> probes = new ArrayList<>();
     Instant next = Instant.MAX;
     ProxyDeployment proxy = new ProxyDeployment(state, now);
     if (!ProxyCatalog.plan(state).getEnabled() || state.holdsStill()) {
-      return new Work(orders, imports, handshakes, next);
+      return new Work(orders, imports, probes, next);
     }
-    boolean running = proxy.isRunning();
-    boolean updating = proxy.isUpdating(now);
+    ProxyCatalog.domains(state)
+        .filter(stored -> WildcardCertificates.isWildcard(stored.getName()))
+        .filter(wildcard -> SuppliedCertificates.isOutdated(state, wildcard))
+        .forEach(wildcard -> imports.add(wildcard.getName()));
+    boolean canOrder = proxy.isRunning() && !Drill.isOn(state);
     for (String name : Backend.byDomain(state).keySet()) {
       DomainRecord domain = ProxyCatalog.domain(state, name);
-      Instant at = nextOrder(state, domain);
-      if (ProxyCatalog.isSupplied(domain)) {
-        if (!origin(state, domain).equals(domain.getOrigin())
-            || (ProxyCatalog.certificate(state, domain).isEmpty() && domain.getError().isEmpty())) {
-          imports.add(name);
+      if (SuppliedCertificates.isOutdated(state, domain)) {
+        imports.add(name);
+      } else if (canOrder && !ProxyCatalog.isSupplied(domain)) {
+        Instant at = nextOrder(state, domain);
+        if (at.isAfter(now)) {
+          next = at.isBefore(next) ? at : next;
+          if (domain.getAwaitsProbe() && hasRoom(domain, now)) {
+            probes.add(name);
+          }
+        } else {
+          orders.add(name);
         }
-      } else if (at.isAfter(now)) {
-        next = at.isBefore(next) ? at : next;
-      } else if (running && !Drill.isOn(state)) {
-        orders.add(name);
-      }
-      if (!updating && !domain.getVerified() && proxy.includes(name)) {
-        handshakes.add(name);
       }
     }
-    return new Work(orders, imports, handshakes, next);
+    return new Work(orders, imports, probes, next);
   }
 
   /** An order that a former leader left unfinished is due immediately. */
@@ -90,7 +96,7 @@ public final class CertificateOrders {
     if (!domain.getOrdering()) {
       boolean has =
           ProxyCatalog.certificate(state, domain).isPresent()
-              && domain.getOrigin().equals(origin(state, domain));
+              && domain.getOrigin().equals(ProxyCatalog.plan(state).getSettings().getAcmeDirectory());
       at =
           Collections.max(
               List.of(has ? renewal(domain) : at, Durations.toJava(domain.getNotAgainBefore())));
@@ -106,34 +112,23 @@ public final class CertificateOrders {
   }
 
   static boolean isWorthKeeping(DomainRecord domain, Instant now) {
-    return ProxyCatalog.isSupplied(domain)
+    return (ProxyCatalog.isSupplied(domain) && !WildcardCertificates.isUsedBy(domain))
         || Durations.toJava(domain.getNotAfter()).isAfter(now)
         || !within(domain.getAttemptsList(), HOUR, now).isEmpty();
-  }
-
-  private static String origin(Snapshot state, DomainRecord domain) {
-    return ProxyCatalog.isSupplied(domain)
-        ? Stream.of(domain.getCertificateSecret(), domain.getKeySecret())
-            .map(name -> supplied(state, name).map(Secret::id).orElse("-"))
-            .collect(Collectors.joining(" "))
-        : ProxyCatalog.plan(state).getSettings().getAcmeDirectory();
-  }
-
-  /** A rotation adds a version. */
-  private static Optional<Secret> supplied(Snapshot state, String name) {
-    return state.secrets().stream()
-        .filter(secret -> secret.originalName().equalsIgnoreCase(name))
-        .max(Comparator.comparingInt(Secret::versionNumber));
   }
 
   private static List<Timestamp> within(List<Timestamp> times, Duration window, Instant now) {
     return times.stream().filter(time -> Durations.toJava(time).plus(window).isAfter(now)).toList();
   }
 
+  private static boolean hasRoom(DomainRecord domain, Instant now) {
+    return within(domain.getIssuedList(), WEEK, now).size() < PER_WINDOW_MAX
+        && within(domain.getAttemptsList(), HOUR, now).size() < PER_WINDOW_MAX;
+  }
+
   /** Rejects an extra order that could use up what the regular renewal needs. */
   static void requireRoom(DomainRecord domain, Instant now) throws RejectedException {
-    if (within(domain.getIssuedList(), WEEK, now).size() >= PER_WINDOW_MAX
-        || within(domain.getAttemptsList(), HOUR, now).size() >= PER_WINDOW_MAX) {
+    if (!hasRoom(domain, now)) {
       throw new RejectedException(
           Refuse.precondition(
               "cannot order another certificate for %s yet: CAs limit a domain to about %d failures an hour and %2$d certificates a week"
@@ -141,11 +136,11 @@ public final class CertificateOrders {
     }
   }
 
-  private interface Step {
+  interface Step {
     List<Change> changes(Snapshot draft, Decision.Context context, DomainRecord.Builder domain);
   }
 
-  private static Decision<Snapshot> step(String name, Step step) {
+  static Decision<Snapshot> step(String name, Step step) {
     return (draft, context) -> {
       DomainRecord before = ProxyCatalog.domain(draft, name);
       DomainRecord.Builder domain = before.toBuilder();
@@ -162,6 +157,9 @@ public final class CertificateOrders {
     return step(
         name,
         (draft, context, domain) -> {
+          if (ProxyCatalog.isSupplied(domain.build())) {
+            return List.of();
+          }
           List<Timestamp> recent = within(domain.getAttemptsList(), HOUR, context.now());
           domain
               .setOrdering(true)
@@ -178,20 +176,43 @@ public final class CertificateOrders {
         name,
         (draft, context, domain) -> {
           if (domain.getOrdering()) {
-            Instant again =
-                context.now().plus(RETRIES.get(Math.min(domain.getFailures(), RETRIES.size() - 1)));
-            Instant allowed = Collections.min(List.of(retryAt, context.now().plus(WEEK)));
-            domain
-                .setOrdering(false)
-                .setError(shortened(why))
-                .setFailures(domain.getFailures() + 1)
-                .setNotAgainBefore(Durations.toWire(Collections.max(List.of(again, allowed))));
+            if (domain.getAwaitsProbe()) {
+              // The cause is new, such as the CA's cache of the old DNS record.
+              domain.clearAwaitsProbe().clearFailures();
+            }
+            retryLater(domain, why, retryAt, context.now());
           }
           return List.of();
         });
   }
 
-  private static String shortened(String text) {
+  /** Records an order whose challenge URL worked neither for the CA nor for the leader. */
+  public static Decision<Snapshot> unreachable(String name, String why) {
+    return step(
+        name,
+        (draft, context, domain) -> {
+          if (domain.getOrdering()) {
+            Instant now = context.now();
+            boolean probes = draft.featureLevel() >= FeatureLevel.PROJECT_STATE;
+            domain.setAwaitsProbe(probes);
+            retryLater(domain, why, probes ? now.plus(UNREACHABLE_RETRY_MIN) : now, now);
+          }
+          return List.of();
+        });
+  }
+
+  private static void retryLater(
+      DomainRecord.Builder domain, String why, Instant earliest, Instant now) {
+    Instant again = now.plus(RETRIES.get(Math.min(domain.getFailures(), RETRIES.size() - 1)));
+    Instant allowed = Collections.min(List.of(earliest, now.plus(WEEK)));
+    domain
+        .setOrdering(false)
+        .setError(shortened(why))
+        .setFailures(domain.getFailures() + 1)
+        .setNotAgainBefore(Durations.toWire(Collections.max(List.of(again, allowed))));
+  }
+
+  static String shortened(String text) {
     return Printable.of(text.substring(0, Math.min(text.length(), ERROR_CHARS_MAX)));
   }
 
@@ -221,7 +242,7 @@ public final class CertificateOrders {
         });
   }
 
-  private static Change install(
+  static Change install(
       DomainRecord.Builder domain, SiteCertificate certificate, Decision.Context context) {
     String id = context.ids().next();
     domain
@@ -231,6 +252,7 @@ public final class CertificateOrders {
         .setNotAfter(Durations.toWire(certificate.notAfter()))
         .clearOrdering()
         .clearFailures()
+        .clearAwaitsProbe()
         .clearError()
         .clearVerified()
         .clearHandshakeError();
@@ -244,75 +266,4 @@ public final class CertificateOrders {
             .withId(id));
   }
 
-  /** Copies the supplied secrets, so that a wrong version never reaches the proxy. */
-  static Change copySupplied(Snapshot state, DomainRecord.Builder domain, Decision.Context context)
-      throws RejectedException {
-    domain.setOrigin(origin(state, domain.build()));
-    try {
-      SiteCertificate certificate =
-          SiteCertificate.of(
-              domain.getName(),
-              data(state, domain.getCertificateSecret()),
-              data(state, domain.getKeySecret()),
-              context.now());
-      if (certificate.notBefore().isAfter(context.now().plus(CLOCK_SKEW))) {
-        throw new CredentialException(
-            "the certificate is not valid before " + certificate.notBefore());
-      }
-      return install(domain, certificate, context);
-    } catch (CredentialException e) {
-      throw new RejectedException(
-          Refuse.invalid(
-              "cannot use the secrets %s and %s: %s"
-                  .formatted(
-                      domain.getCertificateSecret(), domain.getKeySecret(), e.getMessage())));
-    }
-  }
-
-  private static byte[] data(Snapshot state, String name) throws RejectedException {
-    return supplied(state, name)
-        .orElseThrow(() -> new RejectedException(Refuse.notFound("secret", name)))
-        .data()
-        .toByteArray();
-  }
-
-  /** Follows a rotation of the supplied secrets. */
-  public static Decision<Snapshot> imported(String name) {
-    return step(
-        name,
-        (draft, context, domain) -> {
-          try {
-            return ProxyCatalog.isSupplied(domain.build())
-                ? List.of(copySupplied(draft, domain, context))
-                : List.of();
-          } catch (RejectedException e) {
-            domain.setError(shortened(e.rejection().message()));
-            return List.of();
-          }
-        });
-  }
-
-  /** Whether a CA has reached the proxy under this name, so that its DNS record is right. */
-  public static boolean isValidated(Snapshot state, String name) {
-    return !ProxyCatalog.isSupplied(ProxyCatalog.domain(state, name));
-  }
-
-  public static String fingerprint(Snapshot state, String name) {
-    return ProxyCatalog.domain(state, name).getFingerprint();
-  }
-
-  /**
-   * Records a handshake for the certificate with this fingerprint; {@code error} is empty on
-   * success.
-   */
-  public static Decision<Snapshot> checked(String name, String fingerprint, String error) {
-    return step(
-        name,
-        (draft, context, domain) -> {
-          if (domain.getFingerprint().equals(fingerprint)) {
-            domain.setVerified(error.isEmpty()).setHandshakeError(shortened(error));
-          }
-          return List.of();
-        });
-  }
 }

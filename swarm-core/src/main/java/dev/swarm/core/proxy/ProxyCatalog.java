@@ -65,12 +65,13 @@ public final class ProxyCatalog {
   }
 
   static Stream<Task> tasks(Snapshot state) {
-    return service(state).stream()
-        .flatMap(
-            service ->
-                state.tasksOf(service.id()).slots().keys().stream()
-                    .sorted()
-                    .flatMap(slot -> state.tasksIn(service.id(), slot).stream()));
+    return service(state).stream().flatMap(service -> tasks(state, service));
+  }
+
+  static Stream<Task> tasks(Snapshot state, Service service) {
+    return state.tasksOf(service.id()).slots().keys().stream()
+        .sorted()
+        .flatMap(slot -> state.tasksIn(service.id(), slot).stream());
   }
 
   static boolean isManaged(Annotations object) {

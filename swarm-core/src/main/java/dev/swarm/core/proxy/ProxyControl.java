@@ -1,5 +1,6 @@
 package dev.swarm.core.proxy;
 
+import java.time.Instant;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
@@ -141,10 +142,11 @@ public final class ProxyControl {
 
   public static Decision<ProxyStatus> update(UpdateDomainRequest request) {
     String name = request.getDomain().toLowerCase(Locale.ROOT);
+    boolean wildcard = WildcardCertificates.isWildcard(name);
     boolean supplies = !request.getCertificateSecret().isEmpty();
     Optional<Rejection> wrong =
         Checks.refuseIf(
-                !DomainRoute.isDomain(name), "the domain must be a name like shop.example.com")
+                !DomainRoute.isDomain(wildcard ? "a" + name.substring(1) : name), "the domain must be a name like shop.example.com or *.example.com")
             .or(
                 () ->
                     Checks.refuseIf(
@@ -160,24 +162,42 @@ public final class ProxyControl {
                       ProxyCatalog.domain(draft, name).toBuilder()
                           .setCertificateSecret(request.getCertificateSecret())
                           .setKeySecret(request.getKeySecret());
-                  if (supplies) {
-                    Change secret = CertificateOrders.copySupplied(draft, domain, context);
+if (wildcard) {
+return supplies ? WildcardCertificates.supply(draft, domain, context) : WildcardCertificates.remove(draft, name);
+}
+if (supplies) {
+                    Change secret = SuppliedCertificates.copy(draft, domain, context);
                     return List.of(secret, ProxyCatalog.put(domain));
                   }
-                  if (!ProxyCatalog.plan(draft).getEnabled()) {
-                    throw new RejectedException(
-                        Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
-                  }
-                  if (!Backend.byDomain(draft).containsKey(name)) {
-                    throw new RejectedException(
-                        Refuse.missing("no service has the domain " + name));
-                  }
-                  if (Drill.isOn(draft)) {
-                    throw new RejectedException(
-                        Refuse.precondition(CertificateOrders.NONE_IN_DRILL));
-                  }
-                  CertificateOrders.requireRoom(domain.build(), context.now());
-                  return List.of(ProxyCatalog.put(domain.setOrdering(true)));
+return List.of(ProxyCatalog.put(renewed(draft, domain, context.now())));
                 }));
+  }
+
+  /** A domain under a wildcard gives up its own certificate for the wildcard's. */
+  private static DomainRecord.Builder renewed(
+      Snapshot state, DomainRecord.Builder domain, Instant now) throws RejectedException {
+    String name = domain.getName();
+    if (!ProxyCatalog.plan(state).getEnabled()) {
+      throw new RejectedException(
+          Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
+    }
+    if (!Backend.byDomain(state).containsKey(name)) {
+      throw new RejectedException(Refuse.missing("no service has the domain " + name));
+    }
+    if (WildcardCertificates.isUsedBy(ProxyCatalog.domain(state, name))) {
+      throw new RejectedException(
+          Refuse.precondition(
+              "%s uses the certificate that was supplied for %s: rotate its secrets, or order certificates for all its domains with \"swarm proxy renew '%2$s'\""
+                  .formatted(name, domain.getOrigin())));
+    }
+    Optional<DomainRecord> shared = WildcardCertificates.applyTo(state, domain.build());
+    if (shared.isPresent()) {
+      return shared.get().toBuilder();
+    }
+    if (Drill.isOn(state)) {
+      throw new RejectedException(Refuse.precondition(CertificateOrders.NONE_IN_DRILL));
+    }
+    CertificateOrders.requireRoom(domain.build(), now);
+    return domain.setOrdering(true);
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.core.proxy;
 
+import java.util.Map;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
@@ -25,6 +26,7 @@ public final class ProxyReport {
       status.setSettings(plan.getSettings());
     }
     ProxyCatalog.service(state).ifPresent(service -> status.setServiceId(service.id().value()));
+    Map<String, DomainCheck> checks = new DomainChecks(state, proxy).all();
     Backend.byDomain(state)
         .forEach(
             (name, backends) -> {
@@ -39,7 +41,10 @@ public final class ProxyReport {
                               .setService(backend.service().name())
                               .setPort(backend.route().port()));
               if (plan.getEnabled()) {
-                describe(state, ProxyCatalog.domain(state, name), now, domain);
+                DomainRecord stored = ProxyCatalog.domain(state, name);
+DomainCheck check = checks.get(name);
+domain.setCurrent(check != null && check.revision().equals(stored.getCheckedRevision()));
+describe(state, stored, now, domain);
                 backends.stream()
                     .flatMap(backend -> proxy.obstacle(backend).stream())
                     .findFirst()
@@ -47,6 +52,12 @@ public final class ProxyReport {
               }
             });
     return status.build();
+  }
+
+  /** Whether the domain's error is from its check, so that another certificate would not help. */
+  public static boolean hasCheckError(Snapshot state, DomainStatus domain) {
+    return !domain.getError().isEmpty()
+        && domain.getError().equals(ProxyCatalog.domain(state, domain.getName()).getHandshakeError());
   }
 
   private static void describe(
@@ -66,16 +77,17 @@ public final class ProxyReport {
     domain
         .setCertificateSecret(stored.getCertificateSecret())
         .setError(
-            Stream.of(stored.getError(), expired, stored.getHandshakeError())
+            Stream.of(valid ? stored.getHandshakeError() : "", stored.getError(), expired)
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .orElse(""));
-    if (valid && stored.getVerified()) {
+    boolean checked = domain.getCurrent() || stored.getCheckedRevision().isEmpty();
+    if (valid && checked && stored.getVerified()) {
       domain.setState(DomainStatus.State.SERVING);
     } else if (drill && !valid) {
       domain.setState(DomainStatus.State.FAILED).setError(CertificateOrders.NONE_IN_DRILL);
     } else if (!stored.getOrdering()
-        && (valid ? !stored.getHandshakeError().isEmpty() : !domain.getError().isEmpty())) {
+        && (valid ? checked && !stored.getHandshakeError().isEmpty() : !domain.getError().isEmpty())) {
       domain.setState(DomainStatus.State.FAILED);
     }
   }

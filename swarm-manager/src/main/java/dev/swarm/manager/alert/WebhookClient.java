@@ -1,5 +1,6 @@
 package dev.swarm.manager.alert;
 
+import dev.swarm.manager.outbound.HttpEnvironment;
 import dev.swarm.core.alert.AlertDelivery.Response;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.port.Clock;
@@ -41,20 +42,15 @@ import javax.net.ssl.TrustManagerFactory;
  * no response body.
  */
 record WebhookClient(Map<String, String> environment, Duration timeout, Clock clock) {
-  private static final List<String> CA_BUNDLES =
-      List.of(
-          "/etc/ssl/certs/ca-certificates.crt",
-          "/etc/pki/tls/certs/ca-bundle.crt",
-          "/etc/ssl/ca-bundle.pem");
-
   /** A failure has its own text, because an exception's message could quote the URL. */
   Response send(AlertMessage message) {
     URI url = URI.create(message.receiver().getUrl());
     try {
       HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-      proxy(url).map(ProxySelector::of).ifPresent(builder::proxy);
+      HttpEnvironment host = new HttpEnvironment(environment);
+      host.proxy(url).map(ProxySelector::of).ifPresent(builder::proxy);
       if (url.getScheme().equals("https")) {
-        builder.sslContext(tls());
+        builder.sslContext(host.tls());
       }
       HttpClient client = builder.build();
       try {
@@ -113,62 +109,4 @@ record WebhookClient(Map<String, String> environment, Duration timeout, Clock cl
     return request.build();
   }
 
-  /** Java ignores the usual proxy variables. */
-  Optional<InetSocketAddress> proxy(URI url) {
-    boolean direct =
-        Stream.of(("localhost,127.0.0.0/8,::1," + variable("no_proxy").orElse("")).split("[,\\s]+"))
-            .anyMatch(entry -> matches(entry.toLowerCase(Locale.ROOT), url));
-    return variable(url.getScheme() + "_proxy")
-        .filter(unused -> !direct)
-        .map(text -> URI.create(text.contains("://") ? text : "http://" + text))
-        .map(
-            proxy ->
-                new InetSocketAddress(proxy.getHost(), proxy.getPort() < 0 ? 80 : proxy.getPort()));
-  }
-
-  /** An entry of NO_PROXY is a domain, an address or a subnet, optionally with a port. */
-  private static boolean matches(String entry, URI url) {
-    int port = url.getPort() >= 0 ? url.getPort() : url.getScheme().equals("https") ? 443 : 80;
-    String name =
-        Subnet.single(entry).isPresent() ? entry : entry.replaceFirst(":" + port + "$", "");
-    String host = url.getHost().toLowerCase(Locale.ROOT);
-    return Subnet.parse(name)
-        .or(() -> Subnet.single(name))
-        .map(subnet -> subnet.find(host).isPresent())
-        .orElseGet(
-            () ->
-                name.equals("*") || ("." + host).endsWith("." + name.replaceFirst("^\\*?\\.", "")));
-  }
-
-  private Optional<String> variable(String name) {
-    return Stream.of(name.toUpperCase(Locale.ROOT), name)
-        .map(key -> environment.getOrDefault(key, ""))
-        .filter(value -> !value.isEmpty())
-        .findFirst();
-  }
-
-  /** The bundled runtime's own CA list lacks the CAs that an operator has installed. */
-  private SSLContext tls() throws GeneralSecurityException {
-    Optional<Path> bundle =
-        variable("ssl_cert_file")
-            .map(Path::of)
-            .or(() -> CA_BUNDLES.stream().map(Path::of).filter(Files::isReadable).findFirst());
-    if (bundle.isEmpty()) {
-      return SSLContext.getDefault();
-    }
-    KeyStore roots = KeyStore.getInstance("PKCS12");
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(bundle.get()))) {
-      roots.load(null, null);
-      for (Certificate root : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        roots.setCertificateEntry("root" + roots.size(), root);
-      }
-    } catch (IOException e) {
-      throw new GeneralSecurityException(e);
-    }
-    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(roots);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, trust.getTrustManagers(), null);
-    return context;
-  }
 }

@@ -1,5 +1,12 @@
 package dev.swarm.manager.proxy;
 
+import dev.swarm.manager.outbound.HttpEnvironment;
+import java.net.ProxySelector;
+import org.shredzone.acme4j.Login;
+import org.shredzone.acme4j.exception.AcmeServerException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.swarm.core.text.Printable;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.pki.CertificateChain;
 import dev.swarm.core.pki.CredentialException;
@@ -44,6 +51,7 @@ import org.shredzone.acme4j.toolbox.JoseUtils;
 
 /** Orders certificates. This is the only class that needs acme4j. Blocks. */
 final class AcmeClient {
+  private static final Logger LOG = LoggerFactory.getLogger(AcmeClient.class);
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
 
   private AcmeClient() {}
@@ -60,9 +68,9 @@ final class AcmeClient {
         .build();
   }
 
-  static SiteCertificate order(ProxyPlan plan, String domain, SecureRandom random, Clock clock)
+  static SiteCertificate order(ProxyPlan plan, String domain, HttpEnvironment environment, SecureRandom random, Clock clock)
       throws IOException {
-    HttpClient http = client(plan.getSettings());
+    HttpClient http = client(plan.getSettings(), environment);
     try {
       Session session =
           new Session(
@@ -73,12 +81,7 @@ final class AcmeClient {
                   return http;
                 }
               });
-      AccountBuilder account =
-          new AccountBuilder().agreeToTermsOfService().useKeyPair(keyOf(plan.getAccount()));
-      if (!plan.getSettings().getEmail().isEmpty()) {
-        account.addEmail(plan.getSettings().getEmail());
-      }
-      Order order = account.createLogin(session).newOrder().domain(domain).create();
+      Order order = login(session, keyOf(plan.getAccount()), plan.getSettings().getEmail()).newOrder().domain(domain).create();
       for (Authorization authorization : order.getAuthorizations()) {
         authorize(authorization);
       }
@@ -86,7 +89,7 @@ final class AcmeClient {
       order.waitUntilReady(STEP_TIMEOUT);
       order.execute(key);
       if (order.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
-        throw refusal(order.getError());
+        throw new IOException(refusal(order.getError()));
       }
       StringWriter chain = new StringWriter();
       order.getCertificate().writeCertificate(chain);
@@ -114,6 +117,25 @@ final class AcmeClient {
     }
   }
 
+  /** The contact is optional, so one that the CA rejects must not prevent certificates. */
+  private static Login login(Session session, KeyPair key, String email) throws AcmeException {
+    AccountBuilder account = new AccountBuilder().agreeToTermsOfService().useKeyPair(key);
+    if (email.isEmpty()) {
+      return account.createLogin(session);
+    }
+    try {
+      return account.addEmail(email).createLogin(session);
+    } catch (AcmeServerException e) {
+      if (!e.getType().toString().matches(".*:(invalidContact|invalidEmail|unsupportedContact)")) {
+        throw e;
+      }
+      LOG.warn(
+          "the CA rejects the contact address, so the account gets none: {}",
+          Printable.of(Reason.of(e)));
+      return login(session, key, "");
+    }
+  }
+
   /** Every proxy can already answer, because the answer follows from the token and the account. */
   private static void authorize(Authorization authorization)
       throws IOException, AcmeException, InterruptedException {
@@ -128,13 +150,12 @@ final class AcmeClient {
       challenge.trigger();
     }
     if (challenge.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
-      throw refusal(challenge.getError());
+      throw new ProxyHost.ChallengeFailedException(refusal(challenge.getError()));
     }
   }
 
-  private static IOException refusal(Optional<Problem> problem) {
-    return new IOException(
-        "the CA says: " + problem.map(Problem::toString).orElse("the order is invalid"));
+  private static String refusal(Optional<Problem> problem) {
+    return "the CA says: " + problem.map(Problem::toString).orElse("the order is invalid");
   }
 
   private static KeyPair keyOf(AcmeAccount account)
@@ -145,12 +166,18 @@ final class AcmeClient {
         PrivateKeys.decode(account.getPrivateKey().toByteArray()));
   }
 
-  private static HttpClient client(ProxySettings settings) throws IOException {
+  private static HttpClient client(ProxySettings settings, HttpEnvironment environment) throws IOException {
     HttpClient.Builder http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(30));
-    if (settings.getAcmeCa().isEmpty()) {
-      return http.build();
+    try {
+      environment.proxy(URI.create(settings.getAcmeDirectory())).map(ProxySelector::of).ifPresent(http::proxy);
+    } catch (IllegalArgumentException e) {
+      // The exception's message could quote a password.
+      throw new IOException("the leader's HTTPS_PROXY is invalid");
     }
     try {
+      if (settings.getAcmeCa().isEmpty()) {
+        return http.sslContext(environment.tls()).build();
+      }
       KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
       roots.load(null, null);
       for (X509Certificate root :
@@ -164,7 +191,7 @@ final class AcmeClient {
       tls.init(null, trust.getTrustManagers(), null);
       return http.sslContext(tls).build();
     } catch (GeneralSecurityException | CredentialException e) {
-      throw new IOException("cannot use the ACME directory's CA: " + e.getMessage(), e);
+      throw new IOException("cannot read the CA certificates for the ACME directory: " + Reason.of(e), e);
     }
   }
 }

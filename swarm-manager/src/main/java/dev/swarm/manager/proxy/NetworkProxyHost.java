@@ -1,5 +1,7 @@
 package dev.swarm.manager.proxy;
 
+import dev.swarm.manager.outbound.HttpEnvironment;
+import dev.swarm.core.proxy.DomainCheck;
 import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.pki.TlsContexts;
 import dev.swarm.core.port.Clock;
@@ -27,7 +29,7 @@ import javax.net.ssl.SSLSocket;
  */
 public record NetworkProxyHost(
     String ownAddress, SecureRandom random, Clock clock, Executor blocking) implements ProxyHost {
-  private static final int TIMEOUT_MILLIS = 3000;
+  private static final HttpEnvironment ENVIRONMENT = new HttpEnvironment(System.getenv());
 
   private interface Call<T> {
     T run() throws IOException;
@@ -63,47 +65,23 @@ public record NetworkProxyHost(
 
   @Override
   public CompletionStage<SiteCertificate> order(ProxyPlan plan, String domain) {
-    return start(() -> withAcme4j(() -> AcmeClient.order(plan, domain, random, clock)));
+    return start(() -> withAcme4j(() -> AcmeClient.order(plan, domain, ENVIRONMENT, random, clock)));
   }
 
   @Override
-  public CompletionStage<?> handshake(String domain, String fingerprint, boolean orOwnAddress) {
+  public CompletionStage<Boolean> probe(ProxyPlan plan, String domain) {
+    // A CDN may have cached the response to an earlier token.
+    String token = "swarm-" + Long.toHexString(random.nextLong());
     return start(
-        () -> {
-          String shown;
-          try {
-            shown = fingerprintAt(domain, domain);
-          } catch (IOException e) {
-            if (!orOwnAddress) {
-              throw e;
-            }
-            shown = fingerprintAt(ownAddress, domain);
-          }
-          if (!shown.equals(fingerprint)) {
-            throw new IOException("port 443 of " + domain + " shows another certificate");
-          }
-          return shown;
-        });
+        () -> new ChallengeProbe(ENVIRONMENT, blocking).isAnswered(domain, token, plan.getAccount().getThumbprint()));
   }
 
-  private static String fingerprintAt(String host, String domain) throws IOException {
-    try (SSLSocket socket =
-        (SSLSocket) TlsContexts.unverified().getSocketFactory().createSocket()) {
-      SSLParameters parameters = socket.getSSLParameters();
-      parameters.setServerNames(List.of(new SNIHostName(domain)));
-      socket.setSSLParameters(parameters);
-      socket.setSoTimeout(TIMEOUT_MILLIS);
-      socket.connect(new InetSocketAddress(host, 443), TIMEOUT_MILLIS);
-      socket.startHandshake();
-      return SiteCertificate.fingerprint(
-          (X509Certificate) socket.getSession().getPeerCertificates()[0]);
-    } catch (IOException e) {
-      throw new IOException(
-          "the leader cannot complete a handshake with %s:443: %s"
-              .formatted(
-                  host,
-                  e instanceof UnknownHostException ? "the name does not resolve" : Reason.of(e)),
-          e);
-    }
+  @Override
+  public CompletionStage<?> check(DomainCheck check) {
+    return start(
+        () -> {
+          DomainCheckClient.run(check, ownAddress);
+          return check;
+        });
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.manager.proxy;
 
+import dev.swarm.core.proxy.DomainCheck;
 import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.ProxyPlan;
@@ -21,15 +22,23 @@ public interface ProxyHost {
     }
   }
 
+  /** The CA did not get the answer to its challenge. */
+  final class ChallengeFailedException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    public ChallengeFailedException(String message) {
+      super(message);
+    }
+  }
+
   /** Creates a key. The CA learns of it with the first order. */
   AcmeAccount newAccount() throws IOException;
 
   CompletionStage<SiteCertificate> order(ProxyPlan plan, String domain);
 
-  /**
-   * Fails unless port 443 of the domain shows the certificate with this fingerprint.
-   *
-   * @param orOwnAddress whether this node's port suffices if the name is unreachable, as behind NAT
-   */
-  CompletionStage<?> handshake(String domain, String fingerprint, boolean orOwnAddress);
+  /** Returns whether the domain's challenge URL leads to this swarm's proxy. Does not fail. */
+  CompletionStage<Boolean> probe(ProxyPlan plan, String domain);
+
+  /** Fails unless the proxy shows the domain's certificate, and each backend responds to it. */
+  CompletionStage<?> check(DomainCheck check);
 }

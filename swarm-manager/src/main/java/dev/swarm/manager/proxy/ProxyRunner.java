@@ -1,5 +1,9 @@
 package dev.swarm.manager.proxy;
 
+import java.util.stream.Stream;
+import dev.swarm.core.proxy.DomainChecks;
+import dev.swarm.core.proxy.SuppliedCertificates;
+import java.util.concurrent.CompletionStage;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Cancellable;
@@ -37,13 +41,11 @@ public final class ProxyRunner implements CommitListener {
   private static final Duration DEBOUNCE = Duration.ofMillis(200);
   private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-  /** Each rollout ends long connections, so it waits this long for the orders that are running. */
+  /** A rollout waits at most this long for the orders that are running. */
   private static final Duration BATCH = Duration.ofSeconds(10);
 
   private static final int ORDERS_MAX = 16;
-
-  /** A handshake may precede a node's update of its load balancer, so a failure is repeated. */
-  private static final int HANDSHAKE_TRIES = 3;
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(15);
 
   private final Requests requests;
   private final ProxyHost host;
@@ -54,7 +56,15 @@ public final class ProxyRunner implements CommitListener {
 
   // On the event loop.
   private final Map<String, Instant> orders = new HashMap<>();
-  private final Set<String> handshakes = new HashSet<>();
+  private final DomainChecker checker;
+  private final CallQueue probeCalls;
+  private final Set<String> probing = new HashSet<>();
+
+  /** The domains whose probes have succeeded, until their orders start. */
+  private final Set<String> reachable = new HashSet<>();
+
+  private Instant nextProbes = Instant.MIN;
+  private Instant batchEnd = Instant.MAX;
   private Cancellable timer = () -> {};
 
   public ProxyRunner(Requests requests, ProxyHost host, EventLoop events, Clock clock) {
@@ -62,6 +72,8 @@ public final class ProxyRunner implements CommitListener {
     this.host = host;
     this.events = events;
     this.clock = clock;
+    checker = new DomainChecker(requests, host, events, clock);
+    probeCalls = new CallQueue(events);
   }
 
   @Override
@@ -76,7 +88,7 @@ public final class ProxyRunner implements CommitListener {
   public void committed(Snapshot snapshot, List<Delta> deltas) {
     if (leads
         && !snapshot.table(StoredKinds.PROXY).isEmpty()
-        && deltas.stream().anyMatch(delta -> ProxyDeployment.dependsOn(snapshot, delta))) {
+        && deltas.stream().anyMatch(delta -> ProxyDeployment.dependsOn(snapshot, delta) || DomainChecks.dependsOn(snapshot, delta))) {
       wake();
     }
   }
@@ -91,52 +103,67 @@ public final class ProxyRunner implements CommitListener {
     woken.set(false);
     timer.cancel();
     if (!leads) {
+      checker.update(Map.of());
       return;
     }
     Snapshot state = requests.snapshot();
     Instant now = clock.now();
     CertificateOrders.Work work = CertificateOrders.due(state, now);
-    work.imports().forEach(domain -> requests.submit(CertificateOrders.imported(domain)));
-    for (String domain : work.orders()) {
+    work.imports().forEach(domain -> requests.submit(SuppliedCertificates.imported(domain)));
+    reachable.retainAll(work.probes());
+    for (String domain : Stream.concat(work.orders().stream(), reachable.stream().sorted()).toList()) {
       if (orders.size() < ORDERS_MAX && orders.putIfAbsent(domain, now) == null) {
-        order(domain);
+        order(domain, reachable.remove(domain));
       }
     }
-    for (String domain : work.handshakes()) {
-      String fingerprint = CertificateOrders.fingerprint(state, domain);
-      if (handshakes.add(domain + fingerprint)) {
-        handshake(
-            domain, fingerprint, CertificateOrders.isValidated(state, domain), HANDSHAKE_TRIES);
-      }
-    }
-    Instant next = Collections.min(List.of(work.next(), now.plus(INTERVAL)));
-    Instant batched =
-        orders.values().stream()
-            .min(Comparator.naturalOrder())
-            .map(start -> start.plus(BATCH))
-            .orElse(now);
-    if (batched.isAfter(now)) {
-      next = Collections.min(List.of(next, batched));
-    } else {
-      requests.submit(ProxyDeployment.update());
-    }
+    checker.update(DomainChecks.due(state, now));
+    Instant probeAgain = probe(work.probes(), ProxyCatalog.plan(state), now);
+    rollOut(now);
+    Instant next = Collections.min(List.of(work.next(), now.plus(INTERVAL), probeAgain, batchEnd));
     timer = events.schedule(Duration.between(now, next), this::wake);
   }
 
-  private void order(String domain) {
+  /** Later orders do not extend a batch, so that continuing deploys cannot hold back a site. */
+  private void rollOut(Instant now) {
+    Instant oldest = orders.values().stream().min(Comparator.naturalOrder()).orElse(Instant.MIN);
+    batchEnd = Collections.min(List.of(batchEnd, oldest.plus(BATCH)));
+    if (!batchEnd.isAfter(now)) {
+      batchEnd = Instant.MAX;
+      requests.submit(ProxyDeployment.update());
+    }
+  }
+
+  /** Returns when the next probes are due. */
+  private Instant probe(List<String> domains, ProxyPlan plan, Instant now) {
+    if (domains.isEmpty()) {
+      return Instant.MAX;
+    }
+    if (!nextProbes.isAfter(now)) {
+      nextProbes = now.plus(PROBE_INTERVAL);
+      for (String domain : domains) {
+        if (probing.add(domain)) {
+          probeCalls.add(() -> host.probe(plan, domain).thenAccept(works -> events.execute(() -> probed(domain, works))));
+        }
+      }
+    }
+    return nextProbes;
+  }
+
+  private void probed(String domain, boolean works) {
+    probing.remove(domain);
+    if (works) {
+      reachable.add(domain);
+      wake();
+    }
+  }
+
+  /** A failed probe does not stop an order, because some hosts cannot reach their own address. */
+  private void order(String domain, boolean probed) {
     requests
         .submit(CertificateOrders.started(domain))
+        .thenApply(ProxyCatalog::plan)
         .thenCompose(
-            state -> {
-              ProxyPlan plan = ProxyCatalog.plan(state);
-              return host.order(plan, domain)
-                  .handle(
-                      (certificate, failure) ->
-                          failure == null
-                              ? CertificateOrders.issued(
-                                  domain, plan.getSettings().getAcmeDirectory(), certificate)
-                              : failed(domain, failure));
-            })
+            plan -> probed ? askCa(plan, domain, true) : host.probe(plan, domain).thenCompose(works -> askCa(plan, domain, works)))
         .thenCompose(
             result ->
                 leads
@@ -151,38 +178,29 @@ public final class ProxyRunner implements CommitListener {
                     }));
   }
 
-  private static Decision<Snapshot> failed(String domain, Throwable failure) {
+  private CompletionStage<Decision<Snapshot>> askCa(ProxyPlan plan, String domain, boolean probeWorks) {
+    return host.order(plan, domain)
+        .handle(
+            (certificate, failure) ->
+                failure == null
+                    ? CertificateOrders.issued(domain, plan.getSettings().getAcmeDirectory(), certificate)
+                    : failed(domain, failure, probeWorks));
+  }
+
+  private static Decision<Snapshot> failed(String domain, Throwable failure, boolean probeWorks) {
     Throwable cause =
         failure instanceof CompletionException
             ? Objects.requireNonNullElse(failure.getCause(), failure)
             : failure;
     String why = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
     LOG.warn("cannot get a certificate for {}: {}", domain, Printable.of(why));
+    if (!probeWorks && cause instanceof ProxyHost.ChallengeFailedException) {
+      return CertificateOrders.unreachable(domain, why);
+    }
     return CertificateOrders.failed(
         domain,
         why,
         cause instanceof ProxyHost.RateLimitedException limit ? limit.until : Instant.EPOCH);
   }
 
-  private void handshake(String domain, String fingerprint, boolean validated, int tries) {
-    host.handshake(domain, fingerprint, validated)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null && tries > 1) {
-                events.schedule(
-                    Duration.ofSeconds(1),
-                    () -> handshake(domain, fingerprint, validated, tries - 1));
-              } else {
-                requests
-                    .submit(
-                        CertificateOrders.checked(
-                            domain, fingerprint, failure == null ? "" : Reason.of(failure)))
-                    .whenComplete(
-                        (state, unrecorded) ->
-                            events.schedule(
-                                failure == null ? Duration.ZERO : INTERVAL.dividedBy(2),
-                                () -> handshakes.remove(domain + fingerprint)));
-              }
-            });
-  }
 }

@@ -3,6 +3,7 @@ package dev.swarm.manager.alert;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.manager.outbound.HttpEnvironment;
 import com.sun.net.httpserver.HttpServer;
 import dev.swarm.core.alert.AlertDelivery;
 import dev.swarm.core.sim.VirtualTime;
@@ -101,17 +102,14 @@ class WebhookClientTest {
     "http://chat.example, false"
   })
   void proxyVariablesApply(String url, boolean proxied) {
-    var client =
-        new WebhookClient(
+    var host = new HttpEnvironment(
             Map.of(
                 "https_proxy",
                 "127.0.0.1:3128",
                 "NO_PROXY",
                 "x, .inside.example,10.0.0.0/8"
-                    + " fd00::/8,ports.example:443,192.168.0.9:9093,[2001:db8::1]:81"),
-            Duration.ZERO,
-            new VirtualTime());
-    assertEquals(proxied, client.proxy(URI.create(url)).isPresent());
+                    + " fd00::/8,ports.example:443,192.168.0.9:9093,[2001:db8::1]:81"));
+    assertEquals(proxied, host.proxy(URI.create(url)).isPresent());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.system;
 
+import dev.swarm.core.progress.DomainProgress;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -49,7 +50,7 @@ public final class ProxyCommands {
                 .notEmpty(),
             Flag.value("acme-directory", "url", "ACME directory (default: Let's Encrypt)")
                 .notEmpty(),
-            Flag.value("email", "string", "Contact address for the CA").notEmpty(),
+            Flag.value("email", "string", "Optional contact address; left out if the CA rejects it").notEmpty(),
             Flag.value("image", "string", "Image of Caddy (default \"caddy:2.11.2\")").notEmpty()),
         (context, flags, _) -> {
           ProxySettings.Builder settings =
@@ -102,7 +103,7 @@ public final class ProxyCommands {
         "DOMAIN",
         1,
         1,
-        "Order a certificate now, also instead of a supplied one",
+        "Order a certificate now, also instead of a supplied one or a wildcard",
         List.of(),
         (context, _, operands) ->
             update(context, UpdateDomainRequest.newBuilder().setDomain(operands.getFirst())));
@@ -114,7 +115,7 @@ public final class ProxyCommands {
         "DOMAIN CERTIFICATE_SECRET KEY_SECRET",
         3,
         3,
-        "Serve a domain with your own certificate",
+        "Serve a domain, or all domains of a wildcard, with your own certificate",
         List.of(),
         (context, _, operands) ->
             update(
@@ -129,13 +130,15 @@ public final class ProxyCommands {
       throws IOException {
     ProxyStatus status =
         post(context, "certificate", ProxyJsonMappings.UPDATE.write(request.build()));
-    if (!status.hasSettings()
-        || status.getDomainsList().stream()
-            .noneMatch(domain -> domain.getName().equalsIgnoreCase(request.getDomain()))) {
-      context.line("The certificate is stored for when the proxy serves this domain.");
+    List<String> domains = DomainProgress.matching(status, request.getDomain());
+    if (!status.hasSettings() || domains.isEmpty()) {
+      context.line(
+          request.getCertificateSecret().isEmpty()
+              ? "The wildcard certificate is removed."
+              : "The certificate is stored for when the proxy serves this domain.");
       return 0;
     }
-    return DomainWaiter.await(context, List.of(request.getDomain()), true) ? 0 : 1;
+    return DomainWaiter.await(context, domains, true) ? 0 : 1;
   }
 
   public static Command ls() {

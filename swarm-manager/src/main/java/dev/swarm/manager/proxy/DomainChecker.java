@@ -1,0 +1,107 @@
+package dev.swarm.manager.proxy;
+
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.proxy.DomainCheck;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Repeats each domain's check, and submits the results. Runs on the event loop. */
+final class DomainChecker {
+  private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+  private final Requests requests;
+  private final ProxyHost host;
+  private final EventLoop events;
+  private final Clock clock;
+  private final CallQueue calls;
+  private final Map<String, Series> series = new HashMap<>();
+  private final Map<String, Instant> failingSince = new HashMap<>();
+
+  DomainChecker(Requests requests, ProxyHost host, EventLoop events, Clock clock) {
+    this.requests = requests;
+    this.host = host;
+    this.events = events;
+    this.clock = clock;
+    calls = new CallQueue(events);
+  }
+
+  /** Replaces all checks. A domain whose revision is unchanged keeps its schedule. */
+  void update(Map<String, DomainCheck> checks) {
+    series.keySet().retainAll(checks.keySet());
+    failingSince.keySet().retainAll(checks.keySet());
+    checks.forEach(
+        (domain, check) -> {
+          Series old = series.get(domain);
+          if (old != null && old.check.revision().equals(check.revision())) {
+            old.check = check;
+          } else {
+            Series next = new Series(check);
+            series.put(domain, next);
+            next.schedule(check.delay());
+          }
+        });
+  }
+
+  /** The checks of one revision of a domain. */
+  private final class Series {
+    private DomainCheck check;
+    private @Nullable Instant revisionFailingSince;
+
+    Series(DomainCheck check) {
+      this.check = check;
+    }
+
+    private boolean isReplaced() {
+      return !equals(series.get(check.domain()));
+    }
+
+    private void schedule(Duration delay) {
+      events.schedule(delay, () -> calls.add(this::run));
+    }
+
+    private CompletionStage<?> run() {
+      if (isReplaced()) {
+        return CompletableFuture.completedStage(check);
+      }
+      CompletionStage<?> result =
+          check.rollout() == DomainCheck.Rollout.NONE
+              ? CompletableFuture.failedStage(
+                  new IOException(
+                      "no task of service swarm-proxy runs with the latest routes and certificate"))
+              : host.check(check);
+      return result.whenComplete((done, failure) -> events.execute(() -> ended(failure)));
+    }
+
+    private void ended(@Nullable Throwable failure) {
+      if (isReplaced()) {
+        return;
+      }
+      if (failure == null) {
+        failingSince.remove(check.domain());
+        revisionFailingSince = null;
+        requests.submit(check.passed());
+        schedule(INTERVAL);
+        return;
+      }
+      Instant now = clock.now();
+      if (revisionFailingSince == null) {
+        revisionFailingSince = now;
+      }
+      Duration revisionFailing = Duration.between(revisionFailingSince, now);
+      Duration failing =
+          Duration.between(failingSince.computeIfAbsent(check.domain(), key -> now), now);
+      requests.submit(check.failed(Reason.of(failure), failing, revisionFailing));
+      schedule(DomainCheck.retryDelay(revisionFailing));
+    }
+  }
+}
