@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.ScriptLine;
 import dev.swarm.core.proxy.ProxyCatalog;
@@ -10,6 +11,11 @@ import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.ProxyGrpc;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.UpdateDomainRequest;
+import docker.swarmkit.v1.SecretSpec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -32,12 +38,20 @@ record ProxyCommands(SimClient client) {
           ? "swarm proxy disable\n"
           : "swarm proxy renew " + served.get() + "\n";
     }
+    if (choose.random().oneIn(5)) {
+      return "swarm proxy %s '*.test'\n"
+          .formatted(choose.of("certificate", "certificate", "renew"));
+    }
     String site = "site" + state.index();
     return """
     swarm network create %1$s
-    swarm service create --detach --name=%1$s --network=%1$s --domain=%1$s.%2$stest web:1 serve
+    swarm service create --detach --name=%1$s --network=%1$s --domain=%1$s.%2$s web:1 serve
     """
-        .formatted(site, choose.random().oneIn(4) ? "bad." : "");
+        .formatted(
+            site,
+            choose.random().oneIn(2)
+                ? "test"
+                : choose.of("bad.test", "late.test", "nat.test", "flaky.test", "test:81"));
   }
 
   static boolean handles(ScriptLine line) {
@@ -56,7 +70,31 @@ record ProxyCommands(SimClient client) {
           client.submit(
               ProxyGrpc.getUpdateDomainMethod(),
               UpdateDomainRequest.newBuilder().setDomain(line.target()).build());
+      case "swarm proxy certificate" -> supply(line.target());
       default -> throw client.unknownCommand();
     };
+  }
+
+  private CompletionStage<Operation.Result> supply(String domain) {
+    UpdateDomainRequest request =
+        UpdateDomainRequest.newBuilder()
+            .setDomain(domain)
+            .setCertificateSecret("wildcard-chain")
+            .setKeySecret("wildcard-key")
+            .build();
+    return store(request.getCertificateSecret())
+        .thenCompose(_ -> store(request.getKeySecret()))
+        .thenCompose(_ -> client.submit(ProxyGrpc.getUpdateDomainMethod(), request));
+  }
+
+  private CompletionStage<Operation.Result> store(String name) {
+    try (InputStream in =
+        Objects.requireNonNull(ProxyCommands.class.getResourceAsStream(name + ".pem"))) {
+      SecretSpec.Builder secret = SecretSpec.newBuilder().setData(ByteString.readFrom(in));
+      secret.getAnnotationsBuilder().setName(name);
+      return new ObjectCommands(client).createOrUpdate(secret.build());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -45,7 +45,8 @@ final class ProxyHealthRules {
     proxy.getDomainsList().forEach(domain -> check(state, domain, now, problems));
   }
 
-  private static void check(Snapshot state, DomainStatus domain, Instant now, ProblemList problems) {
+  private static void check(
+      Snapshot state, DomainStatus domain, Instant now, ProblemList problems) {
     boolean supplied = !domain.getCertificateSecret().isEmpty();
     Instant end = Durations.toJava(domain.getExpiresAt());
     String rotate = "rotate the secret %s and its key".formatted(domain.getCertificateSecret());

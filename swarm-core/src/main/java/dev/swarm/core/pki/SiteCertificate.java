@@ -59,13 +59,8 @@ public record SiteCertificate(byte[] pem, String fingerprint, Instant notBefore,
     return HexFormat.of().formatHex(Sha256.of(CertificateChain.der(leaf)));
   }
 
-  /** Returns the wildcard that covers a domain, such as {@code *.example.com}. */
-  public static String wildcardFor(String domain) {
-    return "*" + domain.substring(domain.indexOf('.'));
-  }
-
   private static boolean covers(X509Certificate leaf, String domain) throws CredentialException {
-    String wildcard = wildcardFor(domain);
+    String wildcard = "*" + domain.substring(domain.indexOf('.'));
     try {
       return Stream.ofNullable(leaf.getSubjectAlternativeNames())
           .flatMap(Collection::stream)

@@ -1,10 +1,10 @@
 package dev.swarm.core.progress;
 
-import java.util.List;
-import dev.swarm.core.pki.SiteCertificate;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ProxyStatus;
+import java.util.List;
 
 /** Decides when a wait for a domain ends. */
 public final class DomainProgress {
@@ -50,7 +50,9 @@ public final class DomainProgress {
   public static List<String> matching(ProxyStatus proxy, String name) {
     return proxy.getDomainsList().stream()
         .map(DomainStatus::getName)
-        .filter(one -> one.equalsIgnoreCase(name) || SiteCertificate.wildcardFor(one).equalsIgnoreCase(name))
+        .filter(
+            one ->
+                one.equalsIgnoreCase(name) || DomainWildcards.covering(one).equalsIgnoreCase(name))
         .toList();
   }
 }

@@ -3,6 +3,7 @@ package dev.swarm.core.proxy;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.Sha256;
+import dev.swarm.core.spec.BackendProtocol;
 import dev.swarm.v1.AcmeAccount;
 import java.util.List;
 import java.util.SortedMap;
@@ -15,6 +16,7 @@ final class CaddyChecks {
   private static final String PATH = "/.well-known/swarm-check";
   private static final String TOKEN_HEADER = "Swarm-Check";
   private static final String BACKEND_HEADER = "Swarm-Backend";
+  private static final String PROTOCOL_HEADER = "Swarm-Protocol";
   private static final String BACKEND = "{http.request.header." + BACKEND_HEADER + "}";
 
   private CaddyChecks() {}
@@ -27,6 +29,7 @@ final class CaddyChecks {
         "Host: " + backend.route().domain(),
         TOKEN_HEADER + ": " + token(account),
         BACKEND_HEADER + ": " + address(backend),
+        PROTOCOL_HEADER + ": " + backend.protocol().name(),
         "Connection: close",
         "\r\n");
   }
@@ -41,7 +44,6 @@ final class CaddyChecks {
 
   static void addRoutes(
       ArrayNode routes, SortedMap<String, List<Backend>> domains, AcmeAccount account) {
-    List<Backend> backends = domains.values().stream().flatMap(List::stream).toList();
     ObjectNode route = routes.addObject().put("terminal", true);
     ObjectNode match = route.putArray("match").addObject();
     match.putObject("header").putArray(TOKEN_HEADER).add(token(account));
@@ -51,15 +53,32 @@ final class CaddyChecks {
     // Caddy would log an error that no route handles.
     respond(subroute.putObject("errors"), 502);
 
-    ObjectNode known = subroute.putArray("routes").addObject();
-    ArrayNode addresses = known.putArray("match").addObject().putObject("vars").putArray(BACKEND);
-    backends.stream().map(CaddyChecks::address).distinct().forEach(addresses::add);
-    ObjectNode proxy = known.putArray("handle").addObject().put("handler", "reverse_proxy");
+    for (BackendProtocol protocol : BackendProtocol.values()) {
+      List<String> addresses =
+          domains.values().stream()
+              .flatMap(List::stream)
+              .filter(backend -> backend.protocol() == protocol)
+              .map(CaddyChecks::address)
+              .distinct()
+              .toList();
+      if (!addresses.isEmpty()) {
+        forward(subroute.withArray("/routes").addObject(), protocol, addresses);
+      }
+    }
+    respond(subroute, 404);
+  }
+
+  /** The request chooses among the addresses, so that a backend needs no route of its own. */
+  private static void forward(ObjectNode route, BackendProtocol protocol, List<String> addresses) {
+    ObjectNode match = route.putArray("match").addObject();
+    match.putObject("header").putArray(PROTOCOL_HEADER).add(protocol.name());
+    addresses.forEach(match.putObject("vars").putArray(BACKEND)::add);
+    ObjectNode proxy = CaddyUpstreams.attempt(protocol);
     proxy.putArray("upstreams").addObject().put("dial", BACKEND);
     proxy.putObject("rewrite").put("method", "HEAD").put("uri", PATH + "?");
-    proxy.withArray("/headers/request/delete").add(TOKEN_HEADER).add(BACKEND_HEADER);
+    proxy.withArray("/headers/request/delete").add("Swarm-*");
     respond(proxy.putArray("handle_response").addObject(), DomainCheck.BACKEND_RESPONDED);
-    respond(subroute, 404);
+    route.putArray("handle").add(proxy);
   }
 
   private static void respond(ObjectNode parent, int status) {

@@ -3,6 +3,7 @@ package dev.swarm.core.proxy;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.v1.AcmeAccount;
 import docker.swarmkit.v1.IPAMConfig;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,7 @@ final class CaddyConfig {
   }
 
   /** {@code domains} must all have certificates. */
-  static String of(SortedMap<String, List<Backend>> domains, String thumbprint) {
+  static String of(SortedMap<String, List<Backend>> domains, AcmeAccount account) {
     ObjectNode root = JsonNodeFactory.instance.objectNode();
     root.putObject("admin").put("disabled", true).putObject("config").put("persist", false);
     ObjectNode apps = root.putObject("apps");
@@ -51,7 +52,8 @@ final class CaddyConfig {
       policy.putObject("match").putArray("sni").add(domain);
       policy.putObject("certificate_selection").putArray("any_tag").add(domain);
     }
-    policies.addObject();
+    CaddyChallenges.addFallbackCertificate(root, policies.addObject());
+    CaddyChecks.addRoutes(secure, domains, account);
     List<String> subnets =
         domains.values().stream()
             .flatMap(List::stream)
@@ -69,17 +71,8 @@ final class CaddyConfig {
       }
     }
 
-    // The answer helps only this swarm's account, and lets a first order start without a rollout.
-    ObjectNode challenge = plain.addObject();
-    match(challenge)
-        .putObject("path_regexp")
-        .put("name", "token")
-        .put("pattern", "^/\\.well-known/acme-challenge/([A-Za-z0-9_-]+)$");
-    respond(challenge, 200)
-        .put("body", "{http.regexp.token.1}." + thumbprint)
-        .putObject("headers")
-        .putArray("Content-Type")
-        .add("text/plain");
+    plain.add(CaddyChallenges.route(account));
+    secure.add(CaddyChallenges.route(account));
     if (!domains.isEmpty()) {
       ObjectNode redirect = plain.addObject();
       domains.keySet().forEach(match(redirect).putArray("host")::add);

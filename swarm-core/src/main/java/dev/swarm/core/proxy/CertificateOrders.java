@@ -1,15 +1,15 @@
 package dev.swarm.core.proxy;
 
-import dev.swarm.core.model.FeatureLevel;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Secret;
-import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Drill;
@@ -21,15 +21,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides when each domain's certificate is ordered, and records the results. The times
- * are in the Raft log, so that elections and restarts cannot exhaust a CA's rate limits.
+ * Decides when each domain's certificate is ordered, and records the results. The times are in the
+ * Raft log, so that elections and restarts cannot exhaust a CA's rate limits.
  */
 public final class CertificateOrders {
   /** Let's Encrypt allows five failed validations an hour, and five certificates a week. */
@@ -67,7 +64,7 @@ public final class CertificateOrders {
       return new Work(orders, imports, probes, next);
     }
     ProxyCatalog.domains(state)
-        .filter(stored -> WildcardCertificates.isWildcard(stored.getName()))
+        .filter(stored -> DomainWildcards.isWildcard(stored.getName()))
         .filter(wildcard -> SuppliedCertificates.isOutdated(state, wildcard))
         .forEach(wildcard -> imports.add(wildcard.getName()));
     boolean canOrder = proxy.isRunning() && !Drill.isOn(state);
@@ -96,7 +93,9 @@ public final class CertificateOrders {
     if (!domain.getOrdering()) {
       boolean has =
           ProxyCatalog.certificate(state, domain).isPresent()
-              && domain.getOrigin().equals(ProxyCatalog.plan(state).getSettings().getAcmeDirectory());
+              && domain
+                  .getOrigin()
+                  .equals(ProxyCatalog.plan(state).getSettings().getAcmeDirectory());
       at =
           Collections.max(
               List.of(has ? renewal(domain) : at, Durations.toJava(domain.getNotAgainBefore())));
@@ -265,5 +264,4 @@ public final class CertificateOrders {
                     .build())
             .withId(id));
   }
-
 }

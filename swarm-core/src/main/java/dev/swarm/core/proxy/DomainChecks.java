@@ -1,5 +1,6 @@
 package dev.swarm.core.proxy;
 
+import dev.swarm.core.Sha256;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -7,7 +8,6 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.Sha256;
 import dev.swarm.v1.DomainRecord;
 import java.time.Instant;
 import java.util.HashMap;

@@ -71,7 +71,8 @@ final class DomainRollouts {
   private static Map<String, List<JsonNode>> byHost(ByteString config) {
     Map<String, List<JsonNode>> routes = new HashMap<>();
     try {
-      for (JsonNode route : JSON.readTree(config.newInput()).at("/apps/http/servers/https/routes")) {
+      for (JsonNode route :
+          JSON.readTree(config.newInput()).at("/apps/http/servers/https/routes")) {
         for (JsonNode host : route.at("/match/0/host")) {
           routes.computeIfAbsent(host.asText(), key -> new ArrayList<>()).add(route);
         }

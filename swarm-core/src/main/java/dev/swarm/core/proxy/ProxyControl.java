@@ -1,6 +1,5 @@
 package dev.swarm.core.proxy;
 
-import java.time.Instant;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
@@ -11,6 +10,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.OrchestrationPause;
@@ -21,6 +21,7 @@ import dev.swarm.v1.ProxyPlan;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -142,11 +143,12 @@ public final class ProxyControl {
 
   public static Decision<ProxyStatus> update(UpdateDomainRequest request) {
     String name = request.getDomain().toLowerCase(Locale.ROOT);
-    boolean wildcard = WildcardCertificates.isWildcard(name);
+    boolean wildcard = DomainWildcards.isWildcard(name);
     boolean supplies = !request.getCertificateSecret().isEmpty();
     Optional<Rejection> wrong =
         Checks.refuseIf(
-                !DomainRoute.isDomain(wildcard ? "a" + name.substring(1) : name), "the domain must be a name like shop.example.com or *.example.com")
+                !wildcard && !DomainRoute.isDomain(name),
+                "the domain must be a name like shop.example.com or *.example.com")
             .or(
                 () ->
                     Checks.refuseIf(
@@ -162,14 +164,16 @@ public final class ProxyControl {
                       ProxyCatalog.domain(draft, name).toBuilder()
                           .setCertificateSecret(request.getCertificateSecret())
                           .setKeySecret(request.getKeySecret());
-if (wildcard) {
-return supplies ? WildcardCertificates.supply(draft, domain, context) : WildcardCertificates.remove(draft, name);
-}
-if (supplies) {
+                  if (wildcard) {
+                    return supplies
+                        ? WildcardCertificates.supply(draft, domain, context)
+                        : WildcardCertificates.remove(draft, name);
+                  }
+                  if (supplies) {
                     Change secret = SuppliedCertificates.copy(draft, domain, context);
                     return List.of(secret, ProxyCatalog.put(domain));
                   }
-return List.of(ProxyCatalog.put(renewed(draft, domain, context.now())));
+                  return List.of(ProxyCatalog.put(renewed(draft, domain, context.now())));
                 }));
   }
 

@@ -53,7 +53,7 @@ import java.util.stream.Stream;
  */
 public final class ProxyDeployment {
   /** After this time, a task that has not been replaced is a problem. */
-  private static final Duration ROLLOUT_MAX = Duration.ofMinutes(2);
+  static final Duration ROLLOUT_MAX = Duration.ofMinutes(2);
 
   private static final int OWNER_READS = 0400;
 
@@ -80,6 +80,10 @@ public final class ProxyDeployment {
   /** Returns why the proxy leaves out a backend. */
   Optional<String> obstacle(Backend backend) {
     return networks.obstacle(backend.network());
+  }
+
+  SortedMap<String, List<Backend>> served() {
+    return served;
   }
 
   boolean includes(String domain) {
@@ -145,8 +149,8 @@ public final class ProxyDeployment {
     return changes;
   }
 
-  private ByteString json() {
-    return ByteString.copyFromUtf8(CaddyConfig.of(served, plan.getAccount().getThumbprint()));
+  ByteString json() {
+    return ByteString.copyFromUtf8(CaddyConfig.of(served, plan.getAccount()));
   }
 
   private Optional<Config> config(ByteString json) {
@@ -249,7 +253,7 @@ public final class ProxyDeployment {
                 used.add(domain.getSecretId());
                 if (!includes(domain.getName())
                     && (domain.getVerified() || !domain.getHandshakeError().isEmpty())) {
-                  // Its DNS record may have changed by the time it returns.
+                  // The result says nothing about the services that the domain returns with.
                   changes.add(
                       ProxyCatalog.put(domain.toBuilder().clearVerified().clearHandshakeError()));
                 }
@@ -294,7 +298,7 @@ public final class ProxyDeployment {
     return ProxyCatalog.tasks(state).anyMatch(this::serves);
   }
 
-  private boolean serves(Task task) {
+  boolean serves(Task task) {
     return task.isRunnable()
         && task.state() == TaskState.RUNNING
         && state.nodes().find(task.node()).filter(Node::isReady).isPresent();

@@ -1,6 +1,5 @@
 package dev.swarm.core.proxy;
 
-import java.util.Map;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
@@ -11,6 +10,7 @@ import dev.swarm.v1.ProxyStatus;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Describes the proxy and its domains to clients and to the health check. */
@@ -42,9 +42,10 @@ public final class ProxyReport {
                               .setPort(backend.route().port()));
               if (plan.getEnabled()) {
                 DomainRecord stored = ProxyCatalog.domain(state, name);
-DomainCheck check = checks.get(name);
-domain.setCurrent(check != null && check.revision().equals(stored.getCheckedRevision()));
-describe(state, stored, now, domain);
+                DomainCheck check = checks.get(name);
+                domain.setCurrent(
+                    check != null && check.revision().equals(stored.getCheckedRevision()));
+                describe(state, stored, now, domain);
                 backends.stream()
                     .flatMap(backend -> proxy.obstacle(backend).stream())
                     .findFirst()
@@ -57,7 +58,9 @@ describe(state, stored, now, domain);
   /** Whether the domain's error is from its check, so that another certificate would not help. */
   public static boolean hasCheckError(Snapshot state, DomainStatus domain) {
     return !domain.getError().isEmpty()
-        && domain.getError().equals(ProxyCatalog.domain(state, domain.getName()).getHandshakeError());
+        && domain
+            .getError()
+            .equals(ProxyCatalog.domain(state, domain.getName()).getHandshakeError());
   }
 
   private static void describe(
@@ -87,7 +90,9 @@ describe(state, stored, now, domain);
     } else if (drill && !valid) {
       domain.setState(DomainStatus.State.FAILED).setError(CertificateOrders.NONE_IN_DRILL);
     } else if (!stored.getOrdering()
-        && (valid ? checked && !stored.getHandshakeError().isEmpty() : !domain.getError().isEmpty())) {
+        && (valid
+            ? checked && !stored.getHandshakeError().isEmpty()
+            : !domain.getError().isEmpty())) {
       domain.setState(DomainStatus.State.FAILED);
     }
   }

@@ -1,25 +1,15 @@
 package dev.swarm.core.proxy;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
-import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.text.Printable;
 import dev.swarm.v1.DomainRecord;
-import docker.swarmkit.v1.SecretSpec;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

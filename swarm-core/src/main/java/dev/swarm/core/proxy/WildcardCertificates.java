@@ -2,9 +2,9 @@ package dev.swarm.core.proxy;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -20,18 +20,15 @@ import java.util.Optional;
 final class WildcardCertificates {
   private WildcardCertificates() {}
 
-  static boolean isWildcard(String name) {
-    return name.startsWith("*.");
-  }
-
   static boolean isUsedBy(DomainRecord domain) {
-    return ProxyCatalog.isSupplied(domain) && isWildcard(domain.getOrigin());
+    return ProxyCatalog.isSupplied(domain) && DomainWildcards.isWildcard(domain.getOrigin());
   }
 
-  /** Returns the domain with its wildcard's certificate, unless it has a supplied one of its own. */
+  /**
+   * Returns the domain with its wildcard's certificate, unless it has a supplied one of its own.
+   */
   static Optional<DomainRecord> applyTo(Snapshot state, DomainRecord domain) {
-    DomainRecord wildcard =
-        ProxyCatalog.domain(state, SiteCertificate.wildcardFor(domain.getName()));
+    DomainRecord wildcard = ProxyCatalog.domain(state, DomainWildcards.covering(domain.getName()));
     if (!ProxyCatalog.isSupplied(wildcard)
         || (ProxyCatalog.isSupplied(domain) && !isUsedBy(domain))) {
       return Optional.empty();
@@ -46,7 +43,8 @@ final class WildcardCertificates {
             .setNotBefore(wildcard.getNotBefore())
             .setNotAfter(wildcard.getNotAfter())
             .setError(wildcard.getError())
-            .setVerified(domain.getVerified() && domain.getSecretId().equals(wildcard.getSecretId()))
+            .setVerified(
+                domain.getVerified() && domain.getSecretId().equals(wildcard.getSecretId()))
             .clearOrdering()
             .clearFailures()
             .clearAwaitsProbe()
@@ -67,7 +65,7 @@ final class WildcardCertificates {
     changes.add(ProxyCatalog.put(wildcard));
     Snapshot after = ProxyCatalog.after(state, changes);
     Backend.byDomain(state).keySet().stream()
-        .filter(name -> SiteCertificate.wildcardFor(name).equals(wildcard.getName()))
+        .filter(name -> DomainWildcards.covering(name).equals(wildcard.getName()))
         .flatMap(name -> applyTo(after, ProxyCatalog.domain(after, name)).stream())
         .forEach(domain -> changes.add(ProxyCatalog.put(domain.toBuilder())));
     return changes;

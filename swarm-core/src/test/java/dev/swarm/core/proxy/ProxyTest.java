@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.backup.DrillRestore;
 import dev.swarm.core.health.Diagnoses;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.TaskState;
@@ -39,6 +40,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -52,6 +54,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProxyTest {
+  private static final String WILDCARD = "*.example.com";
   private static final String SHOP = "shop.example.com";
 
   private final ClusterFixture cluster = new ClusterFixture();
@@ -98,6 +101,19 @@ class ProxyTest {
 
   private CertificateOrders.Work due() {
     return CertificateOrders.due(cluster.snapshot(), cluster.now());
+  }
+
+  private DomainCheck check(String domain) {
+    return Objects.requireNonNull(DomainChecks.due(cluster.snapshot(), cluster.now()).get(domain));
+  }
+
+  /** Returns the domains that wait for nothing but their checks. */
+  private List<String> unchecked() {
+    return DomainChecks.due(cluster.snapshot(), cluster.now()).values().stream()
+        .filter(check -> check.rollout() == DomainCheck.Rollout.ALL)
+        .map(DomainCheck::domain)
+        .filter(domain -> progress(domain).getState() == Progress.State.WAITING)
+        .toList();
   }
 
   private void issue(String domain) {
@@ -197,7 +213,7 @@ class ProxyTest {
     cluster.submit(site("blog", "web", "blog.example.com"));
     issue(SHOP);
     settle();
-    cluster.accept(CertificateOrders.checked(SHOP, "leaf", ""));
+    cluster.accept(check(SHOP).passed());
     List<Instant> attempts = new ArrayList<>();
     for (int minute = 0; minute < 180; minute++) {
       for (String domain : due().orders()) {
@@ -226,11 +242,11 @@ class ProxyTest {
   void urlNeedsTheRolloutAndAHandshakeAndAFailedRenewalIsAProblem() {
     cluster.submit(site("shop", "web", SHOP));
     issue(SHOP);
-    assertEquals(List.of(), due().handshakes());
+    assertEquals(List.of(), unchecked());
     settle();
-    assertEquals(List.of(SHOP), due().handshakes());
+    assertEquals(List.of(SHOP), unchecked());
     assertEquals(Progress.State.WAITING, progress(SHOP).getState());
-    cluster.accept(CertificateOrders.checked(SHOP, "leaf", ""));
+    cluster.accept(check(SHOP).passed());
 
     assertEquals(cluster.now().plus(Duration.ofDays(60)), due().next());
     cluster.advanceTime(Duration.ofDays(60));
@@ -287,7 +303,7 @@ class ProxyTest {
     cluster.submit(site(stack, "web", stack + ".example.com"));
     issue(stack + ".example.com");
     settle();
-    due().handshakes().forEach(name -> cluster.accept(CertificateOrders.checked(name, "leaf", "")));
+    unchecked().forEach(name -> cluster.accept(check(name).passed()));
   }
 
   private void assertRolledOut() {
@@ -328,6 +344,7 @@ class ProxyTest {
     cluster.submit(ServiceSpecFixtures.replicas(site("small", "web", "small.example.com"), 2));
     cluster.advanceTime(Duration.ofMinutes(3));
     settle();
+    cluster.accept(check("small.example.com").passed());
     assertEquals(Progresses.done(), progress("small.example.com"));
 
     serve("shop");
@@ -335,7 +352,7 @@ class ProxyTest {
     cluster.advanceTime(Duration.ofMinutes(3));
     settle();
     assertRolledOut();
-    assertEquals(List.of(SHOP), due().handshakes());
+    assertEquals(List.of(SHOP), unchecked());
     assertTrue(problems().contains("network small: it has too few free addresses"), problems());
 
     cluster.submit(site("small", "web", "small.example.com"));
@@ -353,11 +370,11 @@ class ProxyTest {
     settle();
     assertEquals(Progress.State.WAITING, progress(SHOP).getState());
 
-    cluster.accept(CertificateOrders.checked(SHOP, "leaf", ""));
+    cluster.accept(check(SHOP).passed());
     cluster.accept(ProxyControl.disable());
     settle();
     enable("");
-    assertEquals(List.of(SHOP), due().handshakes());
+    assertEquals(List.of(SHOP), unchecked());
   }
 
   @Test
@@ -396,7 +413,7 @@ class ProxyTest {
     }
   }
 
-  private Decision<ProxyStatus> supply(long serial, Instant start) throws Exception {
+  private Decision<ProxyStatus> supply(String domain, long serial, Instant start) throws Exception {
     KeyPair key = PrivateKeys.generate(new SecureRandom());
     X500Name name = new X500Name("CN=shop");
     byte[] leaf =
@@ -410,7 +427,7 @@ class ProxyTest {
             .addExtension(
                 Extension.subjectAlternativeName,
                 false,
-                new GeneralNames(new GeneralName(GeneralName.dNSName, SHOP)))
+                new GeneralNames(new GeneralName(GeneralName.dNSName, domain)))
             .build(new JcaContentSignerBuilder("SHA256withECDSA").build(key.getPrivate()))
             .getEncoded();
     secret(
@@ -422,7 +439,7 @@ class ProxyTest {
     secret("key", ByteString.copyFrom(PrivateKeys.encode(key.getPrivate())));
     return ProxyControl.update(
         UpdateDomainRequest.newBuilder()
-            .setDomain(SHOP)
+            .setDomain(domain)
             .setCertificateSecret("chain")
             .setKeySecret("key")
             .build());
@@ -441,20 +458,101 @@ class ProxyTest {
 
   @Test
   void certificateThatCaddyOrBrowsersWouldRefuseIsRejected() throws Exception {
-    Decision<ProxyStatus> negative = supply(-1, cluster.now());
+    Decision<ProxyStatus> negative = supply(SHOP, -1, cluster.now());
     assertTrue(refusal(() -> cluster.accept(negative)).contains("negative serial number"));
-    Decision<ProxyStatus> early = supply(1, cluster.now().plus(Duration.ofDays(1)));
+    Decision<ProxyStatus> early = supply(SHOP, 1, cluster.now().plus(Duration.ofDays(1)));
     assertTrue(refusal(() -> cluster.accept(early)).contains("not valid before"));
   }
 
   @Test
   void removedCopyOfASuppliedCertificateIsMadeAgain() throws Exception {
-    cluster.accept(supply(1, cluster.now()));
+    cluster.accept(supply(SHOP, 1, cluster.now()));
     cluster.apply(
         new Change.RemoveSecret(ProxyCatalog.domain(cluster.snapshot(), SHOP).getSecretId()));
     cluster.submit(site("shop", "web", SHOP));
     assertEquals(List.of(SHOP), due().imports());
-    cluster.accept(CertificateOrders.imported(SHOP));
+    cluster.accept(SuppliedCertificates.imported(SHOP));
     assertEquals(List.of(), due().imports());
+  }
+
+  private static Decision<ProxyStatus> renew(String domain) {
+    return ProxyControl.update(UpdateDomainRequest.newBuilder().setDomain(domain).build());
+  }
+
+  private String secretOf(String domain) {
+    return ProxyCatalog.domain(cluster.snapshot(), domain).getSecretId();
+  }
+
+  @Test
+  void wildcardCoversOneLabelAndYieldsToADomainsOwnCertificate() throws Exception {
+    serve("blog");
+    cluster.accept(supply(SHOP, 1, cluster.now()));
+    String own = secretOf(SHOP);
+    cluster.submit(site("shop", "web", SHOP + ",example.com,a.b.example.com"));
+    cluster.accept(supply(WILDCARD, 2, cluster.now()));
+    String shared = secretOf(WILDCARD);
+    assertEquals(List.of(own, shared), List.of(secretOf(SHOP), secretOf("blog.example.com")));
+    assertEquals(List.of("a.b.example.com", "example.com"), due().orders());
+    assertEquals(List.of(), due().imports());
+
+    cluster.accept(renew(SHOP));
+    assertEquals(shared, secretOf(SHOP));
+    assertTrue(refusal(() -> cluster.accept(renew(SHOP))).contains("renew '*.example.com'"));
+    cluster.accept(renew(WILDCARD));
+    settle();
+    assertEquals(4, due().orders().size());
+    assertTrue(cluster.snapshot().secrets().contains(shared), "served until the orders succeed");
+    assertTrue(
+        refusal(() -> cluster.accept(renew(WILDCARD))).contains("no certificate was supplied"));
+  }
+
+  @Test
+  void olderFeatureLevelStoresNothingNew() throws Exception {
+    cluster.cluster(FeatureLevel.PROXY, 5);
+    serve("shop");
+    assertEquals(Progresses.done(), progress(SHOP));
+    cluster.accept(CertificateOrders.started(SHOP));
+    cluster.accept(CertificateOrders.unreachable(SHOP, "no such host"));
+    assertEquals("", ProxyCatalog.domain(cluster.snapshot(), SHOP).getCheckedRevision());
+    assertFalse(ProxyCatalog.domain(cluster.snapshot(), SHOP).getAwaitsProbe());
+    Decision<ProxyStatus> wildcard = supply(WILDCARD, 1, cluster.now());
+    assertTrue(refusal(() -> cluster.accept(wildcard)).contains("feature level 10"));
+  }
+
+  @Test
+  void unreachableDomainAlwaysHasAnOrderLeftButARateLimitEndsTheProbes() {
+    cluster.submit(site("shop", "web", SHOP));
+    for (int minute = 0; minute < 300; minute++) {
+      for (String domain : due().orders()) {
+        cluster.accept(CertificateOrders.started(domain));
+        cluster.accept(CertificateOrders.unreachable(domain, "no such host"));
+      }
+      assertEquals(List.of(SHOP), due().probes());
+      cluster.advanceTime(Duration.ofMinutes(1));
+    }
+    Instant allowed = cluster.now().plus(Duration.ofMinutes(2));
+    cluster.accept(CertificateOrders.started(SHOP));
+    cluster.accept(CertificateOrders.failed(SHOP, "too many orders", allowed));
+    assertEquals(List.of(), due().probes());
+    assertEquals(allowed, due().next());
+  }
+
+  @Test
+  void onlyADomainsOwnChangeMakesItWaitForTheRollout() {
+    serve("shop");
+    serve("blog");
+    cluster.submit(site("blog", "web", "blog.example.com:81"));
+    cluster.accept(ProxyDeployment.update());
+    assertEquals(DomainCheck.Rollout.NONE, check("blog.example.com").rollout());
+    assertEquals(Progress.State.WAITING, progress("blog.example.com").getState());
+    assertEquals(Progresses.done(), progress(SHOP));
+  }
+
+  @Test
+  void serviceThatKeepsRestartingIsAProblemButItsLatestTaskGetsTime() {
+    serve("shop");
+    cluster.accept(check(SHOP).failed("no response", Duration.ofMinutes(1), Duration.ZERO));
+    assertTrue(problems().contains("is not served: no response"), problems());
+    assertEquals(Progress.State.WAITING, progress(SHOP).getState());
   }
 }

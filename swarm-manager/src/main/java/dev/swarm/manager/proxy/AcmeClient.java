@@ -1,12 +1,5 @@
 package dev.swarm.manager.proxy;
 
-import dev.swarm.manager.outbound.HttpEnvironment;
-import java.net.ProxySelector;
-import org.shredzone.acme4j.Login;
-import org.shredzone.acme4j.exception.AcmeServerException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import dev.swarm.core.text.Printable;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.pki.CertificateChain;
 import dev.swarm.core.pki.CredentialException;
@@ -14,12 +7,15 @@ import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.Printable;
+import dev.swarm.manager.outbound.HttpEnvironment;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.ProxyPlan;
 import dev.swarm.v1.ProxySettings;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.StringWriter;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +34,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.shredzone.acme4j.AccountBuilder;
 import org.shredzone.acme4j.Authorization;
+import org.shredzone.acme4j.Login;
 import org.shredzone.acme4j.Order;
 import org.shredzone.acme4j.Problem;
 import org.shredzone.acme4j.Session;
@@ -46,8 +43,11 @@ import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.exception.AcmeRateLimitedException;
+import org.shredzone.acme4j.exception.AcmeServerException;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 import org.shredzone.acme4j.toolbox.JoseUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Orders certificates. This is the only class that needs acme4j. Blocks. */
 final class AcmeClient {
@@ -68,7 +68,8 @@ final class AcmeClient {
         .build();
   }
 
-  static SiteCertificate order(ProxyPlan plan, String domain, HttpEnvironment environment, SecureRandom random, Clock clock)
+  static SiteCertificate order(
+      ProxyPlan plan, String domain, HttpEnvironment environment, SecureRandom random, Clock clock)
       throws IOException {
     HttpClient http = client(plan.getSettings(), environment);
     try {
@@ -81,7 +82,11 @@ final class AcmeClient {
                   return http;
                 }
               });
-      Order order = login(session, keyOf(plan.getAccount()), plan.getSettings().getEmail()).newOrder().domain(domain).create();
+      Order order =
+          login(session, keyOf(plan.getAccount()), plan.getSettings().getEmail())
+              .newOrder()
+              .domain(domain)
+              .create();
       for (Authorization authorization : order.getAuthorizations()) {
         authorize(authorization);
       }
@@ -166,10 +171,14 @@ final class AcmeClient {
         PrivateKeys.decode(account.getPrivateKey().toByteArray()));
   }
 
-  private static HttpClient client(ProxySettings settings, HttpEnvironment environment) throws IOException {
+  private static HttpClient client(ProxySettings settings, HttpEnvironment environment)
+      throws IOException {
     HttpClient.Builder http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(30));
     try {
-      environment.proxy(URI.create(settings.getAcmeDirectory())).map(ProxySelector::of).ifPresent(http::proxy);
+      environment
+          .proxy(URI.create(settings.getAcmeDirectory()))
+          .map(ProxySelector::of)
+          .ifPresent(http::proxy);
     } catch (IllegalArgumentException e) {
       // The exception's message could quote a password.
       throw new IOException("the leader's HTTPS_PROXY is invalid");
@@ -191,7 +200,8 @@ final class AcmeClient {
       tls.init(null, trust.getTrustManagers(), null);
       return http.sslContext(tls).build();
     } catch (GeneralSecurityException | CredentialException e) {
-      throw new IOException("cannot read the CA certificates for the ACME directory: " + Reason.of(e), e);
+      throw new IOException(
+          "cannot read the CA certificates for the ACME directory: " + Reason.of(e), e);
     }
   }
 }

@@ -27,6 +27,9 @@ final class DomainCheckClient {
     // The routing mesh opens the port on a leader without a proxy task, unless it has no engine.
     Set<String> hosts = new LinkedHashSet<>(List.of(ownAddress));
     hosts.addAll(check.hosts());
+    if (check.requests().isEmpty()) {
+      connectToAny(hosts, check).close();
+    }
     for (DomainCheck.Request request : check.requests()) {
       try (SSLSocket socket = connectToAny(hosts, check)) {
         if (!responds(socket, request)) {

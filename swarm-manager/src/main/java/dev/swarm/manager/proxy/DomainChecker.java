@@ -1,7 +1,6 @@
 package dev.swarm.manager.proxy;
 
 import dev.swarm.core.plan.Requests;
-import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;

@@ -1,26 +1,17 @@
 package dev.swarm.manager.proxy;
 
-import dev.swarm.manager.outbound.HttpEnvironment;
-import dev.swarm.core.proxy.DomainCheck;
 import dev.swarm.core.pki.SiteCertificate;
-import dev.swarm.core.pki.TlsContexts;
 import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.proxy.DomainCheck;
+import dev.swarm.manager.outbound.HttpEnvironment;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.ProxyPlan;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.security.SecureRandom;
-import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import javax.net.ssl.SNIHostName;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
 
 /**
  * Reaches the CA and the domains, on the threads of {@code blocking}.
@@ -65,7 +56,8 @@ public record NetworkProxyHost(
 
   @Override
   public CompletionStage<SiteCertificate> order(ProxyPlan plan, String domain) {
-    return start(() -> withAcme4j(() -> AcmeClient.order(plan, domain, ENVIRONMENT, random, clock)));
+    return start(
+        () -> withAcme4j(() -> AcmeClient.order(plan, domain, ENVIRONMENT, random, clock)));
   }
 
   @Override
@@ -73,7 +65,9 @@ public record NetworkProxyHost(
     // A CDN may have cached the response to an earlier token.
     String token = "swarm-" + Long.toHexString(random.nextLong());
     return start(
-        () -> new ChallengeProbe(ENVIRONMENT, blocking).isAnswered(domain, token, plan.getAccount().getThumbprint()));
+        () ->
+            new ChallengeProbe(ENVIRONMENT, blocking)
+                .isAnswered(domain, token, plan.getAccount().getThumbprint()));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.swarm.manager.proxy;
 
-import dev.swarm.core.proxy.DomainCheck;
 import dev.swarm.core.pki.SiteCertificate;
+import dev.swarm.core.proxy.DomainCheck;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.ProxyPlan;
 import java.io.IOException;

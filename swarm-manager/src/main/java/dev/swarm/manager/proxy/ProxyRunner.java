@@ -1,18 +1,15 @@
 package dev.swarm.manager.proxy;
 
-import java.util.stream.Stream;
-import dev.swarm.core.proxy.DomainChecks;
-import dev.swarm.core.proxy.SuppliedCertificates;
-import java.util.concurrent.CompletionStage;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.Reason;
 import dev.swarm.core.proxy.CertificateOrders;
+import dev.swarm.core.proxy.DomainChecks;
 import dev.swarm.core.proxy.ProxyCatalog;
 import dev.swarm.core.proxy.ProxyDeployment;
+import dev.swarm.core.proxy.SuppliedCertificates;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -31,7 +28,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,7 +87,11 @@ public final class ProxyRunner implements CommitListener {
   public void committed(Snapshot snapshot, List<Delta> deltas) {
     if (leads
         && !snapshot.table(StoredKinds.PROXY).isEmpty()
-        && deltas.stream().anyMatch(delta -> ProxyDeployment.dependsOn(snapshot, delta) || DomainChecks.dependsOn(snapshot, delta))) {
+        && deltas.stream()
+            .anyMatch(
+                delta ->
+                    ProxyDeployment.dependsOn(snapshot, delta)
+                        || DomainChecks.dependsOn(snapshot, delta))) {
       wake();
     }
   }
@@ -111,7 +114,8 @@ public final class ProxyRunner implements CommitListener {
     CertificateOrders.Work work = CertificateOrders.due(state, now);
     work.imports().forEach(domain -> requests.submit(SuppliedCertificates.imported(domain)));
     reachable.retainAll(work.probes());
-    for (String domain : Stream.concat(work.orders().stream(), reachable.stream().sorted()).toList()) {
+    for (String domain :
+        Stream.concat(work.orders().stream(), reachable.stream().sorted()).toList()) {
       if (orders.size() < ORDERS_MAX && orders.putIfAbsent(domain, now) == null) {
         order(domain, reachable.remove(domain));
       }
@@ -142,7 +146,10 @@ public final class ProxyRunner implements CommitListener {
       nextProbes = now.plus(PROBE_INTERVAL);
       for (String domain : domains) {
         if (probing.add(domain)) {
-          probeCalls.add(() -> host.probe(plan, domain).thenAccept(works -> events.execute(() -> probed(domain, works))));
+          probeCalls.add(
+              () ->
+                  host.probe(plan, domain)
+                      .thenAccept(works -> events.execute(() -> probed(domain, works))));
         }
       }
     }
@@ -163,7 +170,10 @@ public final class ProxyRunner implements CommitListener {
         .submit(CertificateOrders.started(domain))
         .thenApply(ProxyCatalog::plan)
         .thenCompose(
-            plan -> probed ? askCa(plan, domain, true) : host.probe(plan, domain).thenCompose(works -> askCa(plan, domain, works)))
+            plan ->
+                probed
+                    ? askCa(plan, domain, true)
+                    : host.probe(plan, domain).thenCompose(works -> askCa(plan, domain, works)))
         .thenCompose(
             result ->
                 leads
@@ -178,12 +188,14 @@ public final class ProxyRunner implements CommitListener {
                     }));
   }
 
-  private CompletionStage<Decision<Snapshot>> askCa(ProxyPlan plan, String domain, boolean probeWorks) {
+  private CompletionStage<Decision<Snapshot>> askCa(
+      ProxyPlan plan, String domain, boolean probeWorks) {
     return host.order(plan, domain)
         .handle(
             (certificate, failure) ->
                 failure == null
-                    ? CertificateOrders.issued(domain, plan.getSettings().getAcmeDirectory(), certificate)
+                    ? CertificateOrders.issued(
+                        domain, plan.getSettings().getAcmeDirectory(), certificate)
                     : failed(domain, failure, probeWorks));
   }
 
@@ -202,5 +214,4 @@ public final class ProxyRunner implements CommitListener {
         why,
         cause instanceof ProxyHost.RateLimitedException limit ? limit.until : Instant.EPOCH);
   }
-
 }

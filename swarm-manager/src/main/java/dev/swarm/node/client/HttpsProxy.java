@@ -48,12 +48,19 @@ public final class HttpsProxy {
         ProxyGrpc::newBlockingStub, stub -> stub.getProxy(GetProxyRequest.getDefaultInstance()));
   }
 
-  /** Orders a new certificate now, also instead of a supplied one. For a wildcard, removes its supplied certificate, and orders one for each of its domains. */
+  /**
+   * Orders a new certificate now, also instead of a supplied one. For a wildcard, removes its
+   * supplied certificate, and orders one for each of its domains.
+   */
   public void renew(String domain) {
     useCertificate(domain, "", "");
   }
 
-  /** Serves the PEM chain and key in two secrets, and follows their rotations. A wildcard such as {@code *.example.com} covers present and future domains, except those with a supplied certificate of their own. */
+  /**
+   * Serves the PEM chain and key in two secrets, and follows their rotations. A wildcard such as
+   * {@code *.example.com} covers present and future domains, except those with a supplied
+   * certificate of their own.
+   */
   public void useCertificate(String domain, String certificateSecret, String keySecret) {
     Arguments.notNull(
         "domain", domain, "certificateSecret", certificateSecret, "keySecret", keySecret);
@@ -70,7 +77,8 @@ public final class HttpsProxy {
   /**
    * Waits until the proxy shows the domain's latest certificate, and its backends respond.
    *
-   * @throws SwarmException with the reason, if the last order has failed or a backend does not respond
+   * @throws SwarmException with the reason, if the last order has failed or a backend does not
+   *     respond
    * @throws WaitTimeoutException if the timeout expires
    */
   public void awaitServing(String domain, Duration timeout) {

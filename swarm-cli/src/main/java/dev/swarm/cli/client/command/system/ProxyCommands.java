@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.system;
 
-import dev.swarm.core.progress.DomainProgress;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -14,6 +13,7 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ProxyJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.progress.DomainProgress;
 import dev.swarm.core.text.TextDecoder;
 import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.ProxySettings;
@@ -50,7 +50,8 @@ public final class ProxyCommands {
                 .notEmpty(),
             Flag.value("acme-directory", "url", "ACME directory (default: Let's Encrypt)")
                 .notEmpty(),
-            Flag.value("email", "string", "Optional contact address; left out if the CA rejects it").notEmpty(),
+            Flag.value("email", "string", "Optional contact address; left out if the CA rejects it")
+                .notEmpty(),
             Flag.value("image", "string", "Image of Caddy (default \"caddy:2.11.2\")").notEmpty()),
         (context, flags, _) -> {
           ProxySettings.Builder settings =
