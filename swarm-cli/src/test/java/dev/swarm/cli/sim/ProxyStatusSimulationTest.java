@@ -16,12 +16,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 class ProxyStatusSimulationTest {
   private final Simulation simulation =
-      new Simulation(Script.of("cluster --seed=1 --managers=3 --workers=2").setup());
+      new Simulation(Script.of("cluster --seed=1 --managers=3 --workers=2 --networks").setup());
 
   private void simulate(Runnable scenario) {
     simulation.simulate(
         () -> {
-          run("swarm network create front", 5);
           run("swarm proxy enable", 20);
           scenario.run();
         });

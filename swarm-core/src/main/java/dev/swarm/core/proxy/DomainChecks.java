@@ -62,18 +62,19 @@ public final class DomainChecks {
   private DomainCheck of(String name, List<Backend> backends) {
     DomainRecord domain = ProxyCatalog.domain(state, name);
     DomainCheck.Rollout rollout = rollouts.of(domain);
-    List<String> services =
-        backends.stream()
-            .map(Backend::service)
-            .map(service -> service.id().value() + service.specVersion() + tasks(service))
-            .toList();
     return new DomainCheck(
         name,
         domain.getFingerprint(),
-        Sha256.hex(domain.getSecretId() + rollout + services),
+        Sha256.hex(domain.getSecretId() + rollout + backends.stream().map(this::revision).toList()),
         rollout,
         hosts,
         backends.stream().map(this::request).distinct().toList());
+  }
+
+  /** A change of labels keeps the spec's version. */
+  private String revision(Backend backend) {
+    Service service = backend.service();
+    return "%s %d %s %d %s".formatted(service.id().value(), service.specVersion(), tasks(service), backend.route().port(), backend.protocol());
   }
 
   private DomainCheck.Request request(Backend backend) {

@@ -344,7 +344,6 @@ class ProxyTest {
     cluster.submit(ServiceSpecFixtures.replicas(site("small", "web", "small.example.com"), 2));
     cluster.advanceTime(Duration.ofMinutes(3));
     settle();
-    cluster.accept(check("small.example.com").passed());
     assertEquals(Progresses.done(), progress("small.example.com"));
 
     serve("shop");
@@ -546,6 +545,8 @@ class ProxyTest {
     assertEquals(DomainCheck.Rollout.NONE, check("blog.example.com").rollout());
     assertEquals(Progress.State.WAITING, progress("blog.example.com").getState());
     assertEquals(Progresses.done(), progress(SHOP));
+    settle();
+    assertEquals(List.of("blog.example.com"), unchecked());
   }
 
   @Test
