@@ -9,6 +9,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.OrchestrationPause;
@@ -20,6 +21,7 @@ import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
 import dev.swarm.v1.UpdateProxyRequest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -134,10 +136,12 @@ public final class ProxyControl {
 
   public static Decision<ProxyStatus> update(UpdateDomainRequest request) {
     String name = request.getDomain().toLowerCase(Locale.ROOT);
+    boolean wildcard = DomainWildcards.isWildcard(name);
     boolean supplies = !request.getCertificateSecret().isEmpty();
     Optional<Rejection> wrong =
         Checks.refuseIf(
-                !DomainRoute.isDomain(name), "the domain must be a name like shop.example.com")
+                !wildcard && !DomainRoute.isDomain(name),
+                "the domain must be a name like shop.example.com or *.example.com")
             .or(
                 () ->
                     Checks.refuseIf(
@@ -153,24 +157,44 @@ public final class ProxyControl {
                       ProxyCatalog.domain(draft, name).toBuilder()
                           .setCertificateSecret(request.getCertificateSecret())
                           .setKeySecret(request.getKeySecret());
+                  if (wildcard) {
+                    return supplies
+                        ? WildcardCertificates.supply(draft, domain, context)
+                        : WildcardCertificates.remove(draft, name);
+                  }
                   if (supplies) {
-                    Change secret = CertificateOrders.copySupplied(draft, domain, context);
+                    Change secret = SuppliedCertificates.copy(draft, domain, context);
                     return List.of(secret, ProxyCatalog.put(domain));
                   }
-                  if (!ProxyCatalog.plan(draft).getEnabled()) {
-                    throw new RejectedException(
-                        Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
-                  }
-                  if (!Backend.byDomain(draft).containsKey(name)) {
-                    throw new RejectedException(
-                        Refuse.missing("no service has the domain " + name));
-                  }
-                  if (Drill.isOn(draft)) {
-                    throw new RejectedException(
-                        Refuse.precondition(CertificateOrders.NONE_IN_DRILL));
-                  }
-                  CertificateOrders.requireRoom(domain.build(), context.now());
-                  return List.of(ProxyCatalog.put(domain.setOrdering(true)));
+                  return List.of(ProxyCatalog.put(renewed(draft, domain, context.now())));
                 }));
+  }
+
+  /** A domain under a wildcard gives up its own certificate for the wildcard's. */
+  private static DomainRecord.Builder renewed(
+      Snapshot state, DomainRecord.Builder domain, Instant now) throws RejectedException {
+    String name = domain.getName();
+    if (!ProxyCatalog.plan(state).getEnabled()) {
+      throw new RejectedException(
+          Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
+    }
+    if (!Backend.byDomain(state).containsKey(name)) {
+      throw new RejectedException(Refuse.missing("no service has the domain " + name));
+    }
+    if (WildcardCertificates.isUsedBy(ProxyCatalog.domain(state, name))) {
+      throw new RejectedException(
+          Refuse.precondition(
+              "%s uses the certificate that was supplied for %s: rotate its secrets, or order certificates for all its domains with \"swarm proxy renew '%2$s'\""
+                  .formatted(name, domain.getOrigin())));
+    }
+    Optional<DomainRecord> shared = WildcardCertificates.applyTo(state, domain.build());
+    if (shared.isPresent()) {
+      return shared.get().toBuilder();
+    }
+    if (Drill.isOn(state)) {
+      throw new RejectedException(Refuse.precondition(CertificateOrders.NONE_IN_DRILL));
+    }
+    CertificateOrders.requireRoom(domain.build(), now);
+    return domain.setOrdering(true);
   }
 }

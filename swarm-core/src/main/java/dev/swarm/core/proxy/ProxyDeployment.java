@@ -50,7 +50,7 @@ import java.util.stream.Stream;
  */
 public final class ProxyDeployment {
   /** After this time, a task that has not been replaced is a problem. */
-  private static final Duration ROLLOUT_MAX = Duration.ofMinutes(2);
+  static final Duration ROLLOUT_MAX = Duration.ofMinutes(2);
 
   private final Snapshot state;
   private final ProxyPlan plan;
@@ -77,6 +77,10 @@ public final class ProxyDeployment {
   /** Returns why the proxy leaves out a backend. */
   Optional<String> obstacle(Backend backend) {
     return backend.optionError().or(() -> networks.obstacle(backend.network()));
+  }
+
+  SortedMap<String, List<Backend>> served() {
+    return served;
   }
 
   boolean includes(String domain) {
@@ -145,9 +149,8 @@ public final class ProxyDeployment {
     return changes;
   }
 
-  private ByteString json() {
-    return ByteString.copyFromUtf8(
-        CaddyConfig.of(state, served, plan.getAccount().getThumbprint()));
+ByteString json() {
+return ByteString.copyFromUtf8(CaddyConfig.of(state, served));
   }
 
   private Optional<Config> config(ByteString json) {
@@ -182,7 +185,7 @@ public final class ProxyDeployment {
                 used.add(domain.getSecretId());
                 if (!includes(domain.getName())
                     && (domain.getVerified() || !domain.getHandshakeError().isEmpty())) {
-                  // Its DNS record may have changed by the time it returns.
+                  // The result says nothing about the services that the domain returns with.
                   changes.add(
                       ProxyCatalog.put(domain.toBuilder().clearVerified().clearHandshakeError()));
                 }
@@ -227,7 +230,7 @@ public final class ProxyDeployment {
     return ProxyCatalog.tasks(state).anyMatch(this::serves);
   }
 
-  private boolean serves(Task task) {
+  boolean serves(Task task) {
     return task.isRunnable()
         && task.state() == TaskState.RUNNING
         && state.nodes().find(task.node()).filter(Node::isReady).isPresent();

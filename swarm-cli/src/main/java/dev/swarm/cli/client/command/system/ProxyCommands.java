@@ -11,6 +11,10 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ProxyJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.progress.DomainProgress;
+import dev.swarm.core.text.TextDecoder;
+import dev.swarm.v1.DomainStatus;
+import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
 import java.io.IOException;
@@ -50,7 +54,7 @@ public final class ProxyCommands {
         "DOMAIN",
         1,
         1,
-        "Order a certificate now, also instead of a supplied one",
+        "Order a certificate now, also instead of a supplied one or a wildcard",
         List.of(),
         (context, _, operands) ->
             update(context, UpdateDomainRequest.newBuilder().setDomain(operands.getFirst())));
@@ -62,7 +66,7 @@ public final class ProxyCommands {
         "DOMAIN CERTIFICATE_SECRET KEY_SECRET",
         3,
         3,
-        "Serve a domain with your own certificate",
+        "Serve a domain, or all domains of a wildcard, with your own certificate",
         List.of(),
         (context, _, operands) ->
             update(
@@ -77,13 +81,15 @@ public final class ProxyCommands {
       throws IOException {
     ProxyStatus status =
         post(context, "certificate", ProxyJsonMappings.UPDATE.write(request.build()));
-    if (!status.hasSettings()
-        || status.getDomainsList().stream()
-            .noneMatch(domain -> domain.getName().equalsIgnoreCase(request.getDomain()))) {
-      context.line("The certificate is stored for when the proxy serves this domain.");
+    List<String> domains = DomainProgress.matching(status, request.getDomain());
+    if (!status.hasSettings() || domains.isEmpty()) {
+      context.line(
+          request.getCertificateSecret().isEmpty()
+              ? "The wildcard certificate is removed."
+              : "The certificate is stored for when the proxy serves this domain.");
       return 0;
     }
-    return DomainWaiter.await(context, List.of(request.getDomain()), true) ? 0 : 1;
+    return DomainWaiter.await(context, domains, true) ? 0 : 1;
   }
 
   public static Command ls() {

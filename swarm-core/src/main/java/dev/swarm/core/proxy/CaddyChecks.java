@@ -1,0 +1,93 @@
+package dev.swarm.core.proxy;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.Sha256;
+import dev.swarm.core.spec.BackendProtocol;
+import dev.swarm.v1.AcmeAccount;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * Writes the routes with which the leader checks a backend through the proxy. They skip a site's
+ * access rules, so they need a token, send a fixed request, and discard the response.
+ */
+final class CaddyChecks {
+  private static final String PATH = "/.well-known/swarm-check";
+  private static final String TOKEN_HEADER = "Swarm-Check";
+  private static final String BACKEND_HEADER = "Swarm-Backend";
+  private static final String PROTOCOL_HEADER = "Swarm-Protocol";
+  private static final String BACKEND = "{http.request.header." + BACKEND_HEADER + "}";
+
+  private CaddyChecks() {}
+
+  /** Returns the HTTP request that checks a backend. */
+  static String request(Backend backend, AcmeAccount account) {
+    return String.join(
+        "\r\n",
+        "HEAD " + PATH + " HTTP/1.1",
+        "Host: " + backend.route().domain(),
+        TOKEN_HEADER + ": " + token(account),
+        BACKEND_HEADER + ": " + address(backend),
+        PROTOCOL_HEADER + ": " + backend.protocol().name(),
+        "Connection: close",
+        "\r\n");
+  }
+
+  private static String token(AcmeAccount account) {
+    return Sha256.hex(TOKEN_HEADER + account.getPrivateKey().toStringUtf8());
+  }
+
+  private static String address(Backend backend) {
+    return backend.address() + ":" + backend.route().port();
+  }
+
+  static void addRoutes(
+      ArrayNode routes, SortedMap<String, List<Backend>> domains, AcmeAccount account) {
+    ObjectNode route = routes.addObject().put("terminal", true);
+    ObjectNode match = route.putArray("match").addObject();
+    match.putObject("header").putArray(TOKEN_HEADER).add(token(account));
+    ArrayNode handlers = route.putArray("handle");
+    handlers.addObject().put("handler", "vars").put("log_skip", true);
+    ObjectNode subroute = handlers.addObject().put("handler", "subroute");
+    // Caddy would log an error that no route handles.
+    respond(subroute.putObject("errors"), 502);
+
+    for (BackendProtocol protocol : BackendProtocol.values()) {
+      List<String> addresses =
+          domains.values().stream()
+              .flatMap(List::stream)
+              .filter(backend -> backend.protocol() == protocol)
+              .map(CaddyChecks::address)
+              .distinct()
+              .toList();
+      if (!addresses.isEmpty()) {
+        forward(subroute.withArray("/routes").addObject(), protocol, addresses);
+      }
+    }
+    respond(subroute, 404);
+  }
+
+  /** The request chooses among the addresses, so that a backend needs no route of its own. */
+  private static void forward(ObjectNode route, BackendProtocol protocol, List<String> addresses) {
+    ObjectNode match = route.putArray("match").addObject();
+    match.putObject("header").putArray(PROTOCOL_HEADER).add(protocol.name());
+    addresses.forEach(match.putObject("vars").putArray(BACKEND)::add);
+    ObjectNode proxy = CaddyUpstreams.attempt(protocol);
+    proxy.putArray("upstreams").addObject().put("dial", BACKEND);
+    proxy.putObject("rewrite").put("method", "HEAD").put("uri", PATH + "?");
+    proxy.withArray("/headers/request/delete").add("Swarm-*");
+    respond(proxy.putArray("handle_response").addObject(), DomainCheck.BACKEND_RESPONDED);
+    route.putArray("handle").add(proxy);
+  }
+
+  private static void respond(ObjectNode parent, int status) {
+    parent
+        .withArray("/routes")
+        .addObject()
+        .putArray("handle")
+        .addObject()
+        .put("handler", "static_response")
+        .put("status_code", status);
+  }
+}
