@@ -1,6 +1,7 @@
 package dev.swarm.core.kernel;
 
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkChange;
@@ -100,18 +101,22 @@ final class ChangeImpactFilter {
    * cannot affect.
    *
    * @param dataPaths the addresses of nodes that must be kept on all networks
+   * @param tasks the tasks that must be kept on all networks
    */
-  NetworkState in(NetworkState state, Set<IpAddress> dataPaths) {
+  NetworkState in(NetworkState state, Set<IpAddress> dataPaths, Set<TaskId> tasks) {
     if (size() == 0) {
+      Table.Builder<TaskId, NetworkEndpoint> kept = Table.<TaskId, NetworkEndpoint>empty().edit();
+      tasks.forEach(task -> state.endpoints().find(task).ifPresent(found -> kept.put(task, found)));
       return new NetworkState(
           state.shape(),
-          Table.empty(),
+          kept.build(),
           Table.empty(),
           only(state.nodes(), node -> dataPaths.contains(node.tunnelEndpoint())));
     }
     return new NetworkState(
         state.shape(),
-        only(state.endpoints(), this::isAffected),
+        only(
+            state.endpoints(), endpoint -> isAffected(endpoint) || tasks.contains(endpoint.task())),
         only(state.services(), service -> services.contains(service.id())),
         state.nodes());
   }

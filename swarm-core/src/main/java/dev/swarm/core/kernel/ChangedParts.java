@@ -1,7 +1,9 @@
 package dev.swarm.core.kernel;
 
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.NetworkChange;
+import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +48,12 @@ public record ChangedParts(NetworkView before, NetworkView after) {
     Set<IpAddress> dataPaths = new HashSet<>();
     dataPaths(before, changes, dataPaths);
     dataPaths(after, changes, dataPaths);
+    // The ingress namespace's rules depend on these tasks' endpoints on all networks.
+    Set<TaskId> published =
+        Stream.of(before, after)
+            .flatMap(view -> ClientAliasRules.ingressEndpoints(view, has.node()))
+            .map(NetworkEndpoint::task)
+            .collect(Collectors.toSet());
     SortedMap<String, NetworkState> earlier = new TreeMap<>(before.networks());
     SortedMap<String, NetworkState> later = new TreeMap<>(after.networks());
     changes.forEach(
@@ -58,9 +67,9 @@ public record ChangedParts(NetworkView before, NetworkView after) {
             ChangeImpactFilter changeImpactFilter =
                 new ChangeImpactFilter(
                     List.of(old, state), change, had.replugged(id, has), had.portsRetaken(has));
-            NetworkState part = changeImpactFilter.in(old, dataPaths);
+            NetworkState part = changeImpactFilter.in(old, dataPaths, published);
             earlier.put(id, part);
-            later.put(id, old == state ? part : changeImpactFilter.in(state, dataPaths));
+            later.put(id, old == state ? part : changeImpactFilter.in(state, dataPaths, published));
           }
         });
     return new ChangedParts(

@@ -23,7 +23,11 @@ import java.util.TreeSet;
  */
 public final class DesiredKernel {
   private record CachedNamespace(
-      NetworkState from, NodeFacts facts, SortedMap<Ipv4, String> ports, Namespace namespace) {}
+      NetworkState from,
+      NodeFacts facts,
+      SortedMap<Ipv4, String> ports,
+      ClientAliasRules aliases,
+      Namespace namespace) {}
 
   private Map<String, CachedNamespace> remembered = new HashMap<>();
 
@@ -35,15 +39,24 @@ public final class DesiredKernel {
         .forEach(
             (id, state) -> {
               SortedMap<Ipv4, String> ports = facts.portsOn(id);
+              ClientAliasRules aliases =
+                  state.shape().ingress()
+                      ? ClientAliasRules.of(view, facts.node())
+                      : ClientAliasRules.NONE;
               CachedNamespace now = remembered.get(id);
               if (now == null
                   || now.from != state
                   || !now.facts.equals(common)
-                  || !now.ports.equals(ports)) {
+                  || !now.ports.equals(ports)
+                  || !now.aliases.equals(aliases)) {
                 NetworkState reached = facts.tellsStock() ? state : state.withoutStock();
                 now =
                     new CachedNamespace(
-                        state, common, ports, OverlayNamespaceBuilder.of(reached, facts));
+                        state,
+                        common,
+                        ports,
+                        aliases,
+                        OverlayNamespaceBuilder.of(reached, facts, aliases));
               }
               made.put(id, now);
               namespaces.put(facts.namespaceOf(id), now.namespace());

@@ -2,7 +2,9 @@ package dev.swarm.core.kernel;
 
 import dev.swarm.core.kernel.Namespace.LinkAddress;
 import dev.swarm.core.kernel.NftTable.Hook;
+import dev.swarm.core.network.ClientAliases;
 import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.NetworkShape;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
@@ -51,7 +53,7 @@ final class HostNamespaceBuilder {
             ingress -> {
               uplink(ingress, facts, into);
               destinationNat(ingress, facts, table);
-              sourceNat(facts, table);
+              sourceNat(ingress.shape(), facts, table);
             });
     into.tables.put(KernelNames.TABLE, table.build());
     if (!(facts.dataPath() instanceof Ipv4)) {
@@ -123,12 +125,19 @@ final class HostNamespaceBuilder {
             TO_INGRESS + "counter drop"));
   }
 
-  private static void sourceNat(NodeFacts facts, NftTableBuilder table) {
-    String asNode = " snat to " + facts.sourceIpv4();
+  private static void sourceNat(NetworkShape ingress, NodeFacts facts, NftTableBuilder table) {
+    Ipv4 node = facts.sourceIpv4();
+    boolean overlaps = ingress.subnets().stream().anyMatch(subnet -> subnet.contains(node));
+    String asNode = " snat to " + (overlaps ? ClientAliases.of(node) : node);
     List<String> rules = new ArrayList<>();
+    // A list of allowed addresses that includes the node must not admit all IPv6 clients.
+    rules.add(
+        "%sct original ip daddr %s snat to %s"
+            .formatted(TO_INGRESS, ClientAliases.RELAY_TARGET, ClientAliases.UNKNOWN));
     rules.add(TO_INGRESS + "ip saddr 127.0.0.0/8" + asNode);
     // A task could reply to a local container directly, which would bypass the NAT.
     FROM_CONTAINERS.forEach(from -> rules.add(TO_INGRESS + from + asNode));
+    ClientAliasRules.onHost(ingress).forEach(rule -> rules.add(TO_INGRESS + rule));
     rules.add(
         "ip saddr %s oifname != \"%s\" masquerade"
             .formatted(IngressVethConfig.INNER_ADDRESS, KernelNames.HOST_UPLINK));

@@ -41,12 +41,16 @@ final class IngressNamespaceBuilder {
     this.into = into;
   }
 
-  static void add(SortedNetworkMembers members, NodeFacts facts, Namespace.Builder into) {
+  static void add(
+      SortedNetworkMembers members,
+      NodeFacts facts,
+      ClientAliasRules aliases,
+      Namespace.Builder into) {
     IngressNamespaceBuilder ingress = new IngressNamespaceBuilder(members, facts, into);
     ingress.uplink();
     ingress.addTaskNeighbours();
     ingress.addReturnRoutes();
-    into.tables.put(KernelNames.TABLE, ingress.table());
+    into.tables.put(KernelNames.TABLE, ingress.table(aliases));
     IngressIsolationRules.addBridged(ingress.nativeNodes(), into);
   }
 
@@ -122,7 +126,7 @@ final class IngressNamespaceBuilder {
     return Math.max(1, Math.floorMod(offset, MARKS));
   }
 
-  private NftTable table() {
+  private NftTable table(ClientAliasRules aliases) {
     NftTableBuilder table = new NftTableBuilder();
     SortedMap<String, String> marks = new TreeMap<>();
     for (NetworkNode node : entryNodes()) {
@@ -147,7 +151,8 @@ final class IngressNamespaceBuilder {
             "iifname \"br0\" ct direction reply ct mark != 0 meta mark set ct mark"));
     table.chain("pre", NftTableBuilder.DESTINATION, arriving());
     table.set("stock", "ipv4_addr", dockerEngineAddresses());
-    table.chain("post", NftTableBuilder.SOURCE, sources());
+    table.set("task_subnets", "ipv4_addr . ipv4_addr", aliases.taskSubnets());
+    table.chain("post", NftTableBuilder.SOURCE, sources(aliases));
     table.set("nodes", "ipv4_addr", nativeNodes());
     table.set("host_only", "inet_proto . inet_service", hostOnlyPorts());
     IngressIsolationRules.addRouted(members, table);
@@ -217,19 +222,20 @@ final class IngressNamespaceBuilder {
     return members.nodeOf(endpoint).filter(NetworkNode::stock).isPresent();
   }
 
-  private List<String> sources() {
+  private List<String> sources(ClientAliasRules aliases) {
     List<String> rules = new ArrayList<>();
     members
         .own()
         .ifPresent(
             own -> rules.add("oifname \"br0\" ip daddr @stock ct status dnat snat to " + own));
     members.own().ifPresent(own -> rules.addAll(localClients(own)));
+    rules.addAll(aliases.inIngress());
     for (Ipv4Prefix subnet : members.state().shape().subnets()) {
       members
           .own()
           .ifPresent(
               own ->
-                  // The task would reply to a client in this subnet directly, bypassing the NAT.
+                  // The task would reply to a Docker Engine node directly, bypassing the NAT.
                   rules.add(
                       "oifname \"br0\" ip saddr "
                           + subnet.subnet()

@@ -30,7 +30,7 @@ final class OverlayNamespaceBuilder {
     this.commonMtu = facts.commonMtuOf(state);
   }
 
-  static Namespace of(NetworkState state, NodeFacts facts) {
+  static Namespace of(NetworkState state, NodeFacts facts, ClientAliasRules aliases) {
     OverlayNamespaceBuilder made = new OverlayNamespaceBuilder(state, facts);
     NetworkShape shape = state.shape();
     // The ingress network needs no bridge filtering, because replies to clients are routed.
@@ -40,7 +40,7 @@ final class OverlayNamespaceBuilder {
     made.others();
     made.ports(shape);
     if (shape.ingress()) {
-      IngressNamespaceBuilder.add(made.members, facts, made.into);
+      IngressNamespaceBuilder.add(made.members, facts, aliases, made.into);
     } else {
       VipLoadBalancingRules.add(made.members, facts.filtersBridges(), made.into);
     }

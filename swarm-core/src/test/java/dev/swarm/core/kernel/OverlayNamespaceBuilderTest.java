@@ -50,7 +50,9 @@ class OverlayNamespaceBuilderTest {
             true);
     Namespace desired =
         OverlayNamespaceBuilder.of(
-            new NetworkState(shape, Table.empty(), Table.empty(), nodes.build()), facts);
+            new NetworkState(shape, Table.empty(), Table.empty(), nodes.build()),
+            facts,
+            ClientAliasRules.NONE);
     KernelState state = new KernelState(new TreeMap<>(Map.of("ns", desired)));
     return Batches.of(KernelDifference.between(KernelState.EMPTY, state)).stream()
         .flatMap(batch -> batch.lines().stream())

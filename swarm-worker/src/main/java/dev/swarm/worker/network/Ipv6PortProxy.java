@@ -1,5 +1,6 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.core.network.ClientAliases;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
 import java.io.Closeable;
@@ -14,7 +15,7 @@ import java.util.concurrent.Semaphore;
 
 /**
  * Opens published ports to IPv6 clients. Tasks have only IPv4 addresses, so the daemon relays these
- * clients to the same port on 127.0.0.1.
+ * clients to the same port on a loopback address.
  */
 final class Ipv6PortProxy implements AutoCloseable {
   private static final int MAX_CONNECTIONS = 4096;
@@ -53,13 +54,10 @@ final class Ipv6PortProxy implements AutoCloseable {
     return filter.want(wanted);
   }
 
-  /**
-   * Binds the port on all addresses, and relays IPv6 clients to 127.0.0.1 until the result is
-   * closed.
-   */
+  /** Binds the port on all addresses, and relays IPv6 clients until the result is closed. */
   Closeable open(Transport transport, int port) throws IOException {
     InetSocketAddress everywhere = new InetSocketAddress("::", port);
-    InetSocketAddress target = new InetSocketAddress("127.0.0.1", port);
+    InetSocketAddress target = new InetSocketAddress(ClientAliases.RELAY_TARGET.toString(), port);
     if (transport == Transport.TCP) {
       ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.INET6);
       PortReserver.bind(socket, () -> socket.bind(everywhere, BACKLOG));
