@@ -334,6 +334,7 @@ class ArchitectureTest {
               "proxy",
               Set.of(
                   "allocator",
+                  "network",
                   "control",
                   "model",
                   "pki",

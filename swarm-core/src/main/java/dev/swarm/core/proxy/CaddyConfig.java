@@ -3,6 +3,7 @@ package dev.swarm.core.proxy;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.IPAMConfig;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,7 @@ final class CaddyConfig {
   }
 
   /** {@code domains} must all have certificates. */
-  static String of(SortedMap<String, List<Backend>> domains, String thumbprint) {
+  static String of(SortedMap<String, List<Backend>> domains, String thumbprint, Snapshot state) {
     ObjectNode root = JsonNodeFactory.instance.objectNode();
     root.putObject("admin").put("disabled", true).putObject("config").put("persist", false);
     ObjectNode apps = root.putObject("apps");
@@ -69,6 +70,10 @@ final class CaddyConfig {
       }
     }
 
+    // Lists of allowed addresses must match client_ip; trusted proxies need
+    // ClientAliases.of(range).
+    CaddyClients.restoreAddress(plain, state);
+    CaddyClients.restoreAddress(secure, state);
     // The answer helps only this swarm's account, and lets a first order start without a rollout.
     ObjectNode challenge = plain.addObject();
     match(challenge)
@@ -152,10 +157,8 @@ final class CaddyConfig {
     proxy.putArray("upstreams").addObject().put("dial", "{http.vars.backend}");
     // Holds requests while a backend's only task is replaced.
     proxy.putObject("load_balancing").put("try_duration", "20s");
-    proxy
-        .withObject("/headers/request/set")
-        .putArray("X-Real-Ip")
-        .add("{http.request.remote.host}");
+    proxy.withObject("/headers/request/set").putArray("X-Real-Ip").add("{http.vars.client_ip}");
+    CaddyClients.restoreForwardedFor(proxy);
     return proxy;
   }
 }

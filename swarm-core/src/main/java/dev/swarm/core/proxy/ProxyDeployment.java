@@ -146,7 +146,8 @@ public final class ProxyDeployment {
   }
 
   private ByteString json() {
-    return ByteString.copyFromUtf8(CaddyConfig.of(served, plan.getAccount().getThumbprint()));
+    return ByteString.copyFromUtf8(
+        CaddyConfig.of(served, plan.getAccount().getThumbprint(), state));
   }
 
   private Optional<Config> config(ByteString json) {
