@@ -8,7 +8,7 @@ public final class AdviceLabels {
   public static final List<String> KINDS =
       List.of("NoBackup", "NoAlertReceiver", "LogsUnlimited", "ImagePruningOff", "TwoManagers");
 
-  private static final String DISMISSED = "dev.swarm.dismissed-advice.";
+  static final String DISMISSED = "dev.swarm.dismissed-advice.";
 
   private AdviceLabels() {}
 

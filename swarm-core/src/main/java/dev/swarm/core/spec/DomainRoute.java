@@ -26,6 +26,11 @@ public record DomainRoute(String domain, String path, int port) {
       Pattern.compile(
           "([A-Za-z0-9.-]+)((?:/(?!\\.\\.?(?:[/:]|$))[\\w.~-]+)*)/?(?::([1-9]\\d{0,4}))?");
 
+  /** Whether a label's key is {@link #LABEL} or that of a route option. */
+  public static boolean isRouteLabel(String key) {
+    return key.equals(LABEL) || key.startsWith(LABEL + ".");
+  }
+
   public static boolean isDomain(String name) {
     return DOMAIN.matcher(name).matches();
   }

@@ -4,6 +4,7 @@ import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.kernel.Link;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.spec.LabelScope;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.NetworkSpec;
@@ -40,6 +41,14 @@ public final class NetworkWarnings {
   private NetworkWarnings() {}
 
   public static List<String> of(NetworkSpec spec) {
+    List<String> warnings = new ArrayList<>(settings(spec));
+    warnings.addAll(
+        LabelScope.NETWORK.warnings(
+            "network " + spec.getAnnotations().getName(), spec.getAnnotations().getLabelsMap()));
+    return warnings;
+  }
+
+  private static List<String> settings(NetworkSpec spec) {
     String named = spec.getDriverConfig().getName();
     String driver = named.isEmpty() ? NetworkPlan.OVERLAY : named;
     boolean overlay = driver.equals(NetworkPlan.OVERLAY);

@@ -20,6 +20,7 @@ import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.LabelScope;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
@@ -110,6 +111,9 @@ public final class NodeControl {
         snapshot ->
             UpdateNodeResponse.newBuilder()
                 .addAllWarnings(warnings)
+                .addAllWarnings(
+                    LabelScope.NODE.warnings(
+                        "node " + made.name(), made.spec().getAnnotations().getLabelsMap()))
                 .setNode(
                     ToWire.node(
                         snapshot.nodes().find(made.id()).orElseGet(() -> made.withMeta(touched))))

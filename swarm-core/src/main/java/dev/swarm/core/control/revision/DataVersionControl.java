@@ -16,6 +16,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.spec.LabelScope;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
@@ -80,6 +81,8 @@ public final class DataVersionControl {
     }
     Payload<?> current = current();
     reply.setVersion(current.versionNumber());
+    reply.addAllWarnings(
+        LabelScope.SECRET_OR_CONFIG.warnings(name, asked.annotations().getLabelsMap()));
     if (!dryRun || old.filter(before -> before.id().equals(current.id())).isPresent()) {
       reply.setId(current.id());
     }

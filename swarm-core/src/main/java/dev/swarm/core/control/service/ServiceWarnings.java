@@ -4,6 +4,7 @@ import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.LabelScope;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
@@ -31,6 +32,7 @@ public final class ServiceWarnings {
                 Networks.find(target, state)
                     .ifPresent(found -> networks.put(target, ToWire.network(found))));
     List<String> warnings = new ArrayList<>(AttachmentWarnings.of(spec, networks));
+    warnings.addAll(LabelScope.warnings(spec));
     LocalVolumeWarning.of(spec, nodes, () -> rescheduleDefault(state)).ifPresent(warnings::add);
     MountWarnings.ofStartFirst(spec).ifPresent(warnings::add);
     HostAddressWarning.of(ToWire.service(service), nodes).ifPresent(warnings::add);
