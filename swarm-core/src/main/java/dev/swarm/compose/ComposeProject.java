@@ -45,6 +45,7 @@ public final class ComposeProject {
     for (String name : serviceNames()) {
       optionLabels.put(
           name, ComposeContainerOptionConverter.labels(services().child(name), loader));
+      ComposeRoutes.warn(services().child(name), composeWarnings);
     }
     for (String name : ComposeObjectConverter.usedNetworks(services())) {
       Mapping keys = tree.child("networks").child(name);

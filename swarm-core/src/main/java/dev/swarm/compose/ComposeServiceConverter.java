@@ -39,6 +39,7 @@ record ComposeServiceConverter(ComposeProject project, StackNamespace stack) {
             logging -> task.setLogDriver(ComposeValues.driver((Mapping) logging, "options", "")));
     spec.getEndpointBuilder().addAllPorts(ports(service));
     ComposeDeployConverter.convert(service, spec);
+    ComposeRoutes.convert(service, spec);
     return spec.build();
   }
 

@@ -40,6 +40,7 @@ final class ComposeWarnings {
   /** Drops the warnings about keys that another check handles. */
   void handled(Set<String> keys) {
     unsupported.removeAll(keys);
+    deprecated.keySet().removeAll(keys);
   }
 
   void deprecated(String key, String reason) {

@@ -297,6 +297,7 @@ public final class ProjectDeploy {
   private void adapt(ServiceSpec.Builder service) {
     String name = service.getAnnotations().getName();
     service.getAnnotationsBuilder().putAllLabels(restarts.labels(name));
+    ComposeRoutes.exposeImagePorts(service, plan);
     ServiceSpec old = deployed.get(name);
     origin
         .nodeOf(service.build())

@@ -8,6 +8,7 @@ import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.RoutePorts;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.StackService;
@@ -37,7 +38,7 @@ record ServiceSpecResolver(StackCluster cluster) {
     if (task.hasContainer() && !pinPushed(wanted, stored, spec)) {
       ImagePinning.choose(wanted, stored, spec).ifPresent(cluster::warn);
     }
-    ServiceSpec resolved = spec.build();
+    ServiceSpec resolved = RoutePorts.resolve(spec.build(), stored, cluster::warn);
     if (deployed.isPresent()) {
       resolved = new SpecMeaning(cluster::networkName).inStoredForm(resolved, stored);
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.RoutePorts;
 import dev.swarm.core.wire.PushProtocol;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
@@ -55,8 +56,17 @@ record ImageConfig(Platform platform, List<String> layers) {
 
   /** Returns the paths of the VOLUME instructions in a config that {@link #parse} accepted. */
   static List<String> volumes(ByteString bytes) throws IOException {
+    return keys(bytes, "/config/Volumes");
+  }
+
+  /** Returns the ports of the EXPOSE instructions that could serve HTTP. */
+  static List<Integer> ports(ByteString bytes) throws IOException {
+    return RoutePorts.parse(keys(bytes, "/config/ExposedPorts").stream());
+  }
+
+  private static List<String> keys(ByteString bytes, String pointer) throws IOException {
     return JSON.readTree(bytes.toStringUtf8())
-        .at("/config/Volumes")
+        .at(pointer)
         .propertyStream()
         .map(Map.Entry::getKey)
         .toList();

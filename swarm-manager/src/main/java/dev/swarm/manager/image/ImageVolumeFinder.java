@@ -6,6 +6,7 @@ import dev.swarm.core.image.ImageVolumeQuery;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.RoutePorts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.text.Printable;
@@ -27,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Finds the volumes that images declare, in the pushed images or on the nodes. */
+/** Finds the volumes and ports that images declare, in the pushed images or on the nodes. */
 public record ImageVolumeFinder(AgentRequests agents, ImageStorage pushed, Executor executor) {
   private static final Duration TIME_LIMIT = Duration.ofSeconds(8);
   private static final int PATHS_MAX = 64;
@@ -150,6 +151,7 @@ public record ImageVolumeFinder(AgentRequests agents, ImageStorage pushed, Execu
               ImageVolumes.newBuilder()
                   .setState(ImageVolumes.State.KNOWN)
                   .addAllPaths(ImageConfig.volumes(config.get()))
+                  .addAllPorts(ImageConfig.ports(config.get()))
                   .build(),
               "");
     } catch (IOException e) {
@@ -167,6 +169,7 @@ public record ImageVolumeFinder(AgentRequests agents, ImageStorage pushed, Execu
         ? ImageVolumes.newBuilder()
             .setState(ImageVolumes.State.KNOWN)
             .addAllPaths(answer.getPathsList().stream().map(ImageVolumeQuery::normalized).toList())
+            .addAllPorts(RoutePorts.parse(answer.getPortsList().stream().map(String::valueOf)))
             .build()
         : unknown(
                 source

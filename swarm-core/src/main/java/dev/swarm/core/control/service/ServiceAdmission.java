@@ -11,6 +11,7 @@ import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.EmbeddedService;
+import dev.swarm.core.spec.RoutePorts;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
@@ -111,6 +112,10 @@ public final class ServiceAdmission {
   }
 
   private Admitted run() throws RejectedException {
+    if (change.origin() == Origin.REQUEST) {
+      ServiceSpec stored = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
+      change.amend(RoutePorts.resolve(change.spec(), stored, change::warn));
+    }
     Optional<Service> unchanged = change.old().filter(this::staysUnchanged);
     if (unchanged.isPresent()) {
       return new Admitted(unchanged.get(), List.of(), warnings(unchanged.get()));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.RoutePorts;
 import dev.swarm.core.wire.AgentMethod;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.host.registry.Credentials;
@@ -117,6 +118,10 @@ record DockerImageStore(
     }
     found.ifPresent(
         details -> details.at("/Config/Volumes").fieldNames().forEachRemaining(answer::addPaths));
+    found
+        .map(details -> details.at("/Config/ExposedPorts").propertyStream().map(Map.Entry::getKey))
+        .map(RoutePorts::parse)
+        .ifPresent(answer::addAllPorts);
     return found.isPresent()
         ? answer.setState(ImageVolumes.State.KNOWN).clearMessage().build()
         : answer.build();
