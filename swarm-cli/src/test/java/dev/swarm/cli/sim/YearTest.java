@@ -1,5 +1,9 @@
 package dev.swarm.cli.sim;
 
+import java.util.Set;
+import dev.swarm.core.proxy.ProxyReport;
+import java.util.HashSet;
+import dev.swarm.v1.DomainStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -46,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs three machines for a year, with a nightly job and backup, weekly deploys and monthly
+ * Runs three machines for a year, with an HTTPS site, a nightly job and backup, weekly deploys and monthly
  * reboots. The simulation skips idle time. It runs the real renewal schedule, with real
  * certificates.
  */
@@ -73,6 +77,7 @@ class YearTest {
   @Test
   void swarmStaysHealthyWithoutCommandsAndItsStateStopsGrowing() {
     int[] largestByMonth = new int[13];
+Set<Long> siteExpiries = new HashSet<>();
     simulation.simulate(
         () -> {
           simulation.hosts().forEach(this::renewCertificatesOf);
@@ -80,6 +85,9 @@ class YearTest {
           simulation.repository().fails = _ -> false;
           // At the job's time, so that a night takes no more simulated time.
           run("swarm backup enable s3:https://store/bucket --schedule='0 3 * * *'");
+run("swarm proxy enable");
+run("swarm network create blog");
+run("swarm service create --name=blog --network=blog --domain=blog.test web:1 serve");
           for (int day = 0; day < 365; day++) {
             if (day % 7 == 0) {
               run(
@@ -95,6 +103,9 @@ class YearTest {
             passNight();
             Diagnosis health = simulation.leader().orElseThrow().api().diagnose(_ -> true);
             assertEquals(List.of(), health.report().problems(), "day " + day);
+DomainStatus blog = ProxyReport.status(state(), now()).getDomains(0);
+assertEquals(DomainStatus.State.SERVING, blog.getState(), "day " + day);
+siteExpiries.add(blog.getExpiresAt().getSeconds());
             int month =
                 now().atZone(ZoneOffset.UTC).getYear() > 2026
                     ? 0
@@ -104,6 +115,7 @@ class YearTest {
           assertEquals(List.of(), simulation.history().notifications().toList());
         });
     assertTrue(renewals >= 3 * 6, renewals + " certificates");
+assertEquals(1 + 365 / 61, siteExpiries.size(), 1, "a site's certificate is renewed every 60 days");
     List<BackupSummary> kept = BackupReport.status(state(), "").getBackupsList();
     Duration oldest = Duration.between(Durations.toJava(kept.getLast().getTakenAt()), now());
     assertTrue(kept.size() <= 7 + 4 + 6 && oldest.toDays() >= 4 * 30, kept::toString);

@@ -1,5 +1,9 @@
 package dev.swarm.core.proxy;
 
+import java.util.stream.Stream;
+import dev.swarm.core.allocator.TaskNetworks;
+import java.util.ArrayList;
+import dev.swarm.core.model.Network;
 import dev.swarm.v1.ProxyPlan;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -7,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.AcmeAccount;
+import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.IPAMConfig;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +36,8 @@ AcmeAccount account = plan.getAccount();
     ObjectNode root = JsonNodeFactory.instance.objectNode();
     root.putObject("admin").put("disabled", true).putObject("config").put("persist", false);
     ObjectNode apps = root.putObject("apps");
-    ArrayNode files = apps.putObject("tls").putObject("certificates").putArray("load_files");
+    // Caddy would wait 30 s for each unreachable OCSP server before it listens.
+ArrayNode files = apps.putObject("tls").put("disable_ocsp_stapling", true).putObject("certificates").putArray("load_files");
     domains
         .keySet()
         .forEach(
@@ -59,24 +65,12 @@ AcmeAccount account = plan.getAccount();
     }
     CaddyChallenges.addFallbackCertificate(root, policies.addObject());
     CaddyChecks.addRoutes(secure, domains, account);
-    List<String> subnets =
-        domains.values().stream()
-            .flatMap(List::stream)
-            .flatMap(backend -> backend.network().object().getIpam().getConfigsList().stream())
-            .map(IPAMConfig::getSubnet)
-            .distinct()
-            .sorted()
-            .toList();
-    if (!subnets.isEmpty()) {
-      // A backend must not reach another stack through the proxy's address on its own network.
-      for (ArrayNode routes : List.of(plain, secure)) {
-        ObjectNode route = routes.addObject();
-        subnets.forEach(match(route).putObject("remote_ip").putArray("ranges")::add);
-        respond(route, 403);
-      }
+    List<String> backendSubnets = subnets(domains.values().stream().flatMap(List::stream).map(Backend::network));
+    for (ArrayNode routes : List.of(plain, secure)) {
+      CaddyClients.rejectBackends(routes, backendSubnets, plan.getSettings());
     }
-
-    plain.add(CaddyChallenges.route(account));
+    CaddyClients.restoreAddress(secure, state);
+plain.add(CaddyChallenges.route(account));
     secure.add(CaddyChallenges.route(account));
     if (!domains.isEmpty()) {
       ObjectNode redirect = plain.addObject();
@@ -95,7 +89,16 @@ AcmeAccount account = plan.getAccount();
     respond(plain.addObject(), 404);
     respond(secure.addObject(), 404);
     CaddyShutdown.configure(apps.withObject("/http"));
+    List<String> ownSubnets = new ArrayList<>(backendSubnets);
+    ownSubnets.addAll(subnets(TaskNetworks.ingress(state).stream()));
+    CaddyFront.configure(servers, plan.getSettings(), ownSubnets);
+    // Without the daemon, each request would log its failed lookup. Failed requests are still logged.
+    root.withArray("/logging/logs/default/exclude").add("http.handlers.reverse_proxy");
     return root.toString();
+  }
+
+  private static List<String> subnets(Stream<Network> networks) {
+    return networks.flatMap(network -> network.object().getIpam().getConfigsList().stream()).map(IPAMConfig::getSubnet).distinct().sorted().toList();
   }
 
   private static ArrayNode server(ObjectNode servers, String name, String address) {

@@ -1,5 +1,8 @@
 package dev.swarm.core.proxy;
 
+import dev.swarm.core.network.Ipv4Prefix;
+import dev.swarm.core.network.ClientAliases;
+import java.util.List;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.v1.ProxySettings;
@@ -8,7 +11,8 @@ import dev.swarm.v1.ProxySettings;
 final class CaddyFront {
   private CaddyFront() {}
 
-  static void configure(ObjectNode servers, ProxySettings settings) {
+  /** {@code ownSubnets} are those of the proxy's networks, where no load balancer is. */
+static void configure(ObjectNode servers, ProxySettings settings, List<String> ownSubnets) {
     ObjectNode secure = servers.withObject("/https");
     ArrayNode routes = secure.withArray("/routes");
     ArrayNode plain = servers.withArray("/http/routes");
@@ -21,19 +25,19 @@ final class CaddyFront {
       return;
     }
     ArrayNode ranges = servers.arrayNode();
-    settings
-        .getTrustedProxiesList()
-        .forEach(text -> ranges.add(ProxyOptions.range(text).orElseThrow().prefix()));
-    secure.putObject("trusted_proxies").put("source", "static").set("ranges", ranges);
+    for (String text : settings.getTrustedProxiesList()) {
+      String range = ProxyOptions.range(text).orElseThrow().prefix();
+      ranges.add(range);
+      Ipv4Prefix.parse(range).stream().flatMap(prefix -> ClientAliases.of(prefix).stream()).forEach(alias -> ranges.add(alias.toString()));
+    }
+secure.putObject("trusted_proxies").put("source", "static").set("ranges", ranges);
     // Reads X-Forwarded-For from the right, because the client writes its left part.
     secure.put("trusted_proxies_strict", 1);
     if (settings.getProxyProtocol()) {
       ArrayNode wrappers = secure.putArray("listener_wrappers");
-      wrappers
-          .addObject()
-          .put("wrapper", "proxy_protocol")
-          .put("fallback_policy", "SKIP")
-          .set("allow", ranges);
+      ObjectNode header = wrappers.addObject().put("wrapper", "proxy_protocol");
+header.put("fallback_policy", "SKIP").set("allow", ranges);
+ownSubnets.forEach(header.putArray("deny")::add);
       wrappers.addObject().put("wrapper", "tls");
     }
 
