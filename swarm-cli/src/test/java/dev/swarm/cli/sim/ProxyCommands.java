@@ -51,11 +51,12 @@ record ProxyCommands(SimClient client) {
     swarm network create %1$s
     swarm service create --detach --name=%1$s --network=%1$s --domain=%1$s.%2$s web:1 serve
     """
-        .formatted(
-            site,
-            choose.random().oneIn(2)
-                ? "test"
-                : choose.of("bad.test", "late.test", "nat.test", "flaky.test", "test:81")) + RouteOptionCommands.update(choose, state, site);
+            .formatted(
+                site,
+                choose.random().oneIn(2)
+                    ? "test"
+                    : choose.of("bad.test", "late.test", "nat.test", "flaky.test", "test:81"))
+        + RouteOptionCommands.update(choose, state, site);
   }
 
   static boolean handles(ScriptLine line) {

@@ -1,9 +1,5 @@
 package dev.swarm.cli.sim;
 
-import java.util.Set;
-import dev.swarm.core.proxy.ProxyReport;
-import java.util.HashSet;
-import dev.swarm.v1.DomainStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,10 +20,12 @@ import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.proxy.ProxyReport;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupSummary;
+import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.JobRun;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.worker.identity.RenewalSchedule;
@@ -44,14 +42,16 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs three machines for a year, with an HTTPS site, a nightly job and backup, weekly deploys and monthly
- * reboots. The simulation skips idle time. It runs the real renewal schedule, with real
+ * Runs three machines for a year, with an HTTPS site, a nightly job and backup, weekly deploys and
+ * monthly reboots. The simulation skips idle time. It runs the real renewal schedule, with real
  * certificates.
  */
 @ExtendWith(QuietLog.class)
@@ -77,7 +77,7 @@ class YearTest {
   @Test
   void swarmStaysHealthyWithoutCommandsAndItsStateStopsGrowing() {
     int[] largestByMonth = new int[13];
-Set<Long> siteExpiries = new HashSet<>();
+    Set<Long> siteExpiries = new HashSet<>();
     simulation.simulate(
         () -> {
           simulation.hosts().forEach(this::renewCertificatesOf);
@@ -85,9 +85,9 @@ Set<Long> siteExpiries = new HashSet<>();
           simulation.repository().fails = _ -> false;
           // At the job's time, so that a night takes no more simulated time.
           run("swarm backup enable s3:https://store/bucket --schedule='0 3 * * *'");
-run("swarm proxy enable");
-run("swarm network create blog");
-run("swarm service create --name=blog --network=blog --domain=blog.test web:1 serve");
+          run("swarm proxy enable");
+          run("swarm network create blog");
+          run("swarm service create --name=blog --network=blog --domain=blog.test web:1 serve");
           for (int day = 0; day < 365; day++) {
             if (day % 7 == 0) {
               run(
@@ -103,9 +103,9 @@ run("swarm service create --name=blog --network=blog --domain=blog.test web:1 se
             passNight();
             Diagnosis health = simulation.leader().orElseThrow().api().diagnose(_ -> true);
             assertEquals(List.of(), health.report().problems(), "day " + day);
-DomainStatus blog = ProxyReport.status(state(), now()).getDomains(0);
-assertEquals(DomainStatus.State.SERVING, blog.getState(), "day " + day);
-siteExpiries.add(blog.getExpiresAt().getSeconds());
+            DomainStatus blog = ProxyReport.status(state(), now()).getDomains(0);
+            assertEquals(DomainStatus.State.SERVING, blog.getState(), "day " + day);
+            siteExpiries.add(blog.getExpiresAt().getSeconds());
             int month =
                 now().atZone(ZoneOffset.UTC).getYear() > 2026
                     ? 0
@@ -115,7 +115,8 @@ siteExpiries.add(blog.getExpiresAt().getSeconds());
           assertEquals(List.of(), simulation.history().notifications().toList());
         });
     assertTrue(renewals >= 3 * 6, renewals + " certificates");
-assertEquals(1 + 365 / 61, siteExpiries.size(), 1, "a site's certificate is renewed every 60 days");
+    assertEquals(
+        1 + 365 / 61, siteExpiries.size(), 1, "a site's certificate is renewed every 60 days");
     List<BackupSummary> kept = BackupReport.status(state(), "").getBackupsList();
     Duration oldest = Duration.between(Durations.toJava(kept.getLast().getTakenAt()), now());
     assertTrue(kept.size() <= 7 + 4 + 6 && oldest.toDays() >= 4 * 30, kept::toString);

@@ -1,15 +1,18 @@
 package dev.swarm.core.proxy;
 
-import java.util.List;
-import dev.swarm.v1.ProxySettings;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.network.ClientAliases;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.ProxySettings;
+import java.util.List;
 
-/** Writes the parts of Caddy's configuration that tell who a client is, despite {@link ClientAliases}. */
+/**
+ * Writes the parts of Caddy's configuration that tell who a client is, despite {@link
+ * ClientAliases}.
+ */
 final class CaddyClients {
   private static final String PEER = "{http.request.remote.host}";
 

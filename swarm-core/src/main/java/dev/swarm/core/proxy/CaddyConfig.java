@@ -1,21 +1,20 @@
 package dev.swarm.core.proxy;
 
-import java.util.stream.Stream;
-import dev.swarm.core.allocator.TaskNetworks;
-import java.util.ArrayList;
-import dev.swarm.core.model.Network;
-import dev.swarm.v1.ProxyPlan;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.allocator.TaskNetworks;
+import dev.swarm.core.model.Network;
 import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.AcmeAccount;
-import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.ProxyPlan;
 import docker.swarmkit.v1.IPAMConfig;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /** Writes Caddy's JSON configuration. Caddy keeps no state, and never contacts a CA. */
 final class CaddyConfig {
@@ -30,14 +29,18 @@ final class CaddyConfig {
   }
 
   /** {@code domains} must all have certificates. */
-static String of(Snapshot state, SortedMap<String, List<Backend>> domains) {
-ProxyPlan plan = ProxyCatalog.plan(state);
-AcmeAccount account = plan.getAccount();
+  static String of(Snapshot state, SortedMap<String, List<Backend>> domains) {
+    ProxyPlan plan = ProxyCatalog.plan(state);
+    AcmeAccount account = plan.getAccount();
     ObjectNode root = JsonNodeFactory.instance.objectNode();
     root.putObject("admin").put("disabled", true).putObject("config").put("persist", false);
     ObjectNode apps = root.putObject("apps");
     // Caddy would wait 30 s for each unreachable OCSP server before it listens.
-ArrayNode files = apps.putObject("tls").put("disable_ocsp_stapling", true).putObject("certificates").putArray("load_files");
+    ArrayNode files =
+        apps.putObject("tls")
+            .put("disable_ocsp_stapling", true)
+            .putObject("certificates")
+            .putArray("load_files");
     domains
         .keySet()
         .forEach(
@@ -65,12 +68,13 @@ ArrayNode files = apps.putObject("tls").put("disable_ocsp_stapling", true).putOb
     }
     CaddyChallenges.addFallbackCertificate(root, policies.addObject());
     CaddyChecks.addRoutes(secure, domains, account);
-    List<String> backendSubnets = subnets(domains.values().stream().flatMap(List::stream).map(Backend::network));
+    List<String> backendSubnets =
+        subnets(domains.values().stream().flatMap(List::stream).map(Backend::network));
     for (ArrayNode routes : List.of(plain, secure)) {
       CaddyClients.rejectBackends(routes, backendSubnets, plan.getSettings());
     }
     CaddyClients.restoreAddress(secure, state);
-plain.add(CaddyChallenges.route(account));
+    plain.add(CaddyChallenges.route(account));
     secure.add(CaddyChallenges.route(account));
     if (!domains.isEmpty()) {
       ObjectNode redirect = plain.addObject();
@@ -92,13 +96,19 @@ plain.add(CaddyChallenges.route(account));
     List<String> ownSubnets = new ArrayList<>(backendSubnets);
     ownSubnets.addAll(subnets(TaskNetworks.ingress(state).stream()));
     CaddyFront.configure(servers, plan.getSettings(), ownSubnets);
-    // Without the daemon, each request would log its failed lookup. Failed requests are still logged.
+    // Without the daemon, each request would log its failed lookup. Failed requests are still
+    // logged.
     root.withArray("/logging/logs/default/exclude").add("http.handlers.reverse_proxy");
     return root.toString();
   }
 
   private static List<String> subnets(Stream<Network> networks) {
-    return networks.flatMap(network -> network.object().getIpam().getConfigsList().stream()).map(IPAMConfig::getSubnet).distinct().sorted().toList();
+    return networks
+        .flatMap(network -> network.object().getIpam().getConfigsList().stream())
+        .map(IPAMConfig::getSubnet)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private static ArrayNode server(ObjectNode servers, String name, String address) {

@@ -1,18 +1,18 @@
 package dev.swarm.core.proxy;
 
-import dev.swarm.core.network.Ipv4Prefix;
-import dev.swarm.core.network.ClientAliases;
-import java.util.List;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.network.ClientAliases;
+import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.v1.ProxySettings;
+import java.util.List;
 
 /** Adapts Caddy's finished servers to a load balancer or CDN in front of the swarm. */
 final class CaddyFront {
   private CaddyFront() {}
 
   /** {@code ownSubnets} are those of the proxy's networks, where no load balancer is. */
-static void configure(ObjectNode servers, ProxySettings settings, List<String> ownSubnets) {
+  static void configure(ObjectNode servers, ProxySettings settings, List<String> ownSubnets) {
     ObjectNode secure = servers.withObject("/https");
     ArrayNode routes = secure.withArray("/routes");
     ArrayNode plain = servers.withArray("/http/routes");
@@ -28,16 +28,18 @@ static void configure(ObjectNode servers, ProxySettings settings, List<String> o
     for (String text : settings.getTrustedProxiesList()) {
       String range = ProxyOptions.range(text).orElseThrow().prefix();
       ranges.add(range);
-      Ipv4Prefix.parse(range).stream().flatMap(prefix -> ClientAliases.of(prefix).stream()).forEach(alias -> ranges.add(alias.toString()));
+      Ipv4Prefix.parse(range).stream()
+          .flatMap(prefix -> ClientAliases.of(prefix).stream())
+          .forEach(alias -> ranges.add(alias.toString()));
     }
-secure.putObject("trusted_proxies").put("source", "static").set("ranges", ranges);
+    secure.putObject("trusted_proxies").put("source", "static").set("ranges", ranges);
     // Reads X-Forwarded-For from the right, because the client writes its left part.
     secure.put("trusted_proxies_strict", 1);
     if (settings.getProxyProtocol()) {
       ArrayNode wrappers = secure.putArray("listener_wrappers");
       ObjectNode header = wrappers.addObject().put("wrapper", "proxy_protocol");
-header.put("fallback_policy", "SKIP").set("allow", ranges);
-ownSubnets.forEach(header.putArray("deny")::add);
+      header.put("fallback_policy", "SKIP").set("allow", ranges);
+      ownSubnets.forEach(header.putArray("deny")::add);
       wrappers.addObject().put("wrapper", "tls");
     }
 

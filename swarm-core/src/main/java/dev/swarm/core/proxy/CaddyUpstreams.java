@@ -135,7 +135,7 @@ final class CaddyUpstreams {
             .put("stream_close_delay", CaddyConfig.GRACE_PERIOD.toSeconds() + "s");
     ObjectNode headers = proxy.withObject("/headers/request/set");
     headers.putArray("X-Real-Ip").add("{http.vars.client_ip}");
-CaddyClients.restoreForwardedFor(proxy);
+    CaddyClients.restoreForwardedFor(proxy);
     ObjectNode transport = proxy.putObject("transport").put("protocol", "http");
     switch (protocol) {
       case HTTP -> {}

@@ -18,7 +18,6 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Change;
@@ -149,8 +148,8 @@ public final class ProxyDeployment {
     return changes;
   }
 
-ByteString json() {
-return ByteString.copyFromUtf8(CaddyConfig.of(state, served));
+  ByteString json() {
+    return ByteString.copyFromUtf8(CaddyConfig.of(state, served));
   }
 
   private Optional<Config> config(ByteString json) {

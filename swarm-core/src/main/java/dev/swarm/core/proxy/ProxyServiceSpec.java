@@ -1,14 +1,13 @@
 package dev.swarm.core.proxy;
 
-import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.v1.ProxyPlan;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.FileTarget;
 import docker.swarmkit.v1.ServiceSpec;

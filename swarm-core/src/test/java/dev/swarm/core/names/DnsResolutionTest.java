@@ -276,7 +276,7 @@ class DnsResolutionTest {
     assertEquals(addresses("10.0.1.5"), ask(1, 5, "web"));
   }
 
-@Test
+  @Test
   void proxyFindsOnlyTheHealthyTasksOfAVirtualIpOnItsNetworks() {
     twoServices();
     endpoint(1, "web.3.e", 9, THERE, WEB, /* healthy= */ false);
@@ -285,13 +285,19 @@ class DnsResolutionTest {
 
     assertEquals(addresses("10.0.1.5", "10.0.1.6"), askAsProxy("shop_store.1.c", tasks));
     assertEquals(new Answer.NoRecords(), askAsProxy("stranger", tasks));
-    assertEquals(addresses("10.0.1.100"), askAsProxy("shop_store.1.c", BackendNames.whileServing("10.0.1.6", "10.0.1.100")));
-    for (String name : List.of(BackendNames.whileServing("10.0.1.9", "10.0.1.100"), "1.vip.", "web.")) {
+    assertEquals(
+        addresses("10.0.1.100"),
+        askAsProxy("shop_store.1.c", BackendNames.whileServing("10.0.1.6", "10.0.1.100")));
+    for (String name :
+        List.of(BackendNames.whileServing("10.0.1.9", "10.0.1.100"), "1.vip.", "web.")) {
       assertEquals(new Answer.NoRecords(), askAsProxy("shop_store.1.c", name));
     }
   }
 
   private Answer askAsProxy(String task, String name) {
-    return BackendNames.answer(new NetworkView(1, networks), new TaskId(task), new Question(name.substring(0, name.length() - 1), Kind.ADDRESS));
+    return BackendNames.answer(
+        new NetworkView(1, networks),
+        new TaskId(task),
+        new Question(name.substring(0, name.length() - 1), Kind.ADDRESS));
   }
 }

@@ -31,7 +31,8 @@ public final class ProxySettingsCommands {
           Flag.value("acme-ca", "file", "CA certificates that the ACME server is verified with")
               .notEmpty(),
           Flag.value("acme-directory", "url", "ACME directory (default: Let's Encrypt)").notEmpty(),
-          Flag.value("email", "string", "Optional contact address; left out if the CA rejects it").notEmpty(),
+          Flag.value("email", "string", "Optional contact address; left out if the CA rejects it")
+              .notEmpty(),
           Flag.value("health-path", "string", "Path that answers a load balancer's health check")
               .notEmpty(),
           Flag.value(

@@ -1,0 +1,109 @@
+package dev.swarm.core.proxy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.DefaultImage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.v1.AcmeAccount;
+import dev.swarm.v1.ProxySettings;
+import dev.swarm.v1.ProxyStatus;
+import dev.swarm.v1.UpdateProxyRequest;
+import docker.swarmkit.v1.NetworkSpec;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ProxyOptionsTest {
+  private static final String PRIVATE_CA = "https://ca.test/directory";
+
+  private final ClusterFixture cluster = new ClusterFixture();
+
+  private void startAt(int featureLevel) {
+    cluster.cluster(featureLevel, 5);
+    NetworkSpec.Builder ingress = NetworkSpec.newBuilder().setIngress(true);
+    ingress.getAnnotationsBuilder().setName("ingress");
+    cluster.network(ingress.build());
+    enable(settings().setAcmeDirectory(PRIVATE_CA));
+  }
+
+  private static ProxySettings.Builder settings() {
+    return ProxySettings.newBuilder();
+  }
+
+  private ProxyStatus enable(ProxySettings.Builder settings) {
+    return cluster.accept(ProxyControl.enable(settings.build(), AcmeAccount.getDefaultInstance()));
+  }
+
+  private ProxySettings update(ProxySettings.Builder changes, String... reset) {
+    var request =
+        UpdateProxyRequest.newBuilder().setSettings(changes).addAllResetSettings(List.of(reset));
+    return cluster.accept(ProxyControl.configure(request.build())).getSettings();
+  }
+
+  private String image() {
+    cluster.accept(ProxyDeployment.update());
+    return ProxyCatalog.service(cluster.snapshot())
+        .orElseThrow()
+        .spec()
+        .getTask()
+        .getContainer()
+        .getImage();
+  }
+
+  private void assertRejected(String reason, ProxySettings.Builder changes, String... reset) {
+    String error =
+        String.valueOf(
+            assertThrows(AssertionError.class, () -> update(changes, reset)).getMessage());
+    assertTrue(error.contains(reason), error);
+  }
+
+  @Test
+  void updateKeepsOmittedSettingsAndEnableNamesThoseThatItResets() {
+    startAt(FeatureLevel.known());
+    update(settings().setHealthPath("/up").addTrustedProxies("192.0.2.1"));
+
+    assertEquals(
+        settings()
+            .setAcmeDirectory(PRIVATE_CA)
+            .setImage("default")
+            .addTrustedProxies("fd00::/8")
+            .build(),
+        update(settings().addTrustedProxies("fd00::/8"), "health_path"));
+    assertEquals(
+        List.of("acme_directory", "trusted_proxies"),
+        enable(settings().setImage("caddy:3")).getResetSettingsList());
+    assertEquals(List.of("image"), enable(settings()).getResetSettingsList());
+    assertEquals(List.of(), enable(settings()).getResetSettingsList());
+  }
+
+  @Test
+  void upgradeMovesTheDefaultImageButNotAChosenOne() {
+    startAt(FeatureLevel.PROXY);
+    assertEquals("caddy:2.11.2", ProxyCatalog.plan(cluster.snapshot()).getSettings().getImage());
+    assertRejected("feature level 10", settings().setHealthPath("/up"));
+
+    cluster.cluster(FeatureLevel.known(), 5);
+    assertEquals(DefaultImage.CADDY.reference(), image());
+
+    update(settings().setImage("caddy:2.11.2"));
+    update(settings().setHealthPath("/up"));
+    assertEquals("caddy:2.11.2", image());
+  }
+
+  @Test
+  void badSettingsAreRejected() {
+    startAt(FeatureLevel.known());
+
+    assertRejected("invalid trusted proxy", settings().addTrustedProxies("cdn.test"));
+    assertRejected("as a trusted proxy", settings().setProxyProtocol(true));
+    assertRejected("invalid Caddy image", settings().setImage("no image"));
+    assertRejected("no setting 'colour'", settings(), "colour");
+    for (String path : List.of("/", "up", "/*", "/{env.HOME}", "/.well-known/acme-challenge/x")) {
+      assertRejected("health path", settings().setHealthPath(path));
+    }
+    cluster.accept(ProxyControl.disable());
+    assertRejected("disabled", settings());
+  }
+}
