@@ -60,7 +60,7 @@ class YearTest {
 
   private final Simulation simulation =
       new Simulation(
-          Script.of("cluster --seed=1 --managers=3 --workers=3 --manager-machines").setup());
+          Script.of("cluster --seed=1 --managers=3 --workers=3 --manager-machines --networks").setup());
   private final ScriptRunner user = new ScriptRunner(simulation);
   private final SecureRandom random = new SecureRandom();
   private final CertificateAuthority authority = CertificateAuthority.create(now(), random);
@@ -116,7 +116,7 @@ class YearTest {
         });
     assertTrue(renewals >= 3 * 6, renewals + " certificates");
     assertEquals(
-        1 + 365 / 61, siteExpiries.size(), 1, "a site's certificate is renewed every 60 days");
+        1 + 365 / 60, siteExpiries.size(), "a site's certificate is renewed every 60 days");
     List<BackupSummary> kept = BackupReport.status(state(), "").getBackupsList();
     Duration oldest = Duration.between(Durations.toJava(kept.getLast().getTakenAt()), now());
     assertTrue(kept.size() <= 7 + 4 + 6 && oldest.toDays() >= 4 * 30, kept::toString);
