@@ -34,7 +34,7 @@ final class CaddyShutdown {
         done
         kill $!
         wait $!
-        exit
+        exit $?
       }
       cat %s >$config || exit
       trap drain TERM INT

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.network.NetworkStates;
 import dev.swarm.core.control.network.NetworkControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.health.Diagnoses;
@@ -16,6 +15,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.network.NetworkStates;
 import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.stage.ClusterFixture;
@@ -82,10 +82,7 @@ class ProxyDrainTest {
   }
 
   private List<TaskId> draining() {
-    return cluster.tasks().stream()
-        .filter(StoppingTasks::mayKeepDraining)
-        .map(Task::id)
-        .toList();
+    return cluster.tasks().stream().filter(StoppingTasks::mayKeepDraining).map(Task::id).toList();
   }
 
   private static ServiceSpec site(String name, int replicas) {
@@ -267,7 +264,8 @@ class ProxyDrainTest {
     cluster.accept(ProxyDeployment.update());
     cluster.settle();
     assertFalse(isRolledOut("swarm-proxy"));
-    cluster.accept(NetworkControl.remove(RemoveNetworkRequest.newBuilder().setName("shop").build()));
+    cluster.accept(
+        NetworkControl.remove(RemoveNetworkRequest.newBuilder().setName("shop").build()));
     serve("shop", "10.70.0.0/24");
     assertTrue(isRolledOut("shop") && isRolledOut("swarm-proxy"));
   }
@@ -285,7 +283,8 @@ class ProxyDrainTest {
   }
 
   private boolean hasEndpoint(TaskId task) {
-    return NetworkStates.of(cluster.snapshot()).networks().stream().anyMatch(network -> network.endpoints().contains(task));
+    return NetworkStates.of(cluster.snapshot()).networks().stream()
+        .anyMatch(network -> network.endpoints().contains(task));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.swarm.cli.e2e.stories;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -174,7 +173,11 @@ final class ProxyStreamsIT {
     String name = "site" + number;
     deploy(name, OTHER_SITE.replace("NUMBER", Integer.toString(number)));
     for (Host node : nodes) {
-      assertEquals(name, ca.get(node, "https://" + name + ".example.com").line());
+      // The deploy checks one node, and another may update its load balancer a moment later.
+      Poller.await(
+          name + " is served",
+          SwarmDriver.LIMIT,
+          () -> ca.get(node, "https://" + name + ".example.com").out().equals(name));
     }
   }
 
