@@ -1,5 +1,6 @@
 package dev.swarm.core.spec;
 
+import dev.swarm.core.text.Nearest;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -51,6 +52,12 @@ public enum RouteOption {
     return name.startsWith(HEADER.label() + ".")
         ? Optional.of(HEADER)
         : Stream.of(values()).filter(option -> option.label().equals(name)).findFirst();
+  }
+
+  /** Suggests a correction for a key that starts with {@link #PREFIX}. */
+  public static String nearestLabel(String key) {
+    String option = key.substring(PREFIX.length()).split("[.@]", 2)[0];
+    return Nearest.to(PREFIX + option, Stream.of(values()).map(RouteOption::label).toList());
   }
 
   /** Returns the service's labels that are reserved for route options. */

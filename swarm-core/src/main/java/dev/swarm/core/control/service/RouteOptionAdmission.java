@@ -15,13 +15,11 @@ import dev.swarm.core.spec.RouteOptions;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.text.Nearest;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Checks the options of a service's routes, also when their secret is rotated. */
 public final class RouteOptionAdmission {
@@ -72,14 +70,7 @@ public final class RouteOptionAdmission {
         : Optional.of(
             Refuse.invalid(
                 "unknown route option %s; did you mean %s?"
-                    .formatted(HostPort.excerpt(key), nearest(key))));
-  }
-
-  private static String nearest(String key) {
-    String option = key.substring(RouteOption.PREFIX.length()).split("[.@]", 2)[0];
-    return Nearest.to(
-        RouteOption.PREFIX + option,
-        Stream.of(RouteOption.values()).map(RouteOption::label).toList());
+                    .formatted(HostPort.excerpt(key), RouteOption.nearestLabel(key))));
   }
 
   private static Optional<Rejection> values(SpecChange change, ServiceSpec old) {
