@@ -49,7 +49,7 @@ final class ProxyStatusIT {
     leader
         .daemon()
         .with("SSL_CERT_FILE", ca.host().disk().resolve("server.pem").toString())
-        .with("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts);
+        .with("SWARM_DAEMON_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts);
     SwarmSetup.start(leader, worker);
     leader.swarm("node", "update", "--availability=drain", "leader").ok();
     RealImages.caddy(List.of(worker));
@@ -86,6 +86,7 @@ final class ProxyStatusIT {
             "own page");
     assertTrue(created.err().contains("the CA says"), created.err());
     Host cdn = ca.host();
+    TestCa.selfSign(cdn, "DNS:shop.example.test", cdn.disk().resolve("cdn.pem"), cdn.disk().resolve("cdn.key"));
     Path config = Files.writeString(cdn.disk().resolve("Caddyfile"), cdnConfig(cdn));
     var _ = cdn.start(List.of("caddy", "run", "--config=" + config), Map.of(), cdn.log("cdn"));
     Poller.await(
@@ -153,7 +154,7 @@ final class ProxyStatusIT {
       redir https://{host}{uri}
     }
     :443 {
-      tls %1$s/server.pem %1$s/server.key
+      tls %1$s/cdn.pem %1$s/cdn.key
       reverse_proxy %2$s:443 {
         header_up Host {host}
         transport http {
