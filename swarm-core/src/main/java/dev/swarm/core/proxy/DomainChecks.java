@@ -74,7 +74,13 @@ public final class DomainChecks {
   /** A change of labels keeps the spec's version. */
   private String revision(Backend backend) {
     Service service = backend.service();
-    return "%s %d %s %d %s".formatted(service.id().value(), service.specVersion(), tasks(service), backend.route().port(), backend.protocol());
+    return "%s %d %s %d %s"
+        .formatted(
+            service.id().value(),
+            service.specVersion(),
+            tasks(service),
+            backend.route().port(),
+            backend.protocol());
   }
 
   private DomainCheck.Request request(Backend backend) {

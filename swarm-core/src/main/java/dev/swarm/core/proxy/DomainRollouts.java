@@ -4,11 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Config;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DomainRecord;
 import docker.swarmkit.v1.TaskSpec;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -16,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 
 /** Compares the proxy's tasks with the desired state for each domain, whatever the others do. */
-final class DomainRollouts {
+public final class DomainRollouts {
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Duration START_MAX = Duration.ofSeconds(20);
 
   private final ByteString desired;
   private final List<Running> running;
@@ -36,6 +42,25 @@ final class DomainRollouts {
             .distinct()
             .map(spec -> running(state, spec))
             .toList();
+  }
+
+  /**
+   * Returns until when the next rollout waits. It would cancel the tasks that are starting, so one
+   * site's continuing changes could hold back all others.
+   */
+  public static Instant busyUntil(Snapshot state) {
+    boolean starting =
+        ProxyCatalog.tasks(state)
+            .anyMatch(
+                task ->
+                    task.isRunnable()
+                        && !task.state().isBefore(TaskState.ASSIGNED)
+                        && task.state().isBefore(TaskState.RUNNING));
+    return ProxyCatalog.service(state)
+        .filter(unused -> starting)
+        .flatMap(Service::updateStatus)
+        .map(update -> Durations.toJava(update.getStartedAt()).plus(START_MAX))
+        .orElse(Instant.MIN);
   }
 
   private Running running(Snapshot state, TaskSpec spec) {

@@ -11,6 +11,7 @@ import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.SiteCertificate;
@@ -555,5 +556,22 @@ class ProxyTest {
     cluster.accept(check(SHOP).failed("no response", Duration.ofMinutes(1), Duration.ZERO));
     assertTrue(problems().contains("is not served: no response"), problems());
     assertEquals(Progress.State.WAITING, progress(SHOP).getState());
+  }
+
+  @Test
+  void nextRolloutWaitsBecauseItWouldCancelAStartingTask() {
+    serve("shop");
+    assertEquals(Instant.MIN, DomainRollouts.busyUntil(cluster.snapshot()));
+    issue(SHOP);
+    cluster.accept(ProxyDeployment.update());
+    cluster.settle();
+    Task starting = ProxyCatalog.tasks(cluster.snapshot()).toList().getLast();
+    cluster.report(starting.id(), TaskState.STARTING);
+    assertEquals(cluster.now().plusSeconds(20), DomainRollouts.busyUntil(cluster.snapshot()));
+
+    issue(SHOP);
+    cluster.accept(ProxyDeployment.update());
+    cluster.settle();
+    assertFalse(cluster.task(starting.id()).isRunnable());
   }
 }

@@ -7,6 +7,7 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.proxy.CertificateOrders;
 import dev.swarm.core.proxy.DomainChecks;
+import dev.swarm.core.proxy.DomainRollouts;
 import dev.swarm.core.proxy.ProxyCatalog;
 import dev.swarm.core.proxy.ProxyDeployment;
 import dev.swarm.core.proxy.SuppliedCertificates;
@@ -122,19 +123,24 @@ public final class ProxyRunner implements CommitListener {
     }
     checker.update(DomainChecks.due(state, now));
     Instant probeAgain = probe(work.probes(), ProxyCatalog.plan(state), now);
-    rollOut(now);
-    Instant next = Collections.min(List.of(work.next(), now.plus(INTERVAL), probeAgain, batchEnd));
+    Instant rollOutAgain = rollOut(state, now);
+    Instant next =
+        Collections.min(List.of(work.next(), now.plus(INTERVAL), probeAgain, rollOutAgain));
     timer = events.schedule(Duration.between(now, next), this::wake);
   }
 
-  /** Later orders do not extend a batch, so that continuing deploys cannot hold back a site. */
-  private void rollOut(Instant now) {
+  /** Updates the proxy, or returns when that is due. */
+  private Instant rollOut(Snapshot state, Instant now) {
+    // Later orders do not extend a batch, so that continuing deploys cannot hold back a site.
     Instant oldest = orders.values().stream().min(Comparator.naturalOrder()).orElse(Instant.MIN);
     batchEnd = Collections.min(List.of(batchEnd, oldest.plus(BATCH)));
-    if (!batchEnd.isAfter(now)) {
-      batchEnd = Instant.MAX;
-      requests.submit(ProxyDeployment.update());
+    Instant due = Collections.max(List.of(batchEnd, DomainRollouts.busyUntil(state)));
+    if (due.isAfter(now)) {
+      return due;
     }
+    batchEnd = Instant.MAX;
+    requests.submit(ProxyDeployment.update());
+    return Instant.MAX;
   }
 
   /** Returns when the next probes are due. */

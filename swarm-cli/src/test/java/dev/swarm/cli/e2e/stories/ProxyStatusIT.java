@@ -86,7 +86,8 @@ final class ProxyStatusIT {
             "own page");
     assertTrue(created.err().contains("the CA says"), created.err());
     Host cdn = ca.host();
-    TestCa.selfSign(cdn, "DNS:shop.example.test", cdn.disk().resolve("cdn.pem"), cdn.disk().resolve("cdn.key"));
+    TestCa.selfSign(
+        cdn, "DNS:shop.example.test", cdn.disk().resolve("cdn.pem"), cdn.disk().resolve("cdn.key"));
     Path config = Files.writeString(cdn.disk().resolve("Caddyfile"), cdnConfig(cdn));
     var _ = cdn.start(List.of("caddy", "run", "--config=" + config), Map.of(), cdn.log("cdn"));
     Poller.await(
