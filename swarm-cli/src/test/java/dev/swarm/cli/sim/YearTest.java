@@ -60,7 +60,8 @@ class YearTest {
 
   private final Simulation simulation =
       new Simulation(
-          Script.of("cluster --seed=1 --managers=3 --workers=3 --manager-machines --networks").setup());
+          Script.of("cluster --seed=1 --managers=3 --workers=3 --manager-machines --networks")
+              .setup());
   private final ScriptRunner user = new ScriptRunner(simulation);
   private final SecureRandom random = new SecureRandom();
   private final CertificateAuthority authority = CertificateAuthority.create(now(), random);

@@ -32,6 +32,13 @@ public record Subnet(String text, BigInteger address, int bits, int width) {
     return address(text).map(a -> new Subnet(text, number(a), width(a), width(a)));
   }
 
+  /** Returns an address or a subnet in the strict CIDR notation that other programs read. */
+  public static Optional<String> normalize(String text) {
+    return parse(text)
+        .or(() -> single(text))
+        .map(subnet -> subnet.text(subnet.first()) + "/" + subnet.bits);
+  }
+
   /** Parses a complete IP literal. Returns empty for a host name or an address with a zone. */
   public static Optional<InetAddress> address(String text) {
     // Java would read 10.1 as 10.0.0.1, which users do not intend.

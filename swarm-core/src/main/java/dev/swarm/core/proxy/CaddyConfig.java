@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Network;
+import dev.swarm.core.net.Subnet;
 import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.ProxyPlan;
-import docker.swarmkit.v1.IPAMConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +105,7 @@ final class CaddyConfig {
   private static List<String> subnets(Stream<Network> networks) {
     return networks
         .flatMap(network -> network.object().getIpam().getConfigsList().stream())
-        .map(IPAMConfig::getSubnet)
+        .flatMap(config -> Subnet.normalize(config.getSubnet()).stream())
         .distinct()
         .sorted()
         .toList();

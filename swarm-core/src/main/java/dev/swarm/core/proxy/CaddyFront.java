@@ -2,6 +2,7 @@ package dev.swarm.core.proxy;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.net.Subnet;
 import dev.swarm.core.network.ClientAliases;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.v1.ProxySettings;
@@ -26,7 +27,7 @@ final class CaddyFront {
     }
     ArrayNode ranges = servers.arrayNode();
     for (String text : settings.getTrustedProxiesList()) {
-      String range = ProxyOptions.range(text).orElseThrow().prefix();
+      String range = Subnet.normalize(text).orElseThrow();
       ranges.add(range);
       Ipv4Prefix.parse(range).stream()
           .flatMap(prefix -> ClientAliases.of(prefix).stream())

@@ -3,6 +3,7 @@ package dev.swarm.core.proxy;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import dev.swarm.core.Sha256;
 import dev.swarm.core.spec.PasswordFile;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -21,13 +22,20 @@ final class CaddyPasswords {
   /** Caddy caches each password that it has checked, and bcrypt reads only 72 bytes. */
   private static final int ENCODED_PASSWORD_CHARS_MAX = 400;
 
+  private static final int DIGEST_CHARS = 20;
+
   private final Map<String, String> variablesByHash = new LinkedHashMap<>();
 
   CaddyPasswords(List<Backend> backends) {
     backends.stream()
         .flatMap(backend -> backend.options().passwords().stream())
         .flatMap(file -> file.hashes().values().stream())
-        .forEach(hash -> variablesByHash.putIfAbsent(hash, "SWARM_HASH_" + variablesByHash.size()));
+        .forEach(hash -> variablesByHash.putIfAbsent(hash, variable(hash)));
+  }
+
+  /** Changes a route's configuration with its own passwords, and with no others. */
+  static String variable(String hash) {
+    return "H" + Sha256.hex(hash).substring(0, DIGEST_CHARS);
   }
 
   /** Returns nothing if no route has passwords. */

@@ -68,11 +68,6 @@ final class ProxyOptions {
         .toList();
   }
 
-  /** Reads an address or a subnet. */
-  static Optional<Subnet> range(String text) {
-    return Subnet.parse(text).or(() -> Subnet.single(text));
-  }
-
   private static Optional<Rejection> check(ProxySettings settings) {
     return Checks.size(settings, SETTINGS_BYTES_MAX, "proxy's settings")
         .or(
@@ -118,7 +113,7 @@ final class ProxyOptions {
                     settings.getTrustedProxiesList(),
                     text ->
                         Checks.refuseIf(
-                            range(text).isEmpty(),
+                            Subnet.normalize(text).isEmpty(),
                             "invalid trusted proxy '%s': write an address, or a subnet such as 192.0.2.0/24"
                                 .formatted(HostPort.excerpt(text)))))
         .or(

@@ -54,7 +54,7 @@ public enum LabelScope {
           Stream.of(
                   Stream.of(ContainerOption.values()).map(ContainerOption::label),
                   Schedule.LABELS.stream(),
-Stream.of(RouteOption.values()).map(RouteOption::label),
+                  Stream.of(RouteOption.values()).map(RouteOption::label),
                   Stream.of(
                       AutoRebalance.LABEL,
                       BackupPathsLabel.KEY,

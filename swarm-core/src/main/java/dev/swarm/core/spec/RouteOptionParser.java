@@ -189,13 +189,13 @@ public final class RouteOptionParser {
   private static List<String> subnets(Label label) throws RouteOptionException {
     List<String> subnets = new ArrayList<>();
     for (String entry : label.value.split("[,\\s]+", -1)) {
-      Subnet subnet = Subnet.parse(entry).or(() -> Subnet.single(entry)).orElse(null);
+      String subnet = Subnet.normalize(entry).orElse(null);
       if (subnet == null) {
         throw invalid(
             label.key,
             "cannot read '%s'; write %s".formatted(HostPort.excerpt(entry), label.option.syntax()));
       }
-      subnets.add(subnet.text(subnet.first()) + "/" + subnet.bits());
+      subnets.add(subnet);
     }
     return List.copyOf(subnets);
   }

@@ -3,6 +3,7 @@ package dev.swarm.core.proxy;
 import static dev.swarm.core.proxy.RouteOptionFixture.HASH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -12,6 +13,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.wire.AccessLogLine;
+import dev.swarm.v1.ProxySettings;
+import dev.swarm.v1.UpdateProxyRequest;
 import docker.swarmkit.v1.LogMessage;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -146,7 +149,7 @@ class CaddyOptionsTest {
         "-uann:secret",
         "-HX-Key: hidden",
         "-HHost: A.test:443",
-        "-A{env.SWARM_HASH_0}");
+        "-A{env." + CaddyPasswords.variable(HASH) + "}");
     get(
         "a.test/",
         "--http1.1",
@@ -168,9 +171,70 @@ class CaddyOptionsTest {
     }
   }
 
+  @Test
+  void onlyATrustedProxyNamesTheClientOrAvoidsTheRedirect() throws IOException {
+    ProxySettings.Builder front =
+        ProxySettings.newBuilder()
+            .addTrustedProxies("127.0.0.2")
+            .addTrustedProxies("10.0.0.0/8")
+            .setProxyProtocol(true)
+            .setHealthPath("/up");
+    shop.cluster.accept(
+        ProxyControl.configure(UpdateProxyRequest.newBuilder().setSettings(front).build()));
+    shop.serve("web", "a.test:8000,a.test/office:8000", "allow@a.test/office=192.0.2.7,10.0.1.77");
+    start();
+
+    String secure = "-HX-Forwarded-Proto: https";
+    for (String trusted : List.of("127.0.0.2", "250.0.1.9")) {
+      assertEquals(
+          "200", status("/office", "--interface", trusted, "-HX-Forwarded-For: 192.0.2.7"));
+      assertEquals(
+          "403",
+          status("/office", "--interface", trusted, "-HX-Forwarded-For: 192.0.2.7, 192.0.2.8"));
+      assertEquals("http HTTP/1.1 /x", get("http://a.test/x", "--interface", trusted, secure));
+      assertEquals("308", get("http://a.test/x", "--interface", trusted, "-w%{http_code}"));
+      assertEquals("200", status("/", "--interface", trusted, "--haproxy-protocol"));
+      assertEquals("200", officeStatusWithProxyHeader(trusted, "192.0.2.7"));
+      assertEquals("200", officeStatusWithProxyHeader(trusted, "10.0.1.77"));
+      assertEquals("403", officeStatusWithProxyHeader(trusted, "192.0.2.8"));
+    }
+    for (String untrusted : List.of("127.0.0.3", "10.0.1.9", "10.0.0.2")) {
+      assertNotEquals("200", officeStatusWithProxyHeader(untrusted, "192.0.2.7"));
+      assertEquals(
+          "403", status("/office", "--interface", untrusted, "-HX-Forwarded-For: 192.0.2.7"));
+    }
+    assertEquals("308", get("http://a.test/x", secure, "-w%{http_code}"));
+    assertEquals("200", get("http://a.test/up", "-w%{http_code}"));
+    assertEquals("200", get("127.0.0.1/up", "-w%{http_code}"));
+    assertEquals("http HTTP/1.1 /up", get("a.test/up"));
+  }
+
+  private String officeStatusWithProxyHeader(String from, String client) throws IOException {
+    String script =
+        """
+        import socket, ssl, sys
+        plain = socket.create_connection(("127.0.0.1", 443), 30, (sys.argv[1], 0))
+        plain.send(f"PROXY TCP4 {sys.argv[2]} 192.0.2.1 1000 443\\r\\n".encode())
+        tls = ssl._create_unverified_context().wrap_socket(plain, server_hostname="a.test")
+        tls.send(b"GET /office HTTP/1.0\\r\\nHost: a.test\\r\\n\\r\\n")
+        print(tls.recv(100).split()[1].decode())
+        """;
+    return run(
+        List.of(
+            "nsenter",
+            "-n",
+            "-t" + caddy.orElseThrow().pid(),
+            "python3",
+            "-c",
+            script,
+            from,
+            client));
+  }
+
   private void start() throws IOException {
     ObjectMapper json = new ObjectMapper();
     JsonNode config = json.readTree(shop.config().replaceAll("/run/secrets/[\\w.]+", "site.pem"));
+    config.withObject("/storage").put("root", directory.toString());
     ObjectNode servers = config.withObject("/apps/http/servers");
     servers.set("plain", json.readTree(BACKEND));
     servers.set("secure", json.readTree(BACKEND.replace("8000", "8443")));
@@ -184,6 +248,7 @@ class CaddyOptionsTest {
         cat chain key >site.pem
         ip link set lo up
         ip route add local 10.0.0.0/8 dev lo
+        ip route add local 250.0.0.0/8 dev lo
         exec env -i HOME=$PWD $(which caddy) run --config config.json --envfile=hashes
         """;
     Process process =
@@ -217,7 +282,7 @@ class CaddyOptionsTest {
     List<String> command =
         new ArrayList<>(List.of("nsenter", "-n", "-t" + caddy.orElseThrow().pid()));
     command.addAll(List.of("curl", "-gks", "-m30", "--path-as-is", "--noproxy", "*"));
-    command.addAll(List.of("--connect-to", "::127.0.0.1:", "https://" + url));
+    command.addAll(List.of("--connect-to", "::127.0.0.1:", "--proto-default", "https", url));
     command.addAll(List.of(flags));
     return run(command);
   }

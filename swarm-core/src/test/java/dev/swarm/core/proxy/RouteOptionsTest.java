@@ -90,7 +90,7 @@ class RouteOptionsTest {
 
     String other = HASH.replace("5aAg", "6bBh");
     shop.rotate("\uFEFF# staff\r\n\r\nann:" + other + ":Ann Lee\r\n");
-    assertEquals("SWARM_HASH_0=" + other + "\n", shop.hashes());
+    assertEquals(CaddyPasswords.variable(other) + "=" + other + "\n", shop.hashes());
 
     shop.serve("web", "a.test");
     assertEquals("", shop.hashes());
