@@ -334,6 +334,9 @@ class ArchitectureTest {
               "proxy",
               Set.of(
                   "allocator",
+                  "docker",
+                  "net",
+                  "names",
                   "network",
                   "control",
                   "model",

@@ -2,7 +2,9 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.progress.DomainProgress;
+import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.v1.DisableProxyRequest;
 import dev.swarm.v1.GetProxyRequest;
 import dev.swarm.v1.ProxyGrpc;
@@ -34,6 +36,11 @@ public final class HttpsProxy {
    */
   public ProxyStatus enable(ProxySettings settings) {
     Arguments.notNull("settings", settings);
+    if (settings.getTrustedProxiesCount() > 0
+        || !settings.getHealthPath().isEmpty()
+        || settings.getImage().equals(DefaultImage.SETTING)) {
+      connection.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "use these proxy settings");
+    }
     return connection.callService(ProxyGrpc::newBlockingStub, stub -> stub.enableProxy(settings));
   }
 

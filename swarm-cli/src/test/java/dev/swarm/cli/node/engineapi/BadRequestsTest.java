@@ -91,7 +91,7 @@ class BadRequestsTest {
       GET /swarm/proxy | /v1.9/swarm/proxy | | 400 | client version 1.9 is too old
       POST /swarm/proxy/enable | /swarm/proxy/enable | {"Email":"ops"} | 400 | the email address must be like
       POST /swarm/proxy/disable | /v1.9/swarm/proxy/disable | | 400 | client version 1.9 is too old
-      POST /swarm/proxy/certificate | /swarm/proxy/certificate | {"Domain":"*.example.com"} | 400 | the domain must be a name like
+      POST /swarm/proxy/certificate | /swarm/proxy/certificate | {"Domain":"*.*.example.com"} | 400 | the domain must be a name like
       GET /swarm/backups | /v1.9/swarm/backups | | 400 | client version 1.9 is too old
       POST /swarm/backups/enable | /swarm/backups/enable | {"Settings":{"Repository":"/srv"}} | 400 | the repository must be like
       POST /swarm/backups/disable | /v1.9/swarm/backups/disable | | 400 | client version 1.9 is too old
