@@ -62,13 +62,16 @@ public final class DomainChecks {
   private DomainCheck of(String name, List<Backend> backends) {
     DomainRecord domain = ProxyCatalog.domain(state, name);
     DomainCheck.Rollout rollout = rollouts.of(domain);
+    List<Backend> forwarded =
+        backends.stream().filter(backend -> backend.options().redirect().isEmpty()).toList();
     return new DomainCheck(
         name,
         domain.getFingerprint(),
-        Sha256.hex(domain.getSecretId() + rollout + backends.stream().map(this::revision).toList()),
+        Sha256.hex(
+            domain.getSecretId() + rollout + forwarded.stream().map(this::revision).toList()),
         rollout,
         hosts,
-        backends.stream().map(this::request).distinct().toList());
+        forwarded.stream().map(this::request).distinct().toList());
   }
 
   /** A change of labels keeps the spec's version. */

@@ -574,4 +574,18 @@ class ProxyTest {
     cluster.settle();
     assertFalse(cluster.task(starting.id()).isRunnable());
   }
+
+  @Test
+  void redirectNeedsNoBackend() {
+    cluster.submit(
+        ServiceSpecFixtures.label(
+            site("shop", "web", SHOP + ":8000,www.example.com"),
+            DomainRoute.LABEL + ".redirect",
+            SHOP));
+    issue(SHOP);
+    issue("www.example.com");
+    settle();
+    assertEquals(1, check(SHOP).requests().size());
+    assertEquals(List.of(), check("www.example.com").requests());
+  }
 }

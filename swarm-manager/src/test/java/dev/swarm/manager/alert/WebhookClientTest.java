@@ -3,10 +3,10 @@ package dev.swarm.manager.alert;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.manager.outbound.HttpEnvironment;
 import com.sun.net.httpserver.HttpServer;
 import dev.swarm.core.alert.AlertDelivery;
 import dev.swarm.core.sim.VirtualTime;
+import dev.swarm.manager.outbound.HttpEnvironment;
 import dev.swarm.v1.AlertOutbox;
 import dev.swarm.v1.ReceiverSpec;
 import java.io.IOException;
@@ -102,7 +102,8 @@ class WebhookClientTest {
     "http://chat.example, false"
   })
   void proxyVariablesApply(String url, boolean proxied) {
-    var host = new HttpEnvironment(
+    var host =
+        new HttpEnvironment(
             Map.of(
                 "https_proxy",
                 "127.0.0.1:3128",

@@ -132,14 +132,18 @@ final class ProxyStatusIT {
   }
 
   private void changeThePort() {
-    lab.journal().step("listen on another port, and roll back");
+    lab.journal().step("listen on another port, and correct that");
     CommandResult updated =
         leader.swarm("service", "update", "--args=caddy respond --listen=:9000", "web");
     assertFalse(updated.ok().contains(SHOP), updated.out());
     String reason = "no response from service web on port 8000";
     assertTrue(updated.err().contains(reason), updated.err());
     assertTrue(leader.swarm("health").out().contains(reason));
-    assertTrue(leader.swarm("service", "update", "--rollback", "web").ok().contains(SHOP));
+    assertTrue(
+        leader
+            .swarm("service", "update", "--args=caddy respond --listen=:8000", "web")
+            .ok()
+            .contains(SHOP));
   }
 
   /** Redirects to HTTPS, shows its own certificate, and does not verify the origin's. */
