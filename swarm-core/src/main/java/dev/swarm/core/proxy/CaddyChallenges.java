@@ -23,6 +23,8 @@ final class CaddyChallenges {
         .putArray("handle")
         .addObject()
         .put("handler", "static_response")
+        // A CDN would reuse the connection, whose task does not have the new domain.
+        .put("close", true)
         .put("body", "{http.regexp.token.1}." + account.getThumbprint())
         .putObject("headers")
         .putArray("Content-Type")
