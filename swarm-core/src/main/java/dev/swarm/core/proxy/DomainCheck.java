@@ -52,7 +52,7 @@ public record DomainCheck(
 
   /** How long a revision waits for its first check. Load balancers lag behind the state. */
   public Duration delay() {
-    return rollout == Rollout.ALL ? Duration.ofSeconds(1) : ProxyDeployment.ROLLOUT_MAX;
+    return rollout == Rollout.ALL ? Duration.ofSeconds(2) : ProxyDeployment.ROLLOUT_MAX;
   }
 
   /** Returns when to repeat a failed check, given how long this revision has failed. */
