@@ -90,8 +90,9 @@ final class CaddyConfig {
         .forEach(backend -> forward(secure.addObject(), backend, options));
     CaddyUpstreams.define(
         servers.withObject("/https"), domains.values().stream().flatMap(List::stream));
-    respond(plain.addObject(), 404);
-    respond(secure.addObject(), 404);
+    // A CDN's next request for a new site should reach a new task.
+respond(plain.addObject(), 404).put("close", true);
+    respond(secure.addObject(), 404).put("close", true);
     CaddyShutdown.configure(apps.withObject("/http"));
     List<String> ownSubnets = new ArrayList<>(backendSubnets);
     ownSubnets.addAll(subnets(TaskNetworks.ingress(state).stream()));
