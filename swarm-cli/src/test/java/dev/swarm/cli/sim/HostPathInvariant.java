@@ -4,6 +4,7 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Placement;
 import java.util.HashMap;
@@ -35,12 +36,16 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
   /** The nodes that a writer of each path was ever assigned to. */
   private final Map<String, Set<NodeId>> assigned = new HashMap<>();
 
+  /** A restore adopts the tasks that a node still has, which assigns nothing. */
+  private final Map<TaskId, NodeId> taskNodes = new HashMap<>();
+
   HostPathInvariant(Simulation simulation) {
     this.simulation = simulation;
   }
 
   void continueAfter(HostPathInvariant earlier) {
     assigned.putAll(earlier.assigned);
+    taskNodes.putAll(earlier.taskNodes);
   }
 
   /** Returns the nodes that may have data in one of the task's paths. */
@@ -92,6 +97,7 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
 
   private void check(Snapshot before, Snapshot after, Service service, Task task) {
     Optional<Task> old = before.tasks().find(task.id());
+    boolean wasThere = task.node().equals(taskNodes.put(task.id(), task.node()));
     for (String path :
         SimHostPaths.written(service.spec().getAnnotations(), task.template().spec()).toList()) {
       assigned.computeIfAbsent(path, _ -> new HashSet<>()).add(task.node());
@@ -104,6 +110,7 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
           nodes.stream().noneMatch(after.nodes()::contains)
               && new SimHostPaths(simulation).hasData(task.node(), path);
       if (old.filter(Task::occupiesNode).isEmpty()
+          && !wasThere
           && !nodes.isEmpty()
           && !nodes.contains(task.node())
           && !restored

@@ -91,7 +91,7 @@ final class CaddyConfig {
     CaddyUpstreams.define(
         servers.withObject("/https"), domains.values().stream().flatMap(List::stream));
     // A CDN's next request for a new site should reach a new task.
-respond(plain.addObject(), 404).put("close", true);
+    respond(plain.addObject(), 404).put("close", true);
     respond(secure.addObject(), 404).put("close", true);
     CaddyShutdown.configure(apps.withObject("/http"));
     List<String> ownSubnets = new ArrayList<>(backendSubnets);
