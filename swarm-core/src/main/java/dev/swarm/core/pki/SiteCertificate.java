@@ -2,6 +2,7 @@ package dev.swarm.core.pki;
 
 import dev.swarm.core.Sha256;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -25,8 +26,8 @@ public record SiteCertificate(byte[] pem, String fingerprint, Instant notBefore,
    */
   public static SiteCertificate of(String domain, byte[] chainPem, byte[] keyPem, Instant now)
       throws CredentialException {
-    CertificateChain chain = CertificateChain.parse(chainPem);
-    PrivateKey key = PrivateKeys.decode(keyPem);
+    CertificateChain chain = CertificateChain.parse(withoutByteOrderMarks(chainPem));
+    PrivateKey key = PrivateKeys.decode(withoutByteOrderMarks(keyPem));
     X509Certificate leaf = chain.leaf();
     CertificateChain.requireSupportedCurve(leaf, "the certificate");
     if (leaf.getSerialNumber().signum() < 0) {
@@ -53,6 +54,13 @@ public record SiteCertificate(byte[] pem, String fingerprint, Instant notBefore,
         fingerprint(leaf),
         leaf.getNotBefore().toInstant(),
         leaf.getNotAfter().toInstant());
+  }
+
+  /** Each file of a concatenated chain can start with one. */
+  private static byte[] withoutByteOrderMarks(byte[] pem) {
+    return new String(pem, StandardCharsets.UTF_8)
+        .replace("\uFEFF", "")
+        .getBytes(StandardCharsets.UTF_8);
   }
 
   public static String fingerprint(X509Certificate leaf) {

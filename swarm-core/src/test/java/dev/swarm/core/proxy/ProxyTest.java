@@ -433,7 +433,7 @@ class ProxyTest {
     secret(
         "chain",
         ByteString.copyFromUtf8(
-            "-----BEGIN CERTIFICATE-----\n"
+            "\uFEFF-----BEGIN CERTIFICATE-----\n"
                 + Base64.getEncoder().encodeToString(leaf)
                 + "\n-----END CERTIFICATE-----\n"));
     secret("key", ByteString.copyFrom(PrivateKeys.encode(key.getPrivate())));

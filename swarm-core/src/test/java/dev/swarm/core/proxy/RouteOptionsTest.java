@@ -156,6 +156,15 @@ class RouteOptionsTest {
   }
 
   @Test
+  void anotherServicesOpenRouteBelowARestrictedOneCausesAWarning() {
+    assertFalse(shop.serve("api", "a.test/admin/api").contains("is open"));
+    assertTrue(
+        shop.serve("web", "a.test/admin", "basic-auth=users").contains("a.test/admin/api is open"));
+    assertTrue(shop.serve("api", "a.test/admin/v2").contains("a.test/admin/v2 is open"));
+    assertFalse(shop.serve("api", "a.test/admin/v2", "allow=192.0.2.1").contains("is open"));
+  }
+
+  @Test
   void optionsAddNoHandlerToAnotherSiteAndLimitTheLog() throws IOException {
     shop.serve("web", "a.test");
     shop.serve("blog", "b.test,b.test/x");

@@ -54,8 +54,16 @@ final class HelpTextBuilder {
 
   private static String summary(String word) {
     return CommandCatalog.GROUPS.contains(word)
-        ? "Manage " + (word.equals("compose") ? "Compose project" : word) + "s"
+        ? "Manage " + subject(word)
         : ServerCommandHelpCatalog.find(word).orElseGet(() -> CommandCatalog.get(word)).summary();
+  }
+
+  private static String subject(String group) {
+    return switch (group) {
+      case "compose" -> "Compose projects";
+      case "proxy" -> "the HTTPS proxy";
+      default -> group + "s";
+    };
   }
 
   String group(String group) {

@@ -16,10 +16,13 @@ import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.ServiceSpec;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Checks the options of a service's routes, also when their secret is rotated. */
 public final class RouteOptionAdmission {
@@ -43,6 +46,9 @@ public final class RouteOptionAdmission {
   static Optional<Rejection> check(SpecChange change) {
     ServiceSpec spec = change.spec();
     ServiceSpec old = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
+    if (!inputs(spec).equals(inputs(old))) {
+      warnOfOtherServices(change);
+    }
     Set<String> keys = RouteOption.labels(spec).keySet();
     if (keys.isEmpty() || inputs(spec).equals(inputs(old))) {
       return Checks.OK;
@@ -97,11 +103,48 @@ public final class RouteOptionAdmission {
   }
 
   private static int bytes(Snapshot state, ServiceSpec spec) {
+    return RouteOptionParser.configBytes(served(state, spec));
+  }
+
+  private static Map<DomainRoute, RouteOptions> served(Snapshot state, ServiceSpec spec) {
     try {
-      return RouteOptionParser.configBytes(options(state, spec));
+      return options(state, spec);
     } catch (RouteOptionException e) {
-      return 0; // the proxy leaves out the service's routes
+      return Map.of(); // the proxy leaves out the service's routes
     }
+  }
+
+  /** A rule for /admin does not protect another service's route /admin/api. */
+  private static void warnOfOtherServices(SpecChange change) {
+    Map<DomainRoute, RouteOptions> own = served(change.state(), change.spec());
+    if (own.isEmpty()) {
+      return;
+    }
+    change.state().services().stream()
+        .filter(other -> !other.id().equals(change.oldId()))
+        .filter(other -> DomainAdmission.haveOneOwner(other.spec(), change.spec()))
+        .map(other -> served(change.state(), other.spec()))
+        .flatMap(other -> Stream.concat(openBelow(own, other), openBelow(other, own)))
+        .min(Comparator.naturalOrder())
+        .ifPresent(
+            open ->
+                change.warn(
+                    "%s is open, although a path above it is restricted: each service needs its own options"
+                        .formatted(open)));
+  }
+
+  private static Stream<String> openBelow(
+      Map<DomainRoute, RouteOptions> upper, Map<DomainRoute, RouteOptions> lower) {
+    List<String> restricted = addresses(upper, RouteOptions::restrictsAccess).toList();
+    return addresses(lower, options -> !options.restrictsAccess() && options.redirect().isEmpty())
+        .filter(open -> restricted.stream().anyMatch(above -> open.startsWith(above + "/")));
+  }
+
+  private static Stream<String> addresses(
+      Map<DomainRoute, RouteOptions> routes, Predicate<RouteOptions> filter) {
+    return routes.entrySet().stream()
+        .filter(route -> filter.test(route.getValue()))
+        .map(route -> route.getKey().domain() + route.getKey().path());
   }
 
   /** A rule for shop.example.com/admin does not protect www.example.com/admin. */
