@@ -29,6 +29,12 @@ public final class BackendNames {
   /** How long the proxy uses an answer. */
   public static final Duration CACHED_FOR = Duration.ofMillis(250);
 
+  /**
+   * A connection to this address fails immediately. Caddy caches no empty answer, so each request
+   * for a stopped site would hold those of the others.
+   */
+  private static final Ipv4 NO_TASK = Ipv4.of("255.255.255.255");
+
   private static final Pattern NAME = Pattern.compile("(?:([\\d.]+)\\.serves\\.)?([\\d.]+)\\.vip");
 
   private BackendNames() {}
@@ -58,9 +64,11 @@ public final class BackendNames {
             .toList();
     if (name.group(1) != null) {
       boolean serves = Ipv4.parse(name.group(1)).filter(addresses::contains).isPresent();
-      addresses = serves ? List.of(virtualIp.orElseThrow()) : List.of();
+      return serves
+          ? new Answer.Addresses(List.of(virtualIp.orElseThrow()))
+          : new Answer.NoRecords();
     }
-    return addresses.isEmpty() ? new Answer.NoRecords() : new Answer.Addresses(addresses);
+    return new Answer.Addresses(addresses.isEmpty() ? List.of(NO_TASK) : addresses);
   }
 
   private static Stream<Ipv4> serving(NetworkState network, Ipv4 virtualIp) {

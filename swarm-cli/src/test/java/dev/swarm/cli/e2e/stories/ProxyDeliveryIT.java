@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -99,6 +100,7 @@ final class ProxyDeliveryIT {
     rollOutUnderLoad();
     dropAndKill();
     serveWithoutTheDaemon();
+    holdRequestsWithoutATask();
     loseANode();
   }
 
@@ -182,6 +184,21 @@ final class ProxyDeliveryIT {
     assertEquals(3, byTask(requests(200, "--get")).size());
     assertEquals(3, byTask(requests(200, "-dx=1")).size());
     first.daemon().start();
+    awaitTasks(3);
+  }
+
+  private void holdRequestsWithoutATask() {
+    lab.journal().step("scale to zero and back");
+    first.swarm("service", "scale", "web=0").ok();
+    var held =
+        Stream.of("--get", "-dx=1")
+            .map(
+                option ->
+                    CompletableFuture.supplyAsync(
+                        () -> requests(1, option), Thread::startVirtualThread))
+            .toList();
+    first.swarm("service", "scale", "web=3").ok();
+    held.forEach(CompletableFuture::join);
     awaitTasks(3);
   }
 
