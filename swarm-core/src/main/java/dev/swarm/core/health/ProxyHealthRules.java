@@ -1,6 +1,7 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.proxy.DomainRollouts;
 import dev.swarm.core.proxy.ProxyCatalog;
 import dev.swarm.core.proxy.ProxyDeployment;
 import dev.swarm.core.proxy.ProxyReport;
@@ -50,7 +51,15 @@ final class ProxyHealthRules {
     boolean supplied = !domain.getCertificateSecret().isEmpty();
     Instant end = Durations.toJava(domain.getExpiresAt());
     String rotate = "rotate the secret %s and its key".formatted(domain.getCertificateSecret());
-    if (ProxyReport.hasCheckError(state, domain)) {
+    if (DomainRollouts.isRolloutError(domain.getError())) {
+      problems.add(
+          ProblemKind.DOMAIN_FAILED,
+          domain.getName(),
+          "https://%s is not served as configured: %s"
+              .formatted(domain.getName(), domain.getError()),
+          "; ",
+          "for the reason, run 'swarm service ps swarm-proxy'");
+    } else if (ProxyReport.hasCheckError(state, domain)) {
       problems.add(
           ProblemKind.DOMAIN_FAILED,
           domain.getName(),

@@ -6,19 +6,21 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DomainRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A check of the way through the proxy to one domain's backends.
  *
  * @param fingerprint of the certificate that the proxy must show
  * @param revision changes with everything that makes an earlier result obsolete
+ * @param rolloutError fails the check, because the routing mesh sends some visitors to every task
  * @param hosts the addresses of some nodes that run the proxy
  */
 public record DomainCheck(
     String domain,
     String fingerprint,
     String revision,
-    Rollout rollout,
+    Optional<String> rolloutError,
     List<String> hosts,
     List<Request> requests) {
   /** The proxy's HTTP status for a request to which the backend sent any response. */
@@ -29,13 +31,6 @@ public record DomainCheck(
 
   /** Marks a failure that the present revision may still correct. */
   private static final String EARLIER_REVISION = "-";
-
-  /** Which of the proxy's running tasks have the domain's latest routes and certificate. */
-  public enum Rollout {
-    NONE,
-    SOME,
-    ALL
-  }
 
   /**
    * The check of one service's port.
@@ -52,7 +47,7 @@ public record DomainCheck(
 
   /** How long a revision waits for its first check. Load balancers lag behind the state. */
   public Duration delay() {
-    return rollout == Rollout.ALL ? Duration.ofSeconds(2) : ProxyDeployment.ROLLOUT_MAX;
+    return rolloutError.isEmpty() ? Duration.ofSeconds(2) : ProxyDeployment.ROLLOUT_MAX;
   }
 
   /** Returns when to repeat a failed check, given how long this revision has failed. */

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -61,15 +62,17 @@ public final class DomainChecks {
 
   private DomainCheck of(String name, List<Backend> backends) {
     DomainRecord domain = ProxyCatalog.domain(state, name);
-    DomainCheck.Rollout rollout = rollouts.of(domain);
+    Optional<String> rolloutError = rollouts.error(domain);
     List<Backend> forwarded =
         backends.stream().filter(backend -> backend.options().redirect().isEmpty()).toList();
     return new DomainCheck(
         name,
         domain.getFingerprint(),
         Sha256.hex(
-            domain.getSecretId() + rollout + forwarded.stream().map(this::revision).toList()),
-        rollout,
+            domain.getSecretId()
+                + rolloutError.isEmpty()
+                + forwarded.stream().map(this::revision).toList()),
+        rolloutError,
         hosts,
         forwarded.stream().map(this::request).distinct().toList());
   }

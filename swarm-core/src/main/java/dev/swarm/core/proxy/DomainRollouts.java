@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Config;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.Durations;
@@ -17,30 +18,38 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Compares the proxy's tasks with the desired state for each domain, whatever the others do. */
 public final class DomainRollouts {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration START_MAX = Duration.ofSeconds(20);
 
+  private static final String ERROR_START = "service " + ProxyCatalog.SERVICE + " ";
+
   private final ByteString desired;
   private final List<Running> running;
   private final IdentityHashMap<ByteString, Map<String, List<JsonNode>>> parsed =
       new IdentityHashMap<>();
 
-  /** What some running tasks have; {@code secrets} holds IDs by file name. */
-  private record Running(ByteString config, boolean isDesired, Map<String, String> secrets) {}
+  /**
+   * What the tasks on {@code node} and perhaps others have; {@code secrets} holds IDs by file name.
+   */
+  private record Running(
+      String node, ByteString config, boolean isDesired, Map<String, String> secrets) {}
 
   DomainRollouts(Snapshot state, ProxyDeployment proxy) {
     desired = proxy.json();
+    Map<TaskSpec, NodeId> nodes = new LinkedHashMap<>();
+    ProxyCatalog.tasks(state)
+        .filter(proxy::serves)
+        .forEach(task -> nodes.putIfAbsent(task.template().spec(), task.node()));
     running =
-        ProxyCatalog.tasks(state)
-            .filter(proxy::serves)
-            .map(task -> task.template().spec())
-            .distinct()
-            .map(spec -> running(state, spec))
+        nodes.entrySet().stream()
+            .map(first -> running(state, first.getKey(), first.getValue()))
             .toList();
   }
 
@@ -63,7 +72,7 @@ public final class DomainRollouts {
         .orElse(Instant.MIN);
   }
 
-  private Running running(Snapshot state, TaskSpec spec) {
+  private Running running(Snapshot state, TaskSpec spec, NodeId node) {
     ByteString config =
         TaskFiles.configs(spec).stream()
             .flatMap(reference -> state.configs().find(reference.getConfigId()).stream())
@@ -72,15 +81,27 @@ public final class DomainRollouts {
             .orElse(ByteString.EMPTY);
     Map<String, String> secrets = new HashMap<>();
     TaskFiles.secrets(spec).forEach(one -> secrets.put(one.getFile().getName(), one.getSecretId()));
-    return new Running(config, config.equals(desired), secrets);
+    return new Running(state.nodeName(node), config, config.equals(desired), secrets);
   }
 
-  DomainCheck.Rollout of(DomainRecord domain) {
-    long current = running.stream().filter(tasks -> isCurrent(tasks, domain)).count();
-    if (current == 0) {
-      return DomainCheck.Rollout.NONE;
+  /** Returns why some visitors do not get the domain's latest routes and certificate. */
+  Optional<String> error(DomainRecord domain) {
+    if (running.isEmpty()) {
+      return Optional.of(ERROR_START + "has no running task");
     }
-    return current == running.size() ? DomainCheck.Rollout.ALL : DomainCheck.Rollout.SOME;
+    return running.stream()
+        .filter(tasks -> !isCurrent(tasks, domain))
+        .findFirst()
+        .map(
+            tasks ->
+                ERROR_START
+                    + "was not updated on node %s, so old routes, passwords or certificates still apply"
+                        .formatted(tasks.node));
+  }
+
+  /** Whether a domain's error lies with the proxy, and not with the domain's services. */
+  public static boolean isRolloutError(String error) {
+    return error.startsWith(ERROR_START);
   }
 
   private boolean isCurrent(Running tasks, DomainRecord domain) {

@@ -29,6 +29,7 @@ import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.ProxyPlan;
 import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
@@ -93,7 +94,9 @@ public final class ProxyDeployment {
       List<Change> changes = new ArrayList<>(DrainLimits.enforce(draft, context.now()));
       String error = "";
       try {
-        changes.addAll(new ProxyDeployment(draft, context.now()).changes(context));
+        ProxyDeployment proxy = new ProxyDeployment(draft, context.now());
+        changes.addAll(proxy.retireOnPausedNodes());
+        changes.addAll(proxy.changes(context));
       } catch (RejectedException e) {
         error = e.rejection().message();
       }
@@ -238,6 +241,27 @@ public final class ProxyDeployment {
   private Stream<Task> outdated() {
     return ProxyCatalog.tasks(state)
         .filter(task -> serves(task) && !service.orElseThrow().template().isCurrent(task));
+  }
+
+  /**
+   * A paused node gets no new task, and its old one would serve a share of all nodes' visitors. The
+   * routing mesh covers the node once another has a current task.
+   */
+  private List<Change> retireOnPausedNodes() {
+    if (state.holdsStill()
+        || outdated().count() == ProxyCatalog.tasks(state).filter(this::serves).count()) {
+      return List.of();
+    }
+    return outdated()
+        .filter(task -> task.template().policy().fixedPorts().isEmpty())
+        .filter(
+            task ->
+                state.nodes().find(task.node()).orElseThrow().spec().getAvailability()
+                    == NodeSpec.Availability.PAUSE)
+        .<Change>map(
+            task ->
+                Change.AdvanceTask.desire(task.id(), TaskState.SHUTDOWN, task.attempt().cause()))
+        .toList();
   }
 
   private boolean isOverdue(Instant now) {

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.backup.DrillRestore;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
@@ -30,6 +31,7 @@ import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.SecretSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.math.BigInteger;
@@ -42,6 +44,7 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -111,7 +114,7 @@ class ProxyTest {
   /** Returns the domains that wait for nothing but their checks. */
   private List<String> unchecked() {
     return DomainChecks.due(cluster.snapshot(), cluster.now()).values().stream()
-        .filter(check -> check.rollout() == DomainCheck.Rollout.ALL)
+        .filter(check -> check.rolloutError().isEmpty())
         .map(DomainCheck::domain)
         .filter(domain -> progress(domain).getState() == Progress.State.WAITING)
         .toList();
@@ -267,6 +270,46 @@ class ProxyTest {
     assertEquals(
         List.of(1, 1),
         List.of(cluster.snapshot().secrets().size(), cluster.snapshot().configs().size()));
+  }
+
+  @Test
+  void domainFailsWhileOneNodeKeepsItsOldRoutes() {
+    NodeId stuck = cluster.node("b");
+    cluster.makeNativeNode(stuck);
+    serve("shop");
+    cluster.submit(site("shop", "api", SHOP + "/api"));
+    cluster.run();
+    cluster.accept(ProxyDeployment.update());
+    cluster.settle();
+    ProxyCatalog.tasks(cluster.snapshot())
+        .filter(task -> !task.node().equals(stuck) && task.state().isBefore(TaskState.RUNNING))
+        .forEach(task -> cluster.report(task.id(), TaskState.RUNNING));
+    cluster.settle();
+
+    String error = check(SHOP).rolloutError().orElseThrow();
+    cluster.accept(check(SHOP).failed(error, Duration.ofMinutes(1), Duration.ofMinutes(1)));
+
+    assertEquals(Progress.State.FAILED, progress(SHOP).getState());
+    assertTrue(
+        problems().contains("as configured: service swarm-proxy was not updated on node b"),
+        problems());
+  }
+
+  @Test
+  void pausedNodeLeavesItsVisitorsToCurrentProxies() {
+    NodeId paused = cluster.node("b");
+    cluster.makeNativeNode(paused);
+    serve("shop");
+    cluster.availability(paused, NodeSpec.Availability.PAUSE);
+    settle();
+    assertEquals(2, ProxyCatalog.tasks(cluster.snapshot()).filter(Task::isRunnable).count());
+
+    serve("blog");
+    assertEquals(Optional.empty(), check("blog.example.com").rolloutError());
+
+    cluster.availability(paused, NodeSpec.Availability.ACTIVE);
+    settle();
+    assertEquals(2, ProxyCatalog.tasks(cluster.snapshot()).filter(Task::isRunnable).count());
   }
 
   @Test
@@ -543,7 +586,7 @@ class ProxyTest {
     serve("blog");
     cluster.submit(site("blog", "web", "blog.example.com:81"));
     cluster.accept(ProxyDeployment.update());
-    assertEquals(DomainCheck.Rollout.NONE, check("blog.example.com").rollout());
+    assertTrue(check("blog.example.com").rolloutError().isPresent());
     assertEquals(Progress.State.WAITING, progress("blog.example.com").getState());
     assertEquals(Progresses.done(), progress(SHOP));
     settle();

@@ -73,10 +73,8 @@ final class DomainChecker {
         return CompletableFuture.completedStage(check);
       }
       CompletionStage<?> result =
-          check.rollout() == DomainCheck.Rollout.NONE
-              ? CompletableFuture.failedStage(
-                  new IOException(
-                      "no task of service swarm-proxy runs with the latest routes and certificate"))
+          check.rolloutError().isPresent()
+              ? CompletableFuture.failedStage(new IOException(check.rolloutError().get()))
               : host.check(check);
       return result.whenComplete((done, failure) -> events.execute(() -> ended(failure)));
     }

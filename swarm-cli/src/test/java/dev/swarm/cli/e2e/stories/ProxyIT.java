@@ -191,8 +191,10 @@ final class ProxyIT {
     assertTrue(first.swarm("health").out().contains("DomainFailed"));
     first.swarm("service", "update", "-d", "--domain-rm=elsewhere.example.com", "shop_web").ok();
     String before = certificate(ca, first);
+    first.swarm("node", "update", "--availability=pause", "node3").ok();
     first.swarm("proxy", "renew", "shop.example.com").ok();
     nodes.forEach(node -> assertNotEquals(before, certificate(ca, node)));
+    first.swarm("node", "update", "--availability=active", "node3").ok();
     client.children().forEach(ProcessHandle::destroy);
     assertEquals(Set.of("200"), Set.copyOf(Files.readAllLines(results)));
     assertTrue(ca.get(second, "https://www.example.com").line().startsWith("v2"));

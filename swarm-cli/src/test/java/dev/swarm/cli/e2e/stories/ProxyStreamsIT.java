@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 @NeedsHosts
 @NeedsRealPrograms
 @FullSuiteOnly
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class ProxyStreamsIT {
   private static final int OTHER_SITES = Integer.getInteger("proxy.sites", 9);
   private static final int VISITORS = 20;

@@ -6,18 +6,24 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.service.DeployStepPrinter;
+import dev.swarm.cli.client.command.service.DomainWaiter;
 import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.RevisionJsonMappings;
 import dev.swarm.cli.json.SecretAndConfigJsonMappings;
+import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.DeploySteps;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.RotateDataResponse;
 import docker.swarmkit.v1.Secret;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -83,9 +89,11 @@ public final class SecretOrConfigRotateCommand {
     Stream.concat(updates.stream(), DeploySteps.ofPruned(rotated.getPrunedList()).stream())
         .forEach(step -> DeployStepPrinter.print(commandContext, "", step));
     rotated.getWarningsList().forEach(commandContext::warn);
-    return parsedFlags.on("detach")
-        ? 0
-        : ServiceWaiter.await(
+    if (parsedFlags.on("detach")) {
+      return 0;
+    }
+    int code =
+        ServiceWaiter.await(
             commandContext,
             updates.stream()
                 .map(
@@ -94,5 +102,20 @@ public final class SecretOrConfigRotateCommand {
                             step.getId(), step.getName(), step.getSince()))
                 .toList(),
             parsedFlags.on("quiet"));
+    if (code == 0) {
+      DomainWaiter.await(commandContext, withRouteOptions(commandContext, updates));
+    }
+    return code;
+  }
+
+  /** The proxy accepts old passwords until its own tasks are replaced. */
+  private static List<ServiceSpec> withRouteOptions(
+      CommandContext context, List<DeployStep> updates) throws IOException {
+    List<ServiceSpec> specs = new ArrayList<>();
+    for (DeployStep step : updates) {
+      JsonNode service = context.service(step.getId());
+      specs.add(ServiceJsonMappings.SERVICE.readResponse(Service.class, service).getSpec());
+    }
+    return specs.stream().filter(RouteOption::anyIn).toList();
   }
 }
