@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.host.tls.UserCredential;
 import dev.swarm.node.client.Services;
@@ -84,6 +85,11 @@ record FeatureLevel9Checks(
             "services/front/update?version=" + front.at("/Version/Index"), front.path("Spec"));
 
     Poller.await("the proxy gets the route", LIMIT, () -> proxyConfig().contains("/added"));
+    Poller.await(
+        "the proxy gets this version's default image",
+        LIMIT,
+        () ->
+            container("swarm-proxy").path("Image").asText().equals(DefaultImage.CADDY.reference()));
     String config = proxyConfig();
     for (String part : List.of("issued.example", "supplied.example", read("acme-thumbprint"))) {
       assertTrue(config.contains(part), part + " is missing from " + config);

@@ -111,6 +111,27 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
     return new ReleasedApiObjectsFixture(rest, responses);
   }
 
+  /** A new version writes Caddy's configuration anew, and chooses its command and default image. */
+  ReleasedApiObjectsFixture withoutGeneratedProxyFields() {
+    Map<String, Map<String, JsonNode>> rest = new TreeMap<>(kinds);
+    Map<String, JsonNode> services = new TreeMap<>(kinds.get("services"));
+    Map<String, JsonNode> configs = new TreeMap<>(kinds.get("configs"));
+    for (Map.Entry<String, JsonNode> service : services.entrySet()) {
+      if (service.getValue().at("/Spec/Name").asText().equals("swarm-proxy")) {
+        ObjectNode proxy = service.getValue().deepCopy();
+        ObjectNode container = proxy.withObject("/Spec/TaskTemplate/ContainerSpec");
+        configs.remove(container.at("/Configs/0/ConfigID").asText());
+        container.remove(List.of("Image", "Command", "Configs"));
+        service.setValue(
+            proxy.remove(List.of("Version", "UpdatedAt", "PreviousSpec", "UpdateStatus")));
+      }
+    }
+    rest.putAll(Map.of("services", services, "configs", configs));
+    JsonNode others = responses.deepCopy();
+    others.path("swarm/proxy").withObject("/Settings").remove("Image");
+    return new ReleasedApiObjectsFixture(rest, others);
+  }
+
   /** Returns what a manager reports once the certificates of all users and domains have expired. */
   ReleasedApiObjectsFixture afterExpiry() {
     JsonNode expired = responses.deepCopy();

@@ -123,7 +123,7 @@ class ReleasedSingleNodeIT {
 
   private ReleasedApiObjectsFixture unpack(Recording recording) throws IOException {
     scenarioLog.step(recording.toString());
-    return recording.unpack(directory).withoutAssignedTasks();
+    return recording.unpack(directory).withoutAssignedTasks().withoutGeneratedProxyFields();
   }
 
   private StubEngineWorker node(String name) {
