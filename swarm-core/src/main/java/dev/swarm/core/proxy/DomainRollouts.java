@@ -44,8 +44,10 @@ public final class DomainRollouts {
   DomainRollouts(Snapshot state, ProxyDeployment proxy) {
     desired = proxy.json();
     Map<TaskSpec, NodeId> nodes = new LinkedHashMap<>();
+    // The routing mesh also uses the task of a node whose daemon is restarting.
     ProxyCatalog.tasks(state)
-        .filter(proxy::serves)
+        .filter(task -> task.isRunnable() && task.state() == TaskState.RUNNING)
+        .filter(task -> state.nodes().find(task.node()).filter(node -> !node.isDown()).isPresent())
         .forEach(task -> nodes.putIfAbsent(task.template().spec(), task.node()));
     running =
         nodes.entrySet().stream()

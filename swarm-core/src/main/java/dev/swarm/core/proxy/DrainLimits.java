@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * marked for removal has only its ordinary grace period left.
  */
 final class DrainLimits {
-  static final int PER_NODE_MAX = 4;
+  static final int PER_NODE_MAX = 8;
 
   /** A task without long connections exits within this time, and must not displace another. */
   static final Duration COUNTS_AFTER = Duration.ofSeconds(15);

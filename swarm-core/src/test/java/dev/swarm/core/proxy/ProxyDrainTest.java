@@ -17,6 +17,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.network.NetworkStates;
 import dev.swarm.core.pki.SiteCertificate;
+import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
@@ -163,7 +164,7 @@ class ProxyDrainTest {
   void burstOfRolloutsEndsTheTasksThatServedMostBriefly() {
     TaskId first = cluster.only(cluster.liveTasks(service("swarm-proxy").id())).id();
     cluster.advanceTime(Duration.ofDays(1));
-    for (int rollouts = 1; rollouts <= 8; rollouts++) {
+    for (int rollouts = 1; rollouts <= DrainLimits.PER_NODE_MAX + 4; rollouts++) {
       List<TaskId> before = draining();
       renew("shop");
       assertTrue(isRolledOut("swarm-proxy"));
@@ -305,7 +306,7 @@ class ProxyDrainTest {
   }
 
   @Test
-  void upgradeChangesOnlyTheCommandOfAStoredService() {
+  void upgradeChangesOnlyTheCommandAndImageOfAStoredService() {
     cluster.accept(ProxyControl.disable());
     cluster.cluster(FeatureLevel.PROXY, 1);
     enable();
@@ -326,6 +327,7 @@ class ProxyDrainTest {
             .clearConfigs()
             .clearCommand()
             .addAllCommand(CaddyShutdown.COMMAND)
+            .setImage(DefaultImage.CADDY.reference())
             .build(),
         service("swarm-proxy").spec().getTask().getContainer().toBuilder().clearConfigs().build());
   }
