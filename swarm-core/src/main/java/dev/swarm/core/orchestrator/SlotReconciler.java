@@ -338,6 +338,7 @@ public final class SlotReconciler {
       if (evidence.filter(kept -> kept == task).isPresent()
           || word.filter(kept -> kept == task).isPresent()
           || volume.filter(kept -> kept == task).isPresent()
+          || AccessLogHistory.keeps(task, tasks)
           || StoppingTasks.failedToStop(task, tasks.getLast())) {
         continue;
       }

@@ -36,7 +36,10 @@ final class RouteOptionFixture {
 
   RouteOptionFixture() {
     cluster.historyLimit(5);
-    cluster.makeNativeNode(cluster.node("a"));
+    var node = cluster.node(cluster.makeNativeNode(cluster.node("a")));
+    var description = node.description().toBuilder();
+    description.getEngineBuilder().addPluginsBuilder().setType("Log").setName("json-file");
+    cluster.apply(new Change.PutNode(node.withDescription(description.build())));
     cluster.network(
         NetworkSpec.newBuilder().setAnnotations(named("ingress")).setIngress(true).build());
     cluster.network(NetworkSpec.newBuilder().setAnnotations(named("shop")).build());

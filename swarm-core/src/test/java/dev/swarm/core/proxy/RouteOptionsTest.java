@@ -10,11 +10,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.core.control.service.RouteOptionAdmission;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.spec.RouteOptionException;
 import dev.swarm.core.spec.RouteOptionParser;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -162,6 +164,20 @@ class RouteOptionsTest {
         shop.serve("web", "a.test/admin", "basic-auth=users").contains("a.test/admin/api is open"));
     assertTrue(shop.serve("api", "a.test/admin/v2").contains("a.test/admin/v2 is open"));
     assertFalse(shop.serve("api", "a.test/admin/v2", "allow=192.0.2.1").contains("is open"));
+  }
+
+  @Test
+  void anotherSitesChangesKeepTheAccessLogOfTheLastDay() {
+    shop.serve("web", "a.test", "access-log=true");
+    TaskId holder = ProxyCatalog.tasks(shop.cluster.snapshot()).toList().getLast().id();
+    for (int change = 0; change < 10; change++) {
+      shop.serve("blog", "b.test/" + change);
+    }
+    assertTrue(shop.cluster.snapshot().tasks().contains(holder));
+
+    shop.cluster.advanceTime(Duration.ofDays(2));
+    shop.serve("blog", "b.test");
+    assertEquals(5, ProxyCatalog.tasks(shop.cluster.snapshot()).count());
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.swarm.core.control.node.ForceNewCluster;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.progress.BackupProgress;
+import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.BackupSettings;
 import dev.swarm.v1.EnableBackupsRequest;
@@ -61,6 +62,17 @@ class BackupSettingsTest extends BackupScenario {
         BackupControl.due(cluster.snapshot())
             .orElseThrow()
             .isAfter(cluster.now().plusSeconds(3600)));
+  }
+
+  @Test
+  void defaultImageIsStoredAsSuchAndNodesGetItsName() {
+    enable();
+    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName("data").build()));
+
+    assertEquals("default", stored().getImage());
+    assertEquals(
+        DefaultImage.RESTIC.reference(),
+        BackupSteps.job(cluster.snapshot(), operation()).getRepository().getImage());
   }
 
   @Test
