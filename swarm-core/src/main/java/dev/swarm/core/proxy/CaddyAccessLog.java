@@ -2,7 +2,7 @@ package dev.swarm.core.proxy;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.core.wire.AccessLogLine;
+import dev.swarm.core.spec.AccessLogLine;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 

@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import dev.swarm.core.wire.AccessLogLine;
+import dev.swarm.core.spec.AccessLogLine;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.UpdateProxyRequest;
 import docker.swarmkit.v1.LogMessage;

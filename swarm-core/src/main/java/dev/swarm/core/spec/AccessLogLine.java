@@ -1,4 +1,4 @@
-package dev.swarm.core.wire;
+package dev.swarm.core.spec;
 
 import com.google.protobuf.ByteString;
 import docker.swarmkit.v1.LogMessage;
