@@ -58,6 +58,7 @@ public final class ProxyDeployment {
   private final Optional<Service> service;
   private final SortedMap<String, List<Backend>> served;
   private final OptionResources resources;
+  private ByteString json = ByteString.EMPTY;
 
   ProxyDeployment(Snapshot state, Instant now) {
     this.state = state;
@@ -117,16 +118,16 @@ public final class ProxyDeployment {
     if (!plan.getEnabled() || isCurrent()) {
       return unused(context.now());
     }
-    ByteString json = json();
+
     List<Change> changes = new ArrayList<>();
-    Config config = config(json).orElse(null);
+    Config config = config().orElse(null);
     if (config == null) {
       String id = context.ids().next();
       config =
           Config.of(
                   ConfigSpec.newBuilder()
                       .setAnnotations(ProxyCatalog.annotations(ProxyCatalog.SERVICE + "-" + id, ""))
-                      .setData(json)
+                      .setData(json())
                       .build())
               .withId(id);
       changes.add(new Change.PutConfig(config));
@@ -152,19 +153,22 @@ public final class ProxyDeployment {
   }
 
   ByteString json() {
-    return ByteString.copyFromUtf8(CaddyConfig.of(state, served));
+    if (json.isEmpty()) {
+      json = ByteString.copyFromUtf8(CaddyConfig.of(state, served));
+    }
+    return json;
   }
 
-  private Optional<Config> config(ByteString json) {
+  private Optional<Config> config() {
     return service.stream()
         .flatMap(one -> TaskFiles.configs(one.spec().getTask()).stream())
         .flatMap(reference -> state.configs().find(reference.getConfigId()).stream())
-        .filter(config -> config.data().equals(json))
+        .filter(config -> config.data().equals(json()))
         .findFirst();
   }
 
   private boolean isCurrent() {
-    return config(json())
+    return config()
         .filter(config -> !resources.needsNewSecret())
         .filter(config -> resources.addTo(spec(config)).equals(service.orElseThrow().spec()))
         .isPresent();
