@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateProxyRequest;
 import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +43,17 @@ class ProxyOptionsTest {
     var request =
         UpdateProxyRequest.newBuilder().setSettings(changes).addAllResetSettings(List.of(reset));
     return cluster.accept(ProxyControl.configure(request.build())).getSettings();
+  }
+
+  private void updateService(ServiceSpec.Builder spec) {
+    var proxy = ProxyCatalog.service(cluster.snapshot()).orElseThrow();
+    cluster.accept(
+        ProxyServiceGuard.update(
+            UpdateServiceRequest.newBuilder()
+                .setServiceId(proxy.id().value())
+                .setServiceVersion(ToWire.version(proxy.meta().version()))
+                .setSpec(spec)
+                .build()));
   }
 
   private String image() {
@@ -90,6 +104,21 @@ class ProxyOptionsTest {
     update(settings().setImage("caddy:2.11.2"));
     update(settings().setHealthPath("/up"));
     assertEquals("caddy:2.11.2", image());
+  }
+
+  @Test
+  void serviceUpdateCanPinTheImageButNotReplaceIt() {
+    startAt(FeatureLevel.known());
+    var spec = ProxyCatalog.service(cluster.snapshot()).orElseThrow().spec().toBuilder();
+    String pinned = image() + "@sha256:" + "a".repeat(64);
+    spec.getTaskBuilder().getContainerBuilder().setImage(pinned);
+    updateService(spec);
+
+    spec.getTaskBuilder().getContainerBuilder().setImage("caddy:3");
+    AssertionError error = assertThrows(AssertionError.class, () -> updateService(spec));
+
+    assertTrue(error.toString().contains("swarm proxy update --image"), error::toString);
+    assertEquals(pinned, image());
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.swarm.core.control.service.ServiceQueries;
 import dev.swarm.core.control.task.TaskControl;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.proxy.ProxyDeployment;
+import dev.swarm.core.proxy.ProxyServiceGuard;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.CreateConfigResponse;
@@ -164,7 +165,7 @@ public final class ControlService extends UnsupportedControlMethods {
   @Override
   public void updateService(
       UpdateServiceRequest request, StreamObserver<UpdateServiceResponse> observer) {
-    Replies.submit(requests, ServiceControl.update(request), observer);
+    Replies.submit(requests, ProxyServiceGuard.update(request), observer);
   }
 
   @Override

@@ -1,0 +1,54 @@
+package dev.swarm.core.proxy;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.store.Change;
+import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import docker.swarmkit.v1.UpdateServiceResponse;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Rejects an operator's change to the proxy's service that the leader would undo. */
+public final class ProxyServiceGuard {
+  private ProxyServiceGuard() {}
+
+  /** Decides like {@link ServiceControl#update}. */
+  public static Decision<UpdateServiceResponse> update(UpdateServiceRequest request) {
+    Decision<UpdateServiceResponse> update = ServiceControl.update(request);
+    return (draft, context) -> {
+      Verdict<UpdateServiceResponse> verdict = update.decide(draft, context);
+      Service proxy = ProxyCatalog.service(draft).orElse(null);
+      if (proxy != null
+          && verdict instanceof Verdict.Accepted<?> accepted
+          && accepted.changes().stream().anyMatch(change -> isUndone(change, proxy))) {
+        return Verdict.reject(
+            Refuse.invalid(
+                "the proxy's networks, secrets and configs follow its routes, and cannot be"
+                    + " changed; for its image, run 'swarm proxy update --image'"));
+      }
+      return verdict;
+    };
+  }
+
+  private static boolean isUndone(Change change, Service proxy) {
+    return change instanceof Change.PutService put
+        && put.service().id().equals(proxy.id())
+        && !generated(put.service()).equals(generated(proxy));
+  }
+
+  /** Clients may reorder the lists, and pin the image to a digest. */
+  private static Set<String> generated(Service proxy) {
+    TaskSpec task = proxy.spec().getTask();
+    Set<String> parts = new HashSet<>();
+    parts.add(task.getContainer().getImage().replaceFirst("@.*", "").replaceFirst(":latest$", ""));
+    task.getNetworksList().forEach(network -> parts.add(network.getTarget()));
+    TaskFiles.secrets(task).forEach(secret -> parts.add(secret.getSecretId()));
+    TaskFiles.configs(task).forEach(config -> parts.add(config.getConfigId()));
+    return parts;
+  }
+}
