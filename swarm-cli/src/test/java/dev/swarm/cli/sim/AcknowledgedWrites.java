@@ -7,6 +7,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.CreateServiceResponse;
 import docker.swarmkit.v1.RemoveServiceRequest;
+import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceResponse;
 import io.grpc.MethodDescriptor;
 import java.util.HashSet;
@@ -80,7 +81,10 @@ final class AcknowledgedWrites {
    * Returns whether the state still shows the write. If it does not, something must explain that.
    */
   private boolean holds(Write write, Optional<Service> stored) {
-    if (stored.filter(service -> service.spec().equals(write.service().getSpec())).isPresent()) {
+    if (stored
+        .map(service -> usersPart(service.spec()))
+        .filter(usersPart(write.service().getSpec())::equals)
+        .isPresent()) {
       return true;
     }
     String name = write.service().getSpec().getAnnotations().getName();
@@ -109,5 +113,15 @@ final class AcknowledgedWrites {
       simulation.reportViolation("an acknowledged change of service " + name + " is lost");
     }
     return false;
+  }
+
+  /** The leader rewrites parts of the proxy's service with each new route or certificate. */
+  private static ServiceSpec usersPart(ServiceSpec spec) {
+    if (!spec.getAnnotations().getName().equals("swarm-proxy")) {
+      return spec;
+    }
+    ServiceSpec.Builder own = spec.toBuilder();
+    own.getTaskBuilder().clearNetworks().getContainerBuilder().clearConfigs().clearSecrets();
+    return own.build();
   }
 }
