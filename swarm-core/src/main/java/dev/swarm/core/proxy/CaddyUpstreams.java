@@ -35,18 +35,13 @@ final class CaddyUpstreams {
 
   private CaddyUpstreams() {}
 
-  /** Adds the handler that names a backend for the handlers of this class. */
-  static void select(ArrayNode handlers, Backend backend) {
+  /** Adds the handlers that deliver a request to a backend. */
+  static void forward(ArrayNode handlers, Backend backend) {
     handlers
         .addObject()
         .put("handler", "vars")
         .put("vip", backend.address())
         .put("port", String.valueOf(backend.route().port()));
-  }
-
-  /** Adds the handlers that deliver a request to a backend. */
-  static void forward(ArrayNode handlers, Backend backend) {
-    select(handlers, backend);
     handlers.addObject().put("handler", "invoke").put("name", backend.protocol().name());
   }
 
@@ -116,7 +111,7 @@ final class CaddyUpstreams {
     return proxy;
   }
 
-  /** Returns a handler that tries the selected backend's virtual IP once. */
+  /** Returns a handler that tries the backend's virtual IP once. */
   static ObjectNode attempt(BackendProtocol protocol) {
     ObjectNode proxy = onNewConnection(protocol);
     proxy.putArray("upstreams").addObject().put("dial", VIRTUAL_IP + ":" + PORT);
