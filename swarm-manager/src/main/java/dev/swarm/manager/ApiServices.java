@@ -15,6 +15,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.access.SocketReadsService;
 import dev.swarm.manager.alert.AlertSender;
 import dev.swarm.manager.alert.AlertsService;
+import dev.swarm.manager.api.ApplicationsService;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;
@@ -225,6 +226,9 @@ record ApiServices(
         GrpcService.of(new UpdatesService(control), MANAGER, OF_NODES)
             .allowAudited(
                 DEPLOYER, "PromoteService", "PromoteStack", "PauseUpdate", "ResumeUpdate"),
+        // The leader applies a stored declaration without checking a user's permissions.
+        GrpcService.of(new ApplicationsService(control), MANAGER, OF_NODES)
+            .allowAudited(ADMIN, "DeclareService"),
         GrpcService.of(new JobsService(control, blocking), MANAGER, OF_NODES)
             .allow(VIEWER, "ListRuns")
             .allowAudited(DEPLOYER, "RunJob"),

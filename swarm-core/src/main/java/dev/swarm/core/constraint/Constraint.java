@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  */
 @PublicApi
 public record Constraint(String key, boolean equal, String value, Order order) {
-  /** The only key that supports ordered comparison. */
+  /** The key of the engine's version, which supports ordered comparison. */
   public static final String ENGINE_VERSION = "node.engine.version";
 
   /** The direction of an ordered comparison. */
@@ -95,13 +95,20 @@ public record Constraint(String key, boolean equal, String value, Order order) {
           "constraint '"
               + text
               + "' has an unknown key: use node.id, node.hostname, node.ip, node.role,"
-              + " node.platform.os, node.platform.arch, node.engine.version, node.labels.NAME or"
-              + " engine.labels.NAME");
+              + " node.platform.os, node.platform.arch, node.engine.version,"
+              + " node.application.version, node.labels.NAME or engine.labels.NAME");
+    }
+    if (key.equalsIgnoreCase(ApplicationVersion.KEY)) {
+      if (ApplicationVersion.parse(value) == ApplicationVersion.NONE) {
+        throw new MalformedConstraintException(
+            "value '%s' of constraint '%s' must be a positive number".formatted(value, text));
+      }
+      return constraint;
     }
     if (order != Order.NONE && !key.equalsIgnoreCase(ENGINE_VERSION)) {
       throw new MalformedConstraintException(
-          "constraint '%s' needs the operator == or !=: only %s supports %s"
-              .formatted(text, ENGINE_VERSION, operator));
+          "constraint '%s' needs the operator == or !=: only %s and %s support %s"
+              .formatted(text, ENGINE_VERSION, ApplicationVersion.KEY, operator));
     }
     if (order != Order.NONE && !VersionNumbers.isValid(value)) {
       throw new MalformedConstraintException(
@@ -120,7 +127,8 @@ public record Constraint(String key, boolean equal, String value, Order order) {
           "node.role",
           "node.platform.os",
           "node.platform.arch",
-          ENGINE_VERSION ->
+          ENGINE_VERSION,
+          ApplicationVersion.KEY ->
           true;
       default ->
           (lower.startsWith(NODE_LABELS) && key.length() > NODE_LABELS.length())
@@ -141,6 +149,7 @@ public record Constraint(String key, boolean equal, String value, Order order) {
               architecture(node.description().getPlatform().getArchitecture()),
               architecture(value));
       case ENGINE_VERSION -> versionMatches(node.description().getEngine().getEngineVersion());
+      case ApplicationVersion.KEY -> applicationMatches(ApplicationVersion.of(node.description()));
       default ->
           lower.startsWith(NODE_LABELS)
               ? compare(node.spec().getAnnotations().getLabelsOrDefault(label(NODE_LABELS), ""))
@@ -155,6 +164,7 @@ public record Constraint(String key, boolean equal, String value, Order order) {
       case "node.ip" -> equal == ipMatches(actual);
       case "node.platform.arch" -> compare(architecture(actual), architecture(value));
       case ENGINE_VERSION -> versionMatches(actual);
+      case ApplicationVersion.KEY -> applicationMatches(ApplicationVersion.parse(actual));
       default -> compare(actual);
     };
   }
@@ -164,13 +174,21 @@ public record Constraint(String key, boolean equal, String value, Order order) {
     if (sign.isEmpty()) {
       return order == Order.NONE && compare(actual);
     }
-    if (sign.getAsInt() == 0) {
+    return signMatches(sign.getAsInt());
+  }
+
+  private boolean applicationMatches(long actual) {
+    return signMatches(Long.compare(actual, ApplicationVersion.parse(value)));
+  }
+
+  private boolean signMatches(int sign) {
+    if (sign == 0) {
       return equal;
     }
     return switch (order) {
       case NONE -> !equal;
-      case LOWER -> sign.getAsInt() < 0;
-      case HIGHER -> sign.getAsInt() > 0;
+      case LOWER -> sign < 0;
+      case HIGHER -> sign > 0;
     };
   }
 

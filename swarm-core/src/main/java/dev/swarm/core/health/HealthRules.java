@@ -66,6 +66,7 @@ public final class HealthRules {
                     "the leader skips it and retries automatically; other objects are not affected."
                         + " Please report this with the leader's daemon log"));
     checkServices(facts, problems);
+    DeclarationHealthRules.check(state, facts.at(), problems);
     VolumeHealthRules.check(facts.missingData(), state, problems);
     facts.pending().forEach(tasks -> PendingTaskHealthRules.check(tasks, facts.at(), problems));
     facts.networks().forEach(network -> NetworkHealthRules.check(network, problems));

@@ -60,7 +60,8 @@ public enum ProblemKind {
   PROXY_OUTDATED("ProxyOutdated", "service", Severity.WARNING, 60),
   NO_BACKUP("NoBackup", "swarm", Severity.INFO, 0),
   NO_ALERT_RECEIVER("NoAlertReceiver", "swarm", Severity.INFO, 0),
-  LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0);
+  LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0),
+  DECLARATION_NOT_APPLIED("DeclarationNotApplied", "service", Severity.WARNING, 60);
 
   private final String id;
   private final String objectType;

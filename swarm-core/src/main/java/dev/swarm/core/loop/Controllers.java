@@ -3,6 +3,7 @@ package dev.swarm.core.loop;
 import dev.swarm.core.allocator.AttachmentController;
 import dev.swarm.core.allocator.BootstrapKeyController;
 import dev.swarm.core.bootstrap.GoneNodeController;
+import dev.swarm.core.control.service.DeclarationController;
 import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.image.PushedImageCollector;
 import dev.swarm.core.model.Cluster;
@@ -39,6 +40,7 @@ public final class Controllers implements Rules {
               new BootstrapKeyController(),
               new NodeController(),
               new GoneNodeController(),
+              new DeclarationController(),
               new ScheduleController(),
               new ServiceController(),
               new CanaryController(),

@@ -11,6 +11,9 @@ public sealed interface TaskReason {
   /** The error for {@link Plain#HANDED_OVER}. */
   String HANDED_OVER_ERROR = "the node's application shut down";
 
+  /** Ends the error of an embedded task that did not survive its application. */
+  String ENGINE_RESTARTED_SUFFIX = "this node's task engine was restarted";
+
   /** The error for {@link Plain#CONVERTING}. */
   String CONVERTING_ERROR = "restarting after the node's conversion";
 

@@ -9,11 +9,14 @@ public final class EmbeddedService {
 
   private EmbeddedService() {}
 
+  public static boolean isEmbedded(ServiceSpec spec) {
+    return spec.getTask().hasGeneric()
+        && !spec.getTask().getGeneric().getKind().equalsIgnoreCase(SecretVariables.PROCESS);
+  }
+
   /** Whether the service is embedded and in replicated mode. */
   public static boolean isReplicated(ServiceSpec spec) {
-    return spec.getTask().hasGeneric()
-        && !spec.getTask().getGeneric().getKind().equalsIgnoreCase(SecretVariables.PROCESS)
-        && ServiceMode.parse(spec) instanceof ServiceMode.Replicated;
+    return isEmbedded(spec) && ServiceMode.parse(spec) instanceof ServiceMode.Replicated;
   }
 
   public static boolean isSharded(ServiceSpec spec) {

@@ -1,10 +1,14 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.DeclaredService;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.ServiceDeclaration;
+import dev.swarm.core.wire.FromWire;
+import dev.swarm.core.wire.ToWire;
 import dev.swarm.log.v1.DeclarationRecord;
+import dev.swarm.log.v1.DeclaredServiceRecord;
 
-/** Converts a {@link ServiceDeclaration} to and from protobuf. */
+/** Converts a {@link ServiceDeclaration} or a {@link DeclaredService} to and from protobuf. */
 final class ServiceDeclarationCodec {
   private ServiceDeclarationCodec() {}
 
@@ -18,10 +22,21 @@ final class ServiceDeclarationCodec {
         .build();
   }
 
+  static DeclaredServiceRecord encode(DeclaredService stored) {
+    return DeclaredServiceRecord.newBuilder()
+        .setMeta(ToWire.meta(stored.meta()))
+        .setDeclarations(stored.declarations())
+        .build();
+  }
+
   static ServiceDeclaration decode(DeclarationRecord wire) {
     return new ServiceDeclaration(
         wire.getServiceId(),
         new Meta(wire.getVersion(), wire.getCreatedEpochMillis(), wire.getUpdatedEpochMillis()),
         wire.getDeclaration());
+  }
+
+  static DeclaredService decode(DeclaredServiceRecord wire) {
+    return new DeclaredService(FromWire.meta(wire.getMeta()), wire.getDeclarations());
   }
 }

@@ -3,6 +3,7 @@ package dev.swarm.core.store;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Config;
+import dev.swarm.core.model.DeclaredService;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.FeatureLevel;
@@ -31,6 +32,7 @@ import dev.swarm.log.v1.BackupRecord;
 import dev.swarm.log.v1.Change;
 import dev.swarm.log.v1.Change.KindCase;
 import dev.swarm.log.v1.DeclarationRecord;
+import dev.swarm.log.v1.DeclaredServiceRecord;
 import dev.swarm.log.v1.DeployPartRecord;
 import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.HostPathRecord;
@@ -483,6 +485,28 @@ public final class StoredKinds {
                   Change.Builder::setRemoveHostPath),
               ImageHeader::getHostPaths,
               ImageHeader.Builder::setHostPaths));
+
+  public static final StoredKind<DeclaredService> DECLARED_SERVICES =
+      define(
+          DeclaredService.class,
+          FeatureLevel.PROJECT_STATE,
+          DeclaredService::id,
+          DeclaredService::meta,
+          DeclaredService::withMeta,
+          new KindCodec<>(
+              DeclaredServiceRecord.parser(),
+              ServiceDeclarationCodec::encode,
+              ServiceDeclarationCodec::decode,
+              new Field<>(
+                  KindCase.PUT_DECLARED_SERVICE,
+                  Change::getPutDeclaredService,
+                  Change.Builder::setPutDeclaredService),
+              new Field<>(
+                  KindCase.REMOVE_DECLARED_SERVICE,
+                  Change::getRemoveDeclaredService,
+                  Change.Builder::setRemoveDeclaredService),
+              ImageHeader::getDeclaredServices,
+              ImageHeader.Builder::setDeclaredServices));
 
   private StoredKinds() {}
 

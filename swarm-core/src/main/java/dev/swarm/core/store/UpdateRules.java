@@ -6,6 +6,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RestartPolicy;
@@ -130,13 +131,18 @@ public final class UpdateRules {
   public static boolean failed(Service service, Task task) {
     boolean failed =
         switch (task.state()) {
-          case FAILED, REJECTED -> true;
+          case FAILED, REJECTED -> !endedWithItsCopy(task);
           case COMPLETE ->
               service.template().policy().restart().condition() == RestartPolicy.Condition.ANY;
           case NEW, PENDING, ASSIGNED, ACCEPTED, PREPARING, READY, STARTING, RUNNING -> false;
           case SHUTDOWN, REMOVE, ORPHANED -> false;
         };
     return failed && !task.attempt().restart() && service.template().isCurrent(task);
+  }
+
+  /** Deploys restart the copies of an application, and no operator would resume the update. */
+  private static boolean endedWithItsCopy(Task task) {
+    return task.status().err().endsWith(TaskReason.ENGINE_RESTARTED_SUFFIX);
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.swarm.core.store;
 
+import dev.swarm.v1.DeclarationSet;
+import dev.swarm.core.model.DeclaredService;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.BackupObject;
@@ -178,6 +180,7 @@ final class RandomObjectChanges {
                     StoredKinds.PROJECTS,
                     new Project(Meta.NONE, ProjectState.newBuilder().setStack(id).build()))
                 : new Change.Remove(StoredKinds.PROJECTS, id),
+put ? new Change.Put<>(StoredKinds.DECLARED_SERVICES, new DeclaredService(Meta.NONE, DeclarationSet.newBuilder().setName(id).build())) : new Change.Remove(StoredKinds.DECLARED_SERVICES, id),
             put
                 ? new Change.Put<>(
                     StoredKinds.PROXY,

@@ -168,8 +168,8 @@ public abstract class SimpleEngine implements Engine {
     if (files == null && TaskFiles.any(task.getSpec()) && !runs.containsKey(task.getId())) {
       return CompletableFuture.failedFuture(
           new EngineException(
-              "cannot start the task: its secrets and configs were lost when this node's task"
-                  + " engine was restarted"));
+              "cannot start the task: its secrets and configs were lost when "
+                  + TaskReason.ENGINE_RESTARTED_SUFFIX));
     }
     runs.computeIfAbsent(
         task.getId(), key -> launch(task, files == null ? PreparedFiles.NONE : files));
@@ -182,7 +182,7 @@ public abstract class SimpleEngine implements Engine {
     return run == null
         ? CompletableFuture.failedFuture(
             new EngineException(
-                "the task's thread no longer exists: this node's task engine was restarted"))
+                "the task's thread no longer exists: " + TaskReason.ENGINE_RESTARTED_SUFFIX))
         : run.exit().minimalCompletionStage();
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.worker.api.EngineFactory;
 import dev.swarm.worker.api.InvalidRequestException;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The options collected by the {@code WorkerNode} and {@code SwarmNode} builders. Not thread-safe.
@@ -21,7 +23,8 @@ public final class NodeConfig {
   final Path dataDir;
   final List<EngineFactory> engines = new ArrayList<>();
   Supplier<List<NodeCondition>> conditions = List::of;
-  List<PluginDescription> plugins = List.of();
+  private List<PluginDescription> plugins = List.of();
+  private long version = ApplicationVersion.NONE;
   final List<Engine> borrowed = new ArrayList<>();
   DockerRuntime docker = DockerRuntime.withoutEngine().build();
   AddressDefaults addresses = new AddressDefaults(AddressDefaults.STANDARD_LISTEN, "");
@@ -84,5 +87,23 @@ public final class NodeConfig {
 
   public void setConditions(Supplier<List<NodeCondition>> conditions) {
     this.conditions = conditions;
+  }
+
+  public void setVersion(long version) {
+    if (version < 1) {
+      throw new IllegalArgumentException(
+          "an application's version must be positive, but is " + version);
+    }
+    this.version = version;
+  }
+
+  public long version() {
+    return version;
+  }
+
+  List<PluginDescription> plugins() {
+    return version == ApplicationVersion.NONE
+        ? plugins
+        : Stream.concat(plugins.stream(), Stream.of(ApplicationVersion.plugin(version))).toList();
   }
 }

@@ -200,6 +200,15 @@ public final class WorkerNode implements AutoCloseable {
       return this;
     }
 
+    /**
+     * The version of this copy of the application, such as its build number. The node gets no task
+     * that a higher version declared.
+     */
+    public Builder version(long version) {
+      config.setVersion(version);
+      return this;
+    }
+
     /** The node's host name in the cluster. The default is the name of the machine. */
     public Builder hostname(String name) {
       Arguments.notNull("name", name);

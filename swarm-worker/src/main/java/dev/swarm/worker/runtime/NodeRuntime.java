@@ -1,5 +1,6 @@
 package dev.swarm.worker.runtime;
 
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
@@ -146,9 +147,9 @@ public final class NodeRuntime implements AutoCloseable {
       engines.forEach(Engine::close);
       throw e;
     }
+    Engine all = engines.isEmpty() ? new NoEngine(SwarmVersion.CURRENT) : new Engines(engines);
     return new NodeEngines(
-        withConditions(
-            engines.isEmpty() ? new NoEngine(SwarmVersion.CURRENT) : new Engines(engines)),
+        withConditions(new VersionGuardEngine(all, ApplicationVersion.in(advertised))),
         attachments,
         TaskThreads.inUse(engines));
   }

@@ -1,11 +1,13 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.rollout.LiveCopies;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.template.TaskContext;
@@ -20,6 +22,7 @@ final class AdmissionRules {
   private static final List<Function<SpecChange, Optional<Rejection>>> RULES =
       List.of(
           AdmissionRules::identity,
+          AdmissionRules::rollbackHasCopies,
           PushedImageResolver::admit,
           AdmissionRules::instanceTemplates,
           RotatedSecrets::keepCurrent,
@@ -73,6 +76,20 @@ final class AdmissionRules {
               .build());
     }
     return Checks.OK;
+  }
+
+  /** After an application's rollback, the previous spec belongs to the version that has gone. */
+  private static Optional<Rejection> rollbackHasCopies(SpecChange change) {
+    long required = ApplicationVersion.requiredBy(change.spec().getTask());
+    if (!change.origin().isRollback()
+        || required == ApplicationVersion.NONE
+        || LiveCopies.anyHas(change.state(), version -> version >= required)) {
+      return Checks.OK;
+    }
+    return Optional.of(
+        Refuse.precondition(
+            "the previous spec needs application version %d, which no live node has"
+                .formatted(required)));
   }
 
   private static Optional<Rejection> instanceTemplates(SpecChange change) {

@@ -8,6 +8,7 @@ import dev.swarm.core.model.ServiceDeclaration;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.rollout.Rollouts;
+import dev.swarm.core.spec.SpecDigest;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -71,6 +72,32 @@ final class Declarations {
                     || (returns.getAsBoolean()
                         && rollouts.isUnfinishedSince(last.meta().version())))
         .map(last -> put(service, last.declaration().toBuilder().clearDigest().build()));
+  }
+
+  /** Returns the change that records the start of a declared spec's rollout. */
+  static Change deployed(ServiceId service, ServiceSpec declared) {
+    return put(service, Declaration.newBuilder().setDigest(SpecDigest.of(declared)).build());
+  }
+
+  /** Whether the rollout of the last declaration was rolled back before it completed. */
+  static boolean wasRolledBack(Snapshot state, ServiceId service) {
+    return stored(state, service).getDigest().isEmpty();
+  }
+
+  static boolean isLast(Snapshot state, ServiceId service, ServiceSpec declared) {
+    return stored(state, service).getDigest().equals(SpecDigest.of(declared));
+  }
+
+  /** Returns a warning if the declaration is ignored because of its version. */
+  static List<String> warnings(Snapshot state, Service service, Declaration declared) {
+    Declaration stored = stored(state, service.id());
+    if (!isOutdated(declared, stored) || declared.getDigest().equals(stored.getDigest())) {
+      return List.of();
+    }
+    return List.of(
+        ("version %d's declaration of service %s was ignored, because version %d has been applied:"
+                + " to allow rollbacks, set SwarmNode.Builder.version in every copy")
+            .formatted(declared.getVersion(), service.name(), stored.getVersion()));
   }
 
   private static Change put(ServiceId service, Declaration declaration) {

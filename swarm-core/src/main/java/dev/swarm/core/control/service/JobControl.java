@@ -1,5 +1,6 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
@@ -21,6 +22,7 @@ import dev.swarm.v1.ListRunsResponse;
 import dev.swarm.v1.RunJobRequest;
 import dev.swarm.v1.ScheduleStatus;
 import docker.swarmkit.v1.JobStatus;
+import docker.swarmkit.v1.ServiceSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -44,13 +46,17 @@ public final class JobControl {
             && Schedule.of(job.spec()).isPresent())) {
       return new RunEditor(snapshot, job, now).edited(before);
     }
-    if (before.filter(old -> ProjectLabels.onlyPulls(old.spec(), job.spec())).isPresent()) {
+    if (before.filter(old -> continuesRun(old.spec(), job.spec())).isPresent()) {
       return job.job().map(job::withJob).orElse(job);
     }
     JobStatus.Builder run = JobStatus.newBuilder().setLastExecution(Durations.toWire(now));
     run.getJobIterationBuilder()
         .setIndex(job.job().map(last -> last.getJobIteration().getIndex() + 1).orElse(0L));
     return job.withJob(run.build());
+  }
+
+  private static boolean continuesRun(ServiceSpec old, ServiceSpec spec) {
+    return ProjectLabels.onlyPulls(old, spec) || ApplicationVersion.isOnlyDifference(old, spec);
   }
 
   /** Starts a run of a scheduled job, under its overlap policy. */

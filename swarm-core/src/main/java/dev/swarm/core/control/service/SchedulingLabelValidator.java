@@ -1,5 +1,6 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
@@ -87,10 +88,17 @@ final class SchedulingLabelValidator {
             () ->
                 spec.checkEach(
                     service -> service.getTask().getPlacement().getConstraintsList(),
-                    text ->
-                        text.strip().toLowerCase(Locale.ROOT).startsWith(Constraint.ENGINE_VERSION)
-                            ? needs("the constraint " + text, FeatureLevel.PLACEMENT, level)
-                            : Checks.OK));
+                    text -> supportsConstraint(text, level)));
+  }
+
+  private static Optional<Rejection> supportsConstraint(String text, int level) {
+    String lower = text.strip().toLowerCase(Locale.ROOT);
+    if (lower.startsWith(ApplicationVersion.KEY)) {
+      return needs("the constraint " + text, FeatureLevel.PROJECT_STATE, level);
+    }
+    return lower.startsWith(Constraint.ENGINE_VERSION)
+        ? needs("the constraint " + text, FeatureLevel.PLACEMENT, level)
+        : Checks.OK;
   }
 
   private static Optional<Rejection> needs(

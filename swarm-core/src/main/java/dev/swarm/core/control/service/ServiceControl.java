@@ -13,6 +13,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.spec.SystemService;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.Declaration;
@@ -24,6 +25,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.UpdateServiceRequest.Rollback;
 import docker.swarmkit.v1.UpdateServiceResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -142,6 +144,9 @@ public final class ServiceControl {
           Refuse.precondition("service %s does not have a previous spec".formatted(old.name())));
     }
     Declaration declared = request.getDeclaration();
+    if (!declared.getDigest().isEmpty() && DeclarationControl.find(draft, old.name()).isPresent()) {
+      return DeclarationControl.declareWithoutVersion(old, request, draft, context);
+    }
     if (Declarations.keepsSpec(draft, old, spec, declared)) {
       return Verdict.accept(
           Declarations.record(draft, old.id(), declared),
@@ -149,6 +154,7 @@ public final class ServiceControl {
               UpdateServiceResponse.newBuilder()
                   .setService(ToWire.service(snapshot.services().find(old.id()).orElse(old)))
                   .setRollout(Rollouts.idOf(old))
+                  .addAllWarnings(Declarations.warnings(draft, old, declared))
                   .build());
     }
     SpecChange change;
@@ -189,11 +195,13 @@ public final class ServiceControl {
       if (service == null) {
         return Verdict.reject(Refuse.notFound(KIND, id.value()));
       }
-      return service.isSystem() && !request.getForce()
-          ? Verdict.reject(Refuse.precondition(SystemService.removalRefusal(service.name())))
-          : Verdict.accept(
-              ProjectControl.remove(draft, service),
-              snapshot -> RemoveServiceResponse.getDefaultInstance());
+      if (service.isSystem() && !request.getForce()) {
+        return Verdict.reject(Refuse.precondition(SystemService.removalRefusal(service.name())));
+      }
+      List<Change> changes = new ArrayList<>(ProjectControl.remove(draft, service));
+      DeclarationControl.removedBy(draft, service, request.getApplicationVersion())
+          .ifPresent(changes::add);
+      return Verdict.accept(changes, snapshot -> RemoveServiceResponse.getDefaultInstance());
     };
   }
 

@@ -1,0 +1,179 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.volume.DataGate;
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.EmbeddedService;
+import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.Table;
+import dev.swarm.core.store.UpdateRules;
+import dev.swarm.v1.DeclarationSet;
+import dev.swarm.v1.VersionDeclaration;
+import docker.swarmkit.v1.ConfigReference;
+import docker.swarmkit.v1.RemoveServiceRequest;
+import docker.swarmkit.v1.SecretReference;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateStatus.UpdateState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Creates, updates or removes a service, so that one of its declarations is in effect. */
+final class DeclarationActivator {
+  /** The declarations to store afterwards, and the changes to the service. */
+  record Activation(DeclarationSet set, List<Change> changes, List<String> warnings) {
+    static Activation none(DeclarationSet set) {
+      return new Activation(set, List.of(), List.of());
+    }
+  }
+
+  private final Snapshot state;
+  private final Decision.Context context;
+  private final DeclarationSet set;
+  private final Optional<Service> service;
+  private final boolean rolledBack;
+
+  DeclarationActivator(Snapshot state, Decision.Context context, DeclarationSet set) {
+    this.state = state;
+    this.context = context;
+    this.set = set.toBuilder().clearRejection().build();
+    service = state.serviceNamed(set.getName());
+    rolledBack =
+        set.hasFallback()
+            && service.filter(found -> Declarations.wasRolledBack(state, found.id())).isPresent();
+  }
+
+  /**
+   * Does nothing if the declaration has been applied.
+   *
+   * @param repeat whether to deploy it again if its rollout was rolled back
+   */
+  Activation activate(VersionDeclaration wanted, boolean repeat) throws RejectedException {
+    if (!wanted.hasSpec()) {
+      return service.isPresent() ? remove(service.get()) : Activation.none(set);
+    }
+    if (service.isPresent() && wanted.equals(set.getApplied()) && !(repeat && rolledBack)) {
+      return Activation.none(set);
+    }
+    ServiceSpec spec = withReferenceIds(specFor(wanted));
+    DeclarationSet.Builder next = set.toBuilder().setApplied(wanted).clearRemovedSpec();
+    if (service.isPresent()
+        && spec.equals(service.get().spec())
+        && !hasFailedUpdate(service.get())) {
+      return Activation.none(next.build());
+    }
+    Refuse.ifPresent(ServiceSpecValidator.check(true, spec, service.map(Service::spec)));
+    ServiceAdmission.Admitted admitted =
+        ServiceAdmission.admit(
+            new SpecChange(state, context, SpecChange.Origin.REQUEST, service, spec));
+    Decision<Boolean> write = (draft, unused) -> Verdict.accept(admitted.changes(), stored -> true);
+    List<Change> changes = new ArrayList<>(changesOf(DataGate.guard(wanted.getKeepData(), write)));
+    ServiceId id = admitted.service().id();
+    changes.add(Declarations.deployed(id, wanted.getSpec()));
+    changes.addAll(cancelNewerTasks(admitted.service()));
+    if (!rolledBack) {
+      next.setFallback(set.getApplied());
+    }
+    return new Activation(next.setServiceId(id.value()).build(), changes, admitted.warnings());
+  }
+
+  private Activation remove(Service old) throws RejectedException {
+    var request = RemoveServiceRequest.newBuilder().setServiceId(old.id().value()).build();
+    return new Activation(
+        set.toBuilder().clearServiceId().setRemovedSpec(old.spec()).build(),
+        changesOf(ServiceControl.remove(request)),
+        List.of());
+  }
+
+  private ServiceSpec specFor(VersionDeclaration wanted) {
+    ServiceSpec declared = wanted.getSpec();
+    ServiceSpec applied = set.getApplied().getSpec();
+    ServiceSpec current = service.map(Service::spec).orElse(set.getRemovedSpec());
+    if (declared.equals(applied) && !rolledBack) {
+      // The earlier version declared the same, so it may still run the tasks.
+      long required = ApplicationVersion.requiredBy(current.getTask());
+      return ApplicationVersion.require(current, Math.min(required, wanted.getVersion()));
+    }
+    ServiceSpec spec = declared;
+    if (wanted.getChangedFieldsOnly() && set.hasApplied()) {
+      spec = ChangedFields.apply(applied, declared, current);
+      if (rolledBack) {
+        spec = ChangedFields.apply(set.getFallback().getSpec(), declared, spec);
+      }
+    }
+    // An earlier restart is no difference.
+    ServiceSpec.Builder next = spec.toBuilder();
+    next.getTaskBuilder()
+        .setForceUpdate(
+            Math.max(spec.getTask().getForceUpdate(), current.getTask().getForceUpdate()));
+    return ApplicationVersion.require(
+        HostAddressValidator.withStoredAddresses(
+            current.getEndpoint().getPortsList(), next.build()),
+        EmbeddedService.isEmbedded(spec) ? wanted.getVersion() : ApplicationVersion.NONE);
+  }
+
+  /** A secret or config may have been replaced since the declaration, or the service's removal. */
+  private ServiceSpec withReferenceIds(ServiceSpec spec) throws RejectedException {
+    if (!TaskFiles.any(spec.getTask())) {
+      return spec;
+    }
+    ServiceSpec.Builder resolved = spec.toBuilder();
+    for (SecretReference.Builder reference : TaskFiles.editSecrets(resolved.getTaskBuilder())) {
+      if (reference.getSecretId().isEmpty() || service.isEmpty()) {
+        reference.setSecretId(idOf("secret", state.secrets(), reference.getSecretName()));
+      }
+    }
+    for (ConfigReference.Builder reference : TaskFiles.editConfigs(resolved.getTaskBuilder())) {
+      if (reference.getConfigId().isEmpty() || service.isEmpty()) {
+        reference.setConfigId(idOf("config", state.configs(), reference.getConfigName()));
+      }
+    }
+    return resolved.build();
+  }
+
+  private static String idOf(String kind, Table<String, ? extends Payload<?>> all, String name)
+      throws RejectedException {
+    return all.stream()
+        .filter(each -> each.name().equals(name))
+        .findAny()
+        .orElseThrow(() -> new RejectedException(Refuse.notFound(kind, name)))
+        .id();
+  }
+
+  /** Another version may succeed with the same spec, and submitting it resumes the update. */
+  private static boolean hasFailedUpdate(Service service) {
+    return UpdateRules.state(service) == UpdateState.PAUSED
+        && !UpdateRules.status(service).getPausedOnRequest();
+  }
+
+  /** The scheduler places all waiting tasks by the service's current constraints. */
+  private List<Change> cancelNewerTasks(Service updated) {
+    long version = ApplicationVersion.requiredBy(updated.spec().getTask());
+    Cause cause = new Cause.SpecChanged(updated.specVersion());
+    return state.tasksOf(updated.id()).slots().keys().stream()
+        .flatMap(slot -> state.tasksIn(updated.id(), slot).stream())
+        .filter(task -> task.isRunnable() && task.state().isBefore(TaskState.ASSIGNED))
+        .filter(task -> ApplicationVersion.requiredBy(task.template().spec()) > version)
+        .limit(Plan.COMMANDS_MAX)
+        .<Change>map(task -> Change.AdvanceTask.desire(task.id(), TaskState.SHUTDOWN, cause))
+        .toList();
+  }
+
+  private <R> List<Change> changesOf(Decision<R> decision) throws RejectedException {
+    return switch (decision.decide(state, context)) {
+      case Verdict.Accepted<R> accepted -> accepted.changes();
+      case Verdict.Rejected<R> rejected -> throw new RejectedException(rejected.rejection());
+    };
+  }
+}

@@ -1,0 +1,230 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.NameRules;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.service.DeclarationActivator.Activation;
+import dev.swarm.core.model.DeclaredService;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.rollout.LiveCopies;
+import dev.swarm.core.rollout.Rollouts;
+import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.DeclarationSet;
+import dev.swarm.v1.DeclareServiceRequest;
+import dev.swarm.v1.DeclareServiceResponse;
+import dev.swarm.v1.VersionDeclaration;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import docker.swarmkit.v1.UpdateServiceResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Handles the requests with which the versions of an application declare their services. */
+public final class DeclarationControl {
+  // Together, these limits keep a service's declarations within one Raft entry.
+  private static final int VERSIONS_MAX = 5;
+  private static final int SET_BYTES_MAX = 1 << 20;
+
+  private DeclarationControl() {}
+
+  public static Decision<DeclareServiceResponse> declare(DeclareServiceRequest request) {
+    return Refuse.unless(
+        check(request),
+        () ->
+            (draft, context) -> {
+              try {
+                return declare(request.getName(), request.getDeclaration(), draft, context);
+              } catch (RejectedException e) {
+                return Verdict.reject(e.rejection());
+              }
+            });
+  }
+
+  private static Verdict.Accepted<DeclareServiceResponse> declare(
+      String name, VersionDeclaration declaration, Snapshot state, Decision.Context context)
+      throws RejectedException {
+    Refuse.ifPresent(checkSupport(state, declaration.getVersion()));
+    DeclarationSet set =
+        add(find(state, name).orElseGet(() -> first(state, name, declaration)), declaration, state);
+    LiveCopies copies = new LiveCopies(state, set);
+    boolean chosen =
+        new DeclarationChooser(set, copies).choose().filter(declaration::equals).isPresent();
+    Activation activation =
+        chosen
+            ? new DeclarationActivator(state, context, set).activate(declaration, true)
+            : Activation.none(set);
+
+    var reply = DeclareServiceResponse.newBuilder().addAllWarnings(activation.warnings());
+    reply.setDeferred(
+        !chosen || !(copies.agree() || DeclarationChooser.runsOnce(declaration.getSpec())));
+    if (!chosen && !declaration.getSpec().equals(DeclaredService.specInEffect(set))) {
+      reply.addWarnings(
+          "this declaration of service %s takes effect once all live copies have its version (now: %s)"
+              .formatted(name, copies.describe()));
+    }
+    return new Verdict.Accepted<>(
+        changes(state, activation),
+        stored -> {
+          stored.serviceNamed(name).map(ToWire::service).ifPresent(reply::setService);
+          return reply.build();
+        });
+  }
+
+  /** Handles the declaration of a client without a version, if {@link #find} knows the service. */
+  static Verdict<UpdateServiceResponse> declareWithoutVersion(
+      Service old, UpdateServiceRequest request, Snapshot state, Decision.Context context) {
+    var declaration = VersionDeclaration.newBuilder().setSpec(request.getSpec()).build();
+    try {
+      Refuse.ifPresent(
+          ServiceSpecValidator.check(true, request.getSpec(), Optional.of(old.spec())));
+      var declared = declare(old.name(), declaration, state, context);
+      return Verdict.accept(
+          declared.changes(),
+          stored -> {
+            Service service = stored.services().find(old.id()).orElse(old);
+            return UpdateServiceResponse.newBuilder()
+                .setService(ToWire.service(service))
+                .setRollout(Rollouts.idOf(service))
+                .addAllWarnings(declared.reply().apply(stored).getWarningsList())
+                .build();
+          });
+    } catch (RejectedException e) {
+      return Verdict.reject(e.rejection());
+    }
+  }
+
+  /** Returns the change that keeps older copies from declaring a removed service again. */
+  static Optional<Change> removedBy(Snapshot state, Service service, long version) {
+    if (version <= ApplicationVersion.NONE || find(state, service.name()).isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        put(
+            DeclarationSet.newBuilder()
+                .setName(service.name())
+                .addDeclarations(VersionDeclaration.newBuilder().setVersion(version))
+                .build()));
+  }
+
+  /** Returns a service's declarations. They are void once a user has removed or created it. */
+  static Optional<DeclarationSet> find(Snapshot state, String name) {
+    String serviceId = state.serviceNamed(name).map(service -> service.id().value()).orElse("");
+    return state
+        .table(StoredKinds.DECLARED_SERVICES)
+        .find(DeclaredService.idOf(name))
+        .map(DeclaredService::declarations)
+        .filter(set -> set.getServiceId().equals(serviceId));
+  }
+
+  /** Returns an activation's changes, and the one that stores its declarations. */
+  static List<Change> changes(Snapshot state, Activation activation) throws RejectedException {
+    DeclarationSet set = activation.set();
+    Refuse.ifPresent(
+        Checks.refuseIf(
+            set.getSerializedSize() > SET_BYTES_MAX,
+            "the declarations of service %s exceed 1 MiB: move large payloads to a config"
+                .formatted(set.getName())));
+    List<Change> changes = new ArrayList<>(activation.changes());
+    if (find(state, set.getName()).filter(set::equals).isEmpty()) {
+      changes.add(put(set));
+    }
+    return changes;
+  }
+
+  static Change put(DeclarationSet set) {
+    return new Change.Put<>(StoredKinds.DECLARED_SERVICES, new DeclaredService(Meta.NONE, set));
+  }
+
+  private static Optional<Rejection> check(DeclareServiceRequest request) {
+    VersionDeclaration declaration = request.getDeclaration();
+    if (!request.hasDeclaration() || declaration.getVersion() < 0) {
+      return Optional.of(
+          Refuse.invalid("the request needs a declaration whose version is not negative"));
+    }
+    if (!declaration.hasSpec()) {
+      return NameRules.dnsLabel("service", request.getName());
+    }
+    if (!declaration.getSpec().getAnnotations().getName().equals(request.getName())) {
+      return Optional.of(Refuse.invalid("the declared spec has another name than the request"));
+    }
+    return ServiceSpecValidator.check(true, withPlaceholderIds(declaration.getSpec()));
+  }
+
+  /** Secrets and configs get their IDs when the declaration takes effect. */
+  private static ServiceSpec withPlaceholderIds(ServiceSpec spec) {
+    if (!TaskFiles.any(spec.getTask())) {
+      return spec;
+    }
+    ServiceSpec.Builder filled = spec.toBuilder();
+    TaskFiles.editSecrets(filled.getTaskBuilder())
+        .forEach(secret -> secret.setSecretId(secret.getSecretName()));
+    TaskFiles.editConfigs(filled.getTaskBuilder())
+        .forEach(config -> config.setConfigId(config.getConfigName()));
+    return filled.build();
+  }
+
+  private static Optional<Rejection> checkSupport(Snapshot state, long version) {
+    if (state.featureLevel() < FeatureLevel.PROJECT_STATE) {
+      return Optional.of(
+          Refuse.precondition(
+              "this declaration requires feature level %d: upgrade all managers"
+                  .formatted(FeatureLevel.PROJECT_STATE)));
+    }
+    // A copy's manager can serve before its agent has registered.
+    if (version != ApplicationVersion.NONE && !LiveCopies.anyHas(state, each -> each == version)) {
+      return Optional.of(
+          new Rejection(
+              Rejection.Kind.UNAVAILABLE, "no node has reported application version " + version));
+    }
+    return Checks.OK;
+  }
+
+  /** An existing service counts as declared by the copies that report no version. */
+  private static DeclarationSet first(Snapshot state, String name, VersionDeclaration declaration) {
+    DeclarationSet.Builder set = DeclarationSet.newBuilder().setName(name);
+    Service service = state.serviceNamed(name).orElse(null);
+    if (service == null) {
+      return set.build();
+    }
+    boolean unchanged = Declarations.isLast(state, service.id(), declaration.getSpec());
+    var existing =
+        VersionDeclaration.newBuilder().setSpec(unchanged ? declaration.getSpec() : service.spec());
+    return set.setServiceId(service.id().value())
+        .setApplied(existing)
+        .addDeclarations(existing)
+        .build();
+  }
+
+  /** Forgets the oldest version that no copy has. It declares again if it returns. */
+  private static DeclarationSet add(
+      DeclarationSet set, VersionDeclaration declaration, Snapshot state) {
+    NavigableMap<Long, VersionDeclaration> byVersion = new TreeMap<>();
+    set.getDeclarationsList().forEach(each -> byVersion.put(each.getVersion(), each));
+    byVersion.remove(declaration.getVersion());
+    if (byVersion.size() >= VERSIONS_MAX) {
+      Set<Long> live = new LiveCopies(state, set).versions();
+      byVersion.remove(
+          byVersion.keySet().stream()
+              .filter(version -> !live.contains(version))
+              .findFirst()
+              .orElseGet(byVersion::firstKey));
+    }
+    byVersion.put(declaration.getVersion(), declaration);
+    return set.toBuilder().clearDeclarations().addAllDeclarations(byVersion.values()).build();
+  }
+}

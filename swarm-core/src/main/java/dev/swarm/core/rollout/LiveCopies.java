@@ -1,0 +1,94 @@
+package dev.swarm.core.rollout;
+
+import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.EmbeddedService;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DeclarationSet;
+import dev.swarm.v1.VersionDeclaration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+
+/** The nodes whose application versions decide which of a service's declarations is in effect. */
+public final class LiveCopies {
+  private static final int NAMED_MAX = 3;
+
+  private final List<Node> nodes;
+  private final NavigableSet<Long> versions = new TreeSet<>();
+
+  /** A node without a version counts only if it can run the service's embedded tasks. */
+  public LiveCopies(Snapshot state, DeclarationSet declared) {
+    List<String> runtimes =
+        declared.getDeclarationsList().stream()
+            .map(VersionDeclaration::getSpec)
+            .filter(EmbeddedService::isEmbedded)
+            .map(spec -> spec.getTask().getGeneric().getKind().toLowerCase(Locale.ROOT))
+            .toList();
+    nodes =
+        state.nodes().stream()
+            .filter(node -> !node.isDown())
+            .filter(
+                node ->
+                    versionOf(node) != ApplicationVersion.NONE
+                        || runtimes.stream().anyMatch(node::supportsRuntime))
+            .toList();
+    if (declared.getDeclarationsList().stream()
+        .allMatch(each -> each.getVersion() == ApplicationVersion.NONE)) {
+      // No version of the application claims this service.
+      versions.add(ApplicationVersion.NONE);
+    } else {
+      nodes.forEach(node -> versions.add(versionOf(node)));
+    }
+  }
+
+  /** Whether a node that is not Down has such a version. */
+  public static boolean anyHas(Snapshot state, LongPredicate version) {
+    return state.nodes().stream().anyMatch(node -> !node.isDown() && version.test(versionOf(node)));
+  }
+
+  public NavigableSet<Long> versions() {
+    return Collections.unmodifiableNavigableSet(versions);
+  }
+
+  public boolean agree() {
+    return versions.size() == 1;
+  }
+
+  /** Returns when the last of these copies connected or lost its connection. */
+  public Instant changedAt() {
+    return nodes.stream()
+        .map(node -> node.status().since())
+        .max(Comparator.naturalOrder())
+        .orElse(Instant.EPOCH);
+  }
+
+  /** Returns a text such as "version 1 on a, b; version 2 on c". */
+  public String describe() {
+    return versions.stream().map(this::describe).collect(Collectors.joining("; "));
+  }
+
+  private String describe(long version) {
+    List<String> names =
+        nodes.stream()
+            .filter(node -> versionOf(node) == version)
+            .map(Node::hostname)
+            .sorted()
+            .toList();
+    return "%s on %s%s"
+        .formatted(
+            version == ApplicationVersion.NONE ? "no version" : "version " + version,
+            names.stream().limit(NAMED_MAX).collect(Collectors.joining(", ")),
+            names.size() > NAMED_MAX ? " and %d more".formatted(names.size() - NAMED_MAX) : "");
+  }
+
+  private static long versionOf(Node node) {
+    return ApplicationVersion.of(node.description());
+  }
+}
