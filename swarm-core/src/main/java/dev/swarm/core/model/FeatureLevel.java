@@ -113,6 +113,9 @@ public final class FeatureLevel {
   /** The format version that adds the HTTPS proxy. */
   public static final int PROXY = 9;
 
+  /** The level from which a leader can reject a write that separates a service from its data. */
+  public static final int DATA_GATE = 9;
+
   /** The format version that adds what a Compose project keeps across {@code down}. */
   public static final int PROJECT_STATE = 10;
 

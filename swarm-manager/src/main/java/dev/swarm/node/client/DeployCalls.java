@@ -30,7 +30,9 @@ record DeployCalls(RetryingManagerConnection connection) {
   private static final int PART_BYTES = 512 << 10;
 
   DeployResponse deploy(DeployRequest request) {
-    return stream(DeploysGrpc.getDeployMethod(), request);
+    int stricter = Math.max(request.getKeepDataValue(), connection.keepData().getNumber());
+    return stream(
+        DeploysGrpc.getDeployMethod(), request.toBuilder().setKeepDataValue(stricter).build());
   }
 
   StackPlan plan(DeployRequest request) {

@@ -5,6 +5,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.progress.NodeProgress;
 import dev.swarm.core.progress.Progresses;
 import dev.swarm.core.spec.SystemService;
+import dev.swarm.v1.KeepData;
 import dev.swarm.v1.Progress;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
@@ -60,6 +61,7 @@ public final class Nodes extends SwarmObjects<Node> {
    */
   public Node update(String nameOrId, Consumer<NodeSpec.Builder> edit) {
     Arguments.notNull("nameOrId", nameOrId, "edit", edit);
+    KeepData keepData = connection.keepData();
     return updateSpec(
         nameOrId,
         Node::getSpec,
@@ -68,15 +70,18 @@ public final class Nodes extends SwarmObjects<Node> {
           edit.accept(spec);
           return spec.build();
         },
-        (control, current, spec) ->
-            control
-                .updateNode(
-                    UpdateNodeRequest.newBuilder()
-                        .setNodeId(current.getId())
-                        .setNodeVersion(current.getMeta().getVersion())
-                        .setSpec(spec)
-                        .build())
-                .getNode());
+        (control, current, spec) -> {
+          var response =
+              control.updateNode(
+                  UpdateNodeRequest.newBuilder()
+                      .setNodeId(current.getId())
+                      .setNodeVersion(current.getMeta().getVersion())
+                      .setSpec(spec)
+                      .setKeepData(keepData)
+                      .build());
+          connection.warn(response.getWarningsList());
+          return response.getNode();
+        });
   }
 
   /**
@@ -129,11 +134,20 @@ public final class Nodes extends SwarmObjects<Node> {
   }
 
   private void remove(String nameOrId, boolean force) {
+    KeepData keepData = connection.keepData();
     removeOnce(
         nameOrId,
-        (control, id) ->
-            control.removeNode(
-                RemoveNodeRequest.newBuilder().setNodeId(id).setForce(force).build()));
+        (control, id) -> {
+          var response =
+              control.removeNode(
+                  RemoveNodeRequest.newBuilder()
+                      .setNodeId(id)
+                      .setForce(force)
+                      .setKeepData(keepData)
+                      .build());
+          connection.warn(response.getWarningsList());
+          return response;
+        });
   }
 
   /**

@@ -1,9 +1,11 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.retry.Backoff;
 import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.manager.tls.RequestIds;
+import dev.swarm.v1.KeepData;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
@@ -19,10 +21,14 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the swarm client's gRPC requests to a manager. Retries transient failures, such as a
@@ -36,31 +42,73 @@ final class RetryingManagerConnection {
    */
   private static final Duration FIRST_ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
 
+  private static final Logger LOG = LoggerFactory.getLogger(SwarmClient.class);
   private static final int SLOW_UPLOAD_BYTES_PER_SECOND = 256 << 10;
 
   private final Supplier<? extends Channel> manager;
   private final Duration timeout;
   private final Duration firstAttemptTimeout;
+  private final KeepData keepData;
+  private final Consumer<String> warningListener;
 
   RetryingManagerConnection(Supplier<? extends Channel> manager, Duration timeout) {
-    this(manager, timeout, FIRST_ATTEMPT_TIMEOUT);
+    this(manager, timeout, FIRST_ATTEMPT_TIMEOUT, KeepData.KEEP_DATA_NONE, LOG::warn);
   }
 
   private RetryingManagerConnection(
-      Supplier<? extends Channel> manager, Duration timeout, Duration firstAttemptTimeout) {
+      Supplier<? extends Channel> manager,
+      Duration timeout,
+      Duration firstAttemptTimeout,
+      KeepData keepData,
+      Consumer<String> warningListener) {
     this.manager = manager;
     this.timeout = timeout;
     this.firstAttemptTimeout = firstAttemptTimeout;
+    this.keepData = keepData;
+    this.warningListener = warningListener;
   }
 
   /** Gives each attempt time to send a large request, because a retry sends all of it again. */
   RetryingManagerConnection forUpload(int bytes) {
     return new RetryingManagerConnection(
-        manager, timeout, FIRST_ATTEMPT_TIMEOUT.plusSeconds(bytes / SLOW_UPLOAD_BYTES_PER_SECOND));
+        manager,
+        timeout,
+        FIRST_ATTEMPT_TIMEOUT.plusSeconds(bytes / SLOW_UPLOAD_BYTES_PER_SECOND),
+        keepData,
+        warningListener);
   }
 
   RetryingManagerConnection withTimeout(Duration timeout) {
-    return new RetryingManagerConnection(manager, timeout);
+    return new RetryingManagerConnection(
+        manager, timeout, FIRST_ATTEMPT_TIMEOUT, keepData, warningListener);
+  }
+
+  RetryingManagerConnection withKeepData(KeepData keepData) {
+    return new RetryingManagerConnection(
+        manager, timeout, firstAttemptTimeout, keepData, warningListener);
+  }
+
+  RetryingManagerConnection withWarningListener(Consumer<String> listener) {
+    return new RetryingManagerConnection(manager, timeout, firstAttemptTimeout, keepData, listener);
+  }
+
+  /** Returns the losses that a write must not cause. Fails if the leader might ignore them. */
+  KeepData keepData() {
+    if (keepData != KeepData.KEEP_DATA_NONE) {
+      requireFeatureLevel(FeatureLevel.DATA_GATE, "check a write for data loss");
+    }
+    return keepData;
+  }
+
+  /** Reports the warnings about a committed write, which the listener cannot make fail. */
+  void warn(List<String> warnings) {
+    for (String warning : warnings) {
+      try {
+        warningListener.accept(warning);
+      } catch (RuntimeException e) {
+        LOG.warn("the warning listener failed on: {}", warning, e);
+      }
+    }
   }
 
   Channel channel() {
@@ -184,6 +232,7 @@ final class RetryingManagerConnection {
     return switch (status.getCode()) {
       case NOT_FOUND -> new NotFoundException(message, cause);
       case ALREADY_EXISTS -> new AlreadyExistsException(message, cause);
+      case DATA_LOSS -> new DataLossException(message, cause);
       case ABORTED -> new ConflictException(message, cause);
       case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE, UNIMPLEMENTED ->
           new InvalidRequestException(message, cause);

@@ -29,10 +29,17 @@ import java.util.stream.Stream;
 public final class Rollout {
   private final RetryingManagerConnection retryingManagerConnection;
   private final Service service;
+  private final List<String> warnings;
 
   Rollout(RetryingManagerConnection retryingManagerConnection, Service service) {
+    this(retryingManagerConnection, service, List.of());
+  }
+
+  Rollout(
+      RetryingManagerConnection retryingManagerConnection, Service service, List<String> warnings) {
     this.retryingManagerConnection = retryingManagerConnection;
     this.service = service;
+    this.warnings = List.copyOf(warnings);
   }
 
   /** Returns the service's ID. */
@@ -43,6 +50,15 @@ public final class Rollout {
   /** Returns the service as it was committed, with its allocated ports and virtual IPs. */
   public Service service() {
     return service;
+  }
+
+  /**
+   * Returns the leader's warnings about the write of this service, such as a volume that it no
+   * longer reaches. They are missing if the response was lost, so use {@link
+   * SwarmClient#withKeepData} to prevent a loss.
+   */
+  public List<String> warnings() {
+    return warnings;
   }
 
   /**

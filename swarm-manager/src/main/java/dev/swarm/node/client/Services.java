@@ -78,11 +78,11 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private Rollout create(CreateServiceRequest request) {
-    return new Rollout(
-        connection,
+    ServiceWrite write = new ServiceWrite(connection);
+    return write.finish(
         createOnce(
             request.getSpec().getAnnotations().getName(),
-            control -> control.createService(request).getService(),
+            control -> write.create(control, request),
             found -> found.getSpec().equals(request.getSpec())));
   }
 
@@ -140,8 +140,8 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private Rollout redeclare(String name, ServiceSpec wanted, Declaration declaration) {
-    return new Rollout(
-        connection,
+    ServiceWrite write = new ServiceWrite(connection);
+    return write.finish(
         updateSpec(
             name,
             Service::getSpec,
@@ -164,9 +164,7 @@ public final class Services extends SwarmObjects<Service> {
                                 .getFeatureLevel()
                             < FeatureLevel.DECLARATIONS
                     ? current
-                    : control
-                        .updateService(request(current, spec).setDeclaration(declaration).build())
-                        .getService()));
+                    : write.update(control, request(current, spec).setDeclaration(declaration))));
   }
 
   private static ByteString digest(ServiceSpec spec) {
@@ -311,16 +309,14 @@ public final class Services extends SwarmObjects<Service> {
       String nameOrId,
       UpdateServiceRequest.Rollback rollback,
       Function<Service, ServiceSpec> edit) {
-    return new Rollout(
-        connection,
+    ServiceWrite write = new ServiceWrite(connection);
+    return write.finish(
         updateSpec(
             nameOrId,
             Service::getSpec,
             edit,
             (control, current, spec) ->
-                control
-                    .updateService(request(current, spec).setRollback(rollback).build())
-                    .getService()));
+                write.update(control, request(current, spec).setRollback(rollback))));
   }
 
   private static UpdateServiceRequest.Builder request(Service current, ServiceSpec spec) {

@@ -275,6 +275,7 @@ public final class Stacks {
             .setStack(stack)
             .setNumber(revision)
             .setRerunJobs(rerunJobs)
+            .setKeepData(connection.keepData())
             .build();
     RollBackStackResponse response = calls.call(stub -> stub.rollBackStack(request));
     return new Rollback(

@@ -6,6 +6,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.host.tls.UserCredential;
 import dev.swarm.v1.FinishRestoreRequest;
+import dev.swarm.v1.KeepData;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
@@ -140,6 +141,33 @@ public final class SwarmClient implements AutoCloseable {
       throw new IllegalArgumentException("the timeout must be positive, but is " + timeout);
     }
     return new SwarmClient(retryingManagerConnection.withTimeout(timeout));
+  }
+
+  /**
+   * Returns a client whose writes of services, nodes and stacks throw {@link DataLossException} if
+   * they would separate a service from its data on a node. By default, such a write succeeds with a
+   * warning. Below feature level 9, the client rejects all of these writes.
+   *
+   * @param keep {@code KEEP_DATA_ALL} rejects every loss, and {@code KEEP_DATA_MOUNTED} only a
+   *     dropped mount
+   */
+  public SwarmClient withKeepData(KeepData keep) {
+    Arguments.notNull("keep", keep);
+    if (keep == KeepData.UNRECOGNIZED) {
+      throw new IllegalArgumentException("the data to keep must be none, mounted or all");
+    }
+    return new SwarmClient(retryingManagerConnection.withKeepData(keep));
+  }
+
+  /**
+   * Returns a client that passes the leader's warnings about its writes of services and nodes to
+   * {@code listener}, instead of logging them.
+   *
+   * @param listener runs on the caller's thread, after the write is committed
+   */
+  public SwarmClient withWarningListener(Consumer<String> listener) {
+    Arguments.notNull("listener", listener);
+    return new SwarmClient(retryingManagerConnection.withWarningListener(listener));
   }
 
   /** Returns the operations on services. */

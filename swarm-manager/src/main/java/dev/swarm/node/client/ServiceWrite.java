@@ -1,0 +1,38 @@
+package dev.swarm.node.client;
+
+import dev.swarm.v1.KeepData;
+import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
+import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import java.util.List;
+
+/** Sends the attempts of one write of a service through the data gate, and keeps its warnings. */
+final class ServiceWrite {
+  private final RetryingManagerConnection connection;
+  private final KeepData keepData;
+  private List<String> warnings = List.of();
+
+  ServiceWrite(RetryingManagerConnection connection) {
+    this.connection = connection;
+    this.keepData = connection.keepData();
+  }
+
+  Service create(ControlBlockingStub control, CreateServiceRequest request) {
+    var response = control.createService(request.toBuilder().setKeepData(keepData).build());
+    warnings = response.getWarningsList();
+    return response.getService();
+  }
+
+  Service update(ControlBlockingStub control, UpdateServiceRequest.Builder request) {
+    var response = control.updateService(request.setKeepData(keepData).build());
+    warnings = response.getWarningsList();
+    return response.getService();
+  }
+
+  /** Reports the warnings, and returns the rollout of the committed service. */
+  Rollout finish(Service committed) {
+    connection.warn(warnings);
+    return new Rollout(connection, committed, warnings);
+  }
+}
