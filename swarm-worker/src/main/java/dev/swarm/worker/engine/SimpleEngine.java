@@ -66,11 +66,16 @@ public abstract class SimpleEngine implements Engine {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
   private record Run(
-      Thread thread, MemoryTaskLog log, CompletableFuture<Exit> exit, AtomicBoolean interrupted) {
+      Thread thread,
+      MemoryTaskLog log,
+      CompletableFuture<Exit> exit,
+      AtomicBoolean interrupted,
+      StopHooks stopHooks) {
     void interrupt() {
       if (!exit.isDone()) {
         interrupted.set(true);
         thread.interrupt();
+        stopHooks.start();
       }
     }
   }
@@ -119,8 +124,9 @@ public abstract class SimpleEngine implements Engine {
    * and fails if the method throws, with the stack trace in its service logs. The service's restart
    * policy decides what happens next.
    *
-   * <p>To stop the task, the engine interrupts the thread. The method must then return or throw,
-   * because a thread cannot be killed. Tasks run concurrently.
+   * <p>To stop the task, the engine interrupts the thread and runs the task's {@linkplain
+   * TaskContext#onStop stop hooks}. The method must then return or throw, because a thread cannot
+   * be killed. Tasks run concurrently.
    */
   protected abstract void run(TaskContext task) throws Exception;
 
@@ -304,18 +310,24 @@ public abstract class SimpleEngine implements Engine {
     MemoryTaskLog log = new MemoryTaskLog(new SystemClock());
     CompletableFuture<Exit> exit = new CompletableFuture<>();
     AtomicBoolean interrupted = new AtomicBoolean();
+    StopHooks stopHooks = new StopHooks(task.getId(), log);
     Runnable body =
         () -> {
           String failure = "";
           try {
-            run(new TaskContext(task, log, files, () -> resumed.join()));
+            run(new TaskContext(task, log, files, stopHooks, () -> resumed.join()));
           } catch (InterruptedException e) {
             failure = "the task was interrupted";
           } catch (Throwable e) {
-            failure = e.toString();
-            log.append(e);
-            LOG.warn("task {} failed", task.getId(), e);
+            if (e instanceof Exception && stopHooks.triggered()) {
+              failure = "the task was interrupted: " + e; // a call on a closed resource throws
+            } else {
+              failure = e.toString();
+              log.append(e);
+              LOG.warn("task {} failed", task.getId(), e);
+            }
           } finally {
+            stopHooks.finish();
             log.end();
             exit.complete(
                 new Exit(
@@ -327,7 +339,8 @@ public abstract class SimpleEngine implements Engine {
         Thread.ofPlatform().daemon().name("swarm-task-" + task.getId()).start(body),
         log,
         exit,
-        interrupted);
+        interrupted,
+        stopHooks);
   }
 
   private CompletionStage<?> interrupt(String taskId) {

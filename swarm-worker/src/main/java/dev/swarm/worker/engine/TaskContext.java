@@ -17,12 +17,22 @@ import java.util.Optional;
 /** Gives the code of a {@link SimpleEngine} access to its task. Instances are thread-safe. */
 @PublicApi
 public final class TaskContext {
+  /** A registration from {@link #onStop}. */
+  public interface StopHook extends AutoCloseable {
+    /** Removes the hook, without closing its resource. */
+    @Override
+    void close();
+  }
+
   private final Task task;
   private final MemoryTaskLog log;
   private final PreparedFiles files;
+  private final StopHooks stopHooks;
   private final Runnable pausePoint;
 
-  TaskContext(Task task, MemoryTaskLog log, PreparedFiles files, Runnable pausePoint) {
+  TaskContext(
+      Task task, MemoryTaskLog log, PreparedFiles files, StopHooks stopHooks, Runnable pausePoint) {
+    this.stopHooks = stopHooks;
     this.pausePoint = pausePoint;
     this.task = task;
     this.log = log;
@@ -160,6 +170,29 @@ public final class TaskContext {
               .formatted(kind, target));
     }
     return content.toByteArray();
+  }
+
+  /**
+   * Closes a resource when the task is stopped or ends. Use it to end a call that ignores
+   * interrupts, such as a socket read.
+   *
+   * {@snippet :
+   * try (Socket socket = new Socket(); var unused = task.onStop(socket)) {
+   *   socket.connect(address);
+   *   consume(socket.getInputStream());
+   * }
+   * }
+   *
+   * <p>Hooks run after the interrupt, on another thread, newest first. A hook's exception is
+   * logged. A hook that blocks delays the next one by 1 s, and the task's end by at most 5 s.
+   *
+   * @return the registration, which a loop should close when it is done with the resource. The hook
+   *     of a closed socket or channel is also dropped without that.
+   * @throws InterruptedException if the task is already stopped; the resource is closed first
+   */
+  public StopHook onStop(AutoCloseable resource) throws InterruptedException {
+    Arguments.notNull("resource", resource);
+    return stopHooks.add(resource);
   }
 
   /**
