@@ -71,6 +71,7 @@ final class LocalManagerRunner implements ManagerRole {
   private final DemotionInterceptor demotion;
   private final DiskReserve reserve;
   private final ManagerCertificateExtender certificate;
+  private volatile Optional<ManagerCatchUp> catchUp = Optional.empty();
   private Cancellable reserveTimer = () -> {}; // guarded by this
 
   private LocalManagerRunner(
@@ -107,6 +108,10 @@ final class LocalManagerRunner implements ManagerRole {
     return componentSupervisor.get();
   }
 
+  boolean hasCaughtUp(Manager running) {
+    return catchUp.filter(latest -> latest.isComplete(running)).isPresent();
+  }
+
   /** A gRPC channel to the leader through this node's manager; empty if no manager runs here. */
   Optional<Channel> channel() {
     return running().map(own -> ClientInterceptors.intercept(own.localChannel(), demotion));
@@ -118,6 +123,7 @@ final class LocalManagerRunner implements ManagerRole {
       reserve.release();
     }
     Manager started = Manager.start(options, settings.measures());
+    catchUp = Optional.of(new ManagerCatchUp(started));
     started.onFollowing(node.followsLeader());
     fillReserve(failed ? RESERVE_AFTER_FAILURE : RESERVE_AFTER_START);
     return started;
@@ -335,6 +341,7 @@ final class LocalManagerRunner implements ManagerRole {
 
     @Override
     public void stop(Manager running) {
+      catchUp = Optional.empty(); // releases the state of a demoted manager
       running.close();
     }
 

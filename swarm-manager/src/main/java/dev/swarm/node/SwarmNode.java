@@ -55,7 +55,6 @@ import dev.swarm.worker.runtime.EngineHost;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.GetUnlockKeyRequest;
 import io.grpc.Channel;
-import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -96,11 +95,11 @@ import java.util.function.UnaryOperator;
  */
 @PublicApi
 public final class SwarmNode implements AutoCloseable {
-  private static final Duration MANAGER_POLL = Duration.ofMillis(50);
   private static final int CALL_SECONDS_MAX = 5;
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
 
   private final NodeLifecycle lifecycle;
+  private final NodeReadiness readiness;
   private final ClusterInitializer initializer;
   private final BackupCodec backupCodec;
   private final RepositoryStateReader repositories;
@@ -119,6 +118,7 @@ public final class SwarmNode implements AutoCloseable {
         new LocalManagerRunner.Settings(
             builder.measures, builder.certificateValidity, clock, random);
     lifecycle = new NodeLifecycle(builder.config, settings.factory(UnaryOperator.identity()));
+    readiness = new NodeReadiness(lifecycle, bootstrap.isPresent(), () -> bootstrapper);
     backupCodec = new BackupCodec(clock, random);
     EngineHost engine = EngineHost.of(builder.docker, NodeThreads::start);
     repositories =
@@ -178,27 +178,33 @@ public final class SwarmNode implements AutoCloseable {
    */
   public SwarmClient awaitManager(Duration timeout) {
     Arguments.notNull("timeout", timeout);
-    Deadline deadline = Deadline.after(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
-    while (!status().controlAvailable()) {
-      if (phase() == NodePhase.CLOSED) {
-        throw lifecycle.notManager();
-      }
-      if (deadline.isExpired()) {
-        throw new UnavailableException(
-            "this node did not become a manager in time: "
-                + bootstrapper
-                    .map(AutomaticSwarmBootstrapper::progress)
-                    .filter(step -> !step.isEmpty())
-                    .orElseGet(status()::whyNoManager));
-      }
-      try {
-        Thread.sleep(MANAGER_POLL);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new SwarmException("interrupted while waiting for this node's manager", e);
-      }
-    }
+    readiness.awaitManager(timeout);
     return client();
+  }
+
+  /**
+   * Whether it is now safe to replace the next copy of the application, for a readiness probe. Does
+   * not block or throw.
+   *
+   * <p>A worker is ready while it has a session. A manager must also vote, know a leader and have
+   * caught up with it, and the node that it replaces must no longer count for the quorum. A listed
+   * {@linkplain Builder#bootstrap peer} must be such a manager, unless it was demoted. Readiness does
+   * not depend on tasks.
+   */
+  public boolean isReady() {
+    return readiness.obstacle().isEmpty();
+  }
+
+  /**
+   * Waits until this node {@linkplain #isReady is ready}.
+   *
+   * @throws UnavailableException after the timeout, with the reason; a bootstrap continues in the
+   *     background
+   * @throws NodeStateException if the node is closed
+   */
+  public void awaitReady(Duration timeout) {
+    Arguments.notNull("timeout", timeout);
+    readiness.awaitReady(timeout);
   }
 
   /** Returns what this node does now. Does not block or throw. */

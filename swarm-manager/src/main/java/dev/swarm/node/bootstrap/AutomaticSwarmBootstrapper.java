@@ -8,6 +8,7 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.v1.BootstrapSwarm;
+import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.identity.Pause;
 import java.io.Closeable;
 import java.io.IOException;
@@ -46,6 +47,10 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   private final RandomGenerator random;
   private final BootstrapServer server;
   private final PeerFollower follower;
+
+  /** Identifies a replaced peer while DNS caches still have its former address. */
+  private final boolean hasListedHostname;
+
   private int joiningSteps;
   private Ballot preemptingBallot = new Ballot(0, "");
   private volatile String lastLogged = "";
@@ -65,6 +70,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     this.pause = pause;
     this.random = random;
     this.server = server;
+    hasListedHostname = options.lists(NodeAddresses.hostname());
     follower = new PeerFollower(options, memory, node, blocking);
   }
 
@@ -280,6 +286,11 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
       result = result.on(question, each.getKey().toString(), reply);
     }
     return new PeerResponses(result, answers);
+  }
+
+  /** Whether this node is, or may be, a listed peer that has yet to become a manager. Does not block. */
+  public boolean awaitsPromotion() {
+    return memory.isCandidate() && (!follower.hasAsked() || memory.isListed() || hasListedHostname);
   }
 
   /** Returns what the bootstrap last did or waited for. */

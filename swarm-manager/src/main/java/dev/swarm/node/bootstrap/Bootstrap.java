@@ -5,6 +5,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.net.HostPort;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -107,6 +108,14 @@ public final class Bootstrap {
       throw new IllegalArgumentException(peer + "has no host name or IP address");
     }
     return address;
+  }
+
+  /** Whether a peer has this node's port, and {@code hostname} with or without a domain. */
+  boolean lists(String hostname) {
+    String prefix = hostname.toLowerCase(Locale.ROOT) + ".";
+    return peers.stream()
+        .filter(peer -> peer.port() == listen.getPort())
+        .anyMatch(peer -> (peer.host().toLowerCase(Locale.ROOT) + ".").startsWith(prefix));
   }
 
   List<HostPort> peers() {

@@ -19,7 +19,7 @@ final class BootstrapElectionStore {
   private final Path file;
   private final String machine;
   private Memory memory; // guarded by this
-  private boolean candidate; // guarded by this
+  private volatile boolean candidate; // written under this
   private boolean removed; // guarded by this
   private volatile boolean listed;
 
@@ -95,7 +95,7 @@ final class BootstrapElectionStore {
   }
 
   /** Returns whether this machine has joined, and not been a manager since. */
-  synchronized boolean isCandidate() {
+  boolean isCandidate() {
     return candidate;
   }
 

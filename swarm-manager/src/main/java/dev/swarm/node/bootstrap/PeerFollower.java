@@ -30,6 +30,7 @@ final class PeerFollower {
   private final BootstrapNodeOperations node;
   private final Executor blocking;
   private CompletableFuture<?> move = CompletableFuture.completedFuture(null);
+  private volatile boolean hasAsked;
   private boolean wasConnected;
   private boolean mayLackAddress = true;
 
@@ -62,6 +63,7 @@ final class PeerFollower {
             options,
             BootstrapCodec.of(new Question.Look()).toBuilder().setNodeId(self.getNodeId()).build(),
             blocking);
+    hasAsked = true;
     List<BootstrapMember> members =
         answers.values().stream()
             .map(BootstrapAnswer::getMember)
@@ -93,6 +95,11 @@ final class PeerFollower {
       node.replace(new PeerReplacement(options.peers().size(), ids(members.stream()), candidates));
     }
     return true;
+  }
+
+  /** Whether the peers were asked since the start, by which a listed peer also reaches itself. */
+  boolean hasAsked() {
+    return hasAsked;
   }
 
   private void moveTo(String listed) {
