@@ -7,6 +7,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.DrillRestore;
 import dev.swarm.core.bootstrap.Copies;
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
@@ -25,6 +26,7 @@ import dev.swarm.node.adopt.Adoption;
 import dev.swarm.node.adopt.AdoptionWorkflow;
 import dev.swarm.node.bootstrap.AutomaticSwarmBootstrapper;
 import dev.swarm.node.bootstrap.Bootstrap;
+import dev.swarm.node.client.ApplicationCopy;
 import dev.swarm.node.client.ReconcileLoop;
 import dev.swarm.node.client.Reconciler;
 import dev.swarm.node.client.SwarmClient;
@@ -104,6 +106,7 @@ public final class SwarmNode implements AutoCloseable {
   private final BackupCodec backupCodec;
   private final RepositoryStateReader repositories;
   private final AdoptionWorkflow adoption;
+  private final SwarmClient client;
   private final Optional<Bootstrap> bootstrap;
   private final Path dataDir;
   private final List<ReconcileLoop> reconcilers = new CopyOnWriteArrayList<>();
@@ -112,6 +115,11 @@ public final class SwarmNode implements AutoCloseable {
   private SwarmNode(Builder builder) throws IOException {
     bootstrap = builder.bootstrap;
     dataDir = builder.dataDir;
+    long version = builder.config.version();
+    Supplier<Channel> channel = this::clientChannel;
+    client =
+        SwarmClient.of(
+            version == ApplicationVersion.NONE ? channel : new ApplicationCopy(version, channel));
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
     var settings =
@@ -188,8 +196,8 @@ public final class SwarmNode implements AutoCloseable {
    *
    * <p>A worker is ready while it has a session. A manager must also vote, know a leader and have
    * caught up with it, and the node that it replaces must no longer count for the quorum. A listed
-   * {@linkplain Builder#bootstrap peer} must be such a manager, unless it was demoted. Readiness does
-   * not depend on tasks.
+   * {@linkplain Builder#bootstrap peer} must be such a manager, unless it was demoted. Readiness
+   * does not depend on tasks.
    */
   public boolean isReady() {
     return readiness.obstacle().isEmpty();
@@ -360,7 +368,7 @@ public final class SwarmNode implements AutoCloseable {
    * changes. Its calls throw {@link NodeStateException} while this node is not a manager.
    */
   public SwarmClient client() {
-    return SwarmClient.of(this::clientChannel);
+    return client;
   }
 
   /**
@@ -781,6 +789,16 @@ public final class SwarmNode implements AutoCloseable {
     public Builder hostname(String name) {
       Arguments.notNull("name", name);
       config.setHostname(name);
+      return this;
+    }
+
+    /**
+     * The version of this copy of the application, such as its build number; at least 1. The
+     * services that it {@linkplain dev.swarm.node.client.Services#apply declares} change once all
+     * live copies have this version, and it gets no task that a higher version declared.
+     */
+    public Builder version(long version) {
+      config.setVersion(version);
       return this;
     }
 

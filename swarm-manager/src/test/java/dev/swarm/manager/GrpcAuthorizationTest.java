@@ -133,6 +133,7 @@ class GrpcAuthorizationTest {
       rows(
           """
           CA/GetUnlockKey Control/UpdateNode Control/RemoveNode Control/RemoveTask
+          Applications/DeclareService
           Control/UpdateCluster Volumes/RemoveVolume Volumes/ResolveVolume Volumes/MoveVolume
           Volumes/CancelVolumeMove Volumes/ImportVolume Volumes/HandOverVolume Images/PruneImages
           Maintenance/StartMaintenance Maintenance/AdvanceMaintenance Maintenance/ResumeMaintenance

@@ -16,8 +16,8 @@ public final class ApplicationVersion {
   public static final long NONE = 0;
 
   public static final String KEY = "node.application.version";
+  public static final String AT_LEAST = KEY + ">=";
 
-  private static final String AT_LEAST = KEY + ">=";
   private static final String PLUGIN_TYPE = "ApplicationVersion";
 
   private ApplicationVersion() {}
@@ -45,11 +45,13 @@ public final class ApplicationVersion {
 
   /** Returns the lowest version that may run the task. */
   public static long requiredBy(TaskSpec task) {
-    return task.getPlacement().getConstraintsList().stream()
-        .filter(text -> text.startsWith(AT_LEAST))
-        .mapToLong(text -> parse(text.substring(AT_LEAST.length())))
-        .max()
-        .orElse(NONE);
+    long required = NONE;
+    for (String text : task.getPlacement().getConstraintsList()) {
+      if (text.startsWith(AT_LEAST)) {
+        required = Math.max(required, parse(text.substring(AT_LEAST.length())));
+      }
+    }
+    return required;
   }
 
   /** Returns the spec with this lowest version instead of its own. */

@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
@@ -89,6 +90,13 @@ sealed interface TaskReplacementVerdict {
     if (!Filters.select(node, current) && !new VolumeRule(snapshot).awaitsMove(task, node)) {
       Optional<String> unmet = Filters.unmet(node, current);
       return new Evicted(new Cause.ConstraintUnmet(node.id(), unmet.orElse("")));
+    }
+    // After an application's rollback, the service's constraint is lower than its old tasks'.
+    long required = ApplicationVersion.requiredBy(task.template().spec());
+    if (required != ApplicationVersion.NONE
+        && required > ApplicationVersion.of(node.description())) {
+      return new Evicted(
+          new Cause.ConstraintUnmet(node.id(), ApplicationVersion.AT_LEAST + required));
     }
     Optional<String> broken = PlacementRuleEnforcer.brokenRule(snapshot, service, task, node);
     if (broken.isPresent()) {

@@ -1,11 +1,10 @@
 package dev.swarm.core.store;
 
-import dev.swarm.v1.DeclarationSet;
-import dev.swarm.core.model.DeclaredService;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Config;
+import dev.swarm.core.model.DeclaredService;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.HostPath;
@@ -31,6 +30,7 @@ import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DataVersion;
 import dev.swarm.v1.Declaration;
+import dev.swarm.v1.DeclarationSet;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.DomainRecord;
@@ -180,7 +180,11 @@ final class RandomObjectChanges {
                     StoredKinds.PROJECTS,
                     new Project(Meta.NONE, ProjectState.newBuilder().setStack(id).build()))
                 : new Change.Remove(StoredKinds.PROJECTS, id),
-put ? new Change.Put<>(StoredKinds.DECLARED_SERVICES, new DeclaredService(Meta.NONE, DeclarationSet.newBuilder().setName(id).build())) : new Change.Remove(StoredKinds.DECLARED_SERVICES, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.DECLARED_SERVICES,
+                    new DeclaredService(Meta.NONE, DeclarationSet.newBuilder().setName(id).build()))
+                : new Change.Remove(StoredKinds.DECLARED_SERVICES, id),
             put
                 ? new Change.Put<>(
                     StoredKinds.PROXY,

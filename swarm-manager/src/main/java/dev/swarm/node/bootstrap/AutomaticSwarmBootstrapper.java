@@ -288,7 +288,10 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     return new PeerResponses(result, answers);
   }
 
-  /** Whether this node is, or may be, a listed peer that has yet to become a manager. Does not block. */
+  /**
+   * Whether this node is, or may be, a listed peer that has yet to become a manager. Does not
+   * block.
+   */
   public boolean awaitsPromotion() {
     return memory.isCandidate() && (!follower.hasAsked() || memory.isListed() || hasListedHostname);
   }

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.retry.Backoff;
 import dev.swarm.host.grpc.GrpcStatusText;
@@ -22,6 +23,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -126,10 +128,24 @@ final class RetryingManagerConnection {
     return after(timeout);
   }
 
+  /** Present for the client of a node that reports its application's version. */
+  Optional<ApplicationCopy> copy() {
+    return manager instanceof ApplicationCopy copy ? Optional.of(copy) : Optional.empty();
+  }
+
+  long applicationVersion() {
+    return copy().map(ApplicationCopy::version).orElse(ApplicationVersion.NONE);
+  }
+
+  int featureLevel() {
+    return call(control -> control.listClusters(ListClustersRequest.getDefaultInstance()))
+        .getClusters(0)
+        .getFeatureLevel();
+  }
+
   /** Rejects an operation with a setting that an older leader would ignore. */
   void requireFeatureLevel(int level, String operation) {
-    var clusters = call(control -> control.listClusters(ListClustersRequest.getDefaultInstance()));
-    if (clusters.getClusters(0).getFeatureLevel() < level) {
+    if (featureLevel() < level) {
       throw new InvalidRequestException(
           "cannot %s: that requires feature level %d; upgrade all managers"
               .formatted(operation, level),

@@ -12,6 +12,7 @@ import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.ServiceRollout;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class Rollout {
   private final RetryingManagerConnection retryingManagerConnection;
   private final Service service;
   private final List<String> warnings;
+  private final boolean deferred;
 
   Rollout(RetryingManagerConnection retryingManagerConnection, Service service) {
     this(retryingManagerConnection, service, List.of());
@@ -37,9 +39,18 @@ public final class Rollout {
 
   Rollout(
       RetryingManagerConnection retryingManagerConnection, Service service, List<String> warnings) {
+    this(retryingManagerConnection, service, warnings, false);
+  }
+
+  Rollout(
+      RetryingManagerConnection retryingManagerConnection,
+      Service service,
+      List<String> warnings,
+      boolean deferred) {
     this.retryingManagerConnection = retryingManagerConnection;
     this.service = service;
     this.warnings = List.copyOf(warnings);
+    this.deferred = deferred;
   }
 
   /** Returns the service's ID. */
@@ -62,6 +73,15 @@ public final class Rollout {
   }
 
   /**
+   * Whether the rollout depends on copies of another {@linkplain Services#apply version}. A wait
+   * then returns the present tasks at once, because the deploy may not replace those copies before
+   * this one has started. If the service does not exist meanwhile, its ID is empty.
+   */
+  public boolean isDeferred() {
+    return deferred;
+  }
+
+  /**
    * Waits until all of the service's tasks run its current spec and any rolling update has
    * completed, including the update's monitoring period. A global service needs at least one task;
    * nodes that are down do not count.
@@ -79,7 +99,7 @@ public final class Rollout {
     if (ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is a job: use awaitCompletion");
     }
-    return await(timeout, "run");
+    return deferred ? tasksIn(TaskState.RUNNING) : await(timeout, "run");
   }
 
   /**
@@ -97,7 +117,7 @@ public final class Rollout {
     if (!ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is not a job: use awaitRunning");
     }
-    return await(timeout, "complete");
+    return deferred ? tasksIn(TaskState.COMPLETE) : await(timeout, "complete");
   }
 
   /**
@@ -106,6 +126,9 @@ public final class Rollout {
    * @throws NotFoundException if the service was removed
    */
   public ServiceRollout.Outcome outcome() {
+    if (deferred) {
+      return ServiceRollout.Outcome.OPEN;
+    }
     var request =
         ServiceProgressRequest.newBuilder().setServiceId(id()).setRollout(rollout()).build();
     return new DeployCalls(retryingManagerConnection)
@@ -113,6 +136,16 @@ public final class Rollout {
         .orElse(ServiceProgress.getDefaultInstance())
         .getRollout()
         .getOutcome();
+  }
+
+  private List<Task> tasksIn(TaskState state) {
+    if (id().isEmpty()) {
+      return List.of();
+    }
+    return new Tasks(retryingManagerConnection)
+        .matching(filters -> filters.addServiceIds(id())).stream()
+            .filter(task -> task.getStatus().getState() == state)
+            .toList();
   }
 
   private List<Task> await(Duration timeout, String verb) {

@@ -1,15 +1,14 @@
 package dev.swarm.node.client;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.Sha256;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.RouteOption;
+import dev.swarm.core.spec.SpecDigest;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.Declaration;
+import dev.swarm.v1.VersionDeclaration;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ConfigReference;
@@ -24,8 +23,6 @@ import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -92,6 +89,10 @@ public final class Services extends SwarmObjects<Service> {
    * updates such as {@link #scale}. A declaration that was rolled back before its rollout completed
    * is deployed again. Below feature level 9, any different spec is replaced.
    *
+   * <p>On a node with a {@code SwarmNode.Builder.version}, the declaration takes effect once all
+   * live copies have that version, after an upgrade or a rollback; see {@link Rollout#isDeferred}.
+   * A new service, or a job without a schedule, starts at once, but never on an older copy.
+   *
    * @throws AlreadyExistsException if another service uses a published port
    */
   public Rollout apply(ServiceBuilder service) {
@@ -101,9 +102,11 @@ public final class Services extends SwarmObjects<Service> {
 
   /**
    * Like {@link #apply(ServiceBuilder)}, but does nothing once a higher version has been applied.
-   * So an old copy that restarts during an upgrade does not revert the service.
+   * So an old copy that restarts during an upgrade does not revert the service. But old copies get
+   * the new tasks, and a rollback keeps the new spec: prefer {@code SwarmNode.Builder.version}.
    *
-   * @param version at least 1, such as the application's build number
+   * @param version at least 1, such as the application's build number; the node's version, if it
+   *     has one
    */
   public Rollout apply(ServiceBuilder service, long version) {
     Arguments.notNull("service", service);
@@ -111,14 +114,50 @@ public final class Services extends SwarmObjects<Service> {
       throw new IllegalArgumentException(
           "a declaration's version must be positive, but is " + version);
     }
+    if (connection.copy().isPresent() && version != connection.applicationVersion()) {
+      throw new IllegalArgumentException(
+          "the declaration has version %d, but its node has version %d"
+              .formatted(version, connection.applicationVersion()));
+    }
     return declare(service.build(), version);
   }
 
+  /**
+   * Like {@link #apply(ServiceBuilder)}, but sets only the fields that differ from the previous
+   * declaration. So a new label keeps an autoscaler's replicas, and a suspended job stays
+   * suspended. Each label is a field; a list, such as the constraints, is one field.
+   *
+   * <p>If the swarm has not stored a previous declaration, a changed one replaces the whole spec.
+   * Requires feature level 10, and the admin role.
+   */
+  public Rollout applyChanges(ServiceBuilder service) {
+    Arguments.notNull("service", service);
+    ServiceSpec spec = service.build();
+    return new ServiceDeclarer(connection)
+        .declare(
+            spec.getAnnotations().getName(),
+            VersionDeclaration.newBuilder().setSpec(spec).setChangedFieldsOnly(true));
+  }
+
+  /**
+   * Declares that this version of the application no longer has a service. The service is removed
+   * once all live copies have this version, and returns after a rollback. It need not exist.
+   * Requires feature level 10, and the admin role.
+   */
+  public void retire(String name) {
+    Arguments.notNull("name", name);
+    var unused = new ServiceDeclarer(connection).declare(name, VersionDeclaration.newBuilder());
+  }
+
   private Rollout declare(ServiceSpec declared, long version) {
+    String name = declared.getAnnotations().getName();
+    if (connection.copy().isPresent()) {
+      return new ServiceDeclarer(connection)
+          .declare(name, VersionDeclaration.newBuilder().setSpec(declared));
+    }
     requireSupport(declared);
     Declaration declaration =
-        Declaration.newBuilder().setDigest(digest(declared)).setVersion(version).build();
-    String name = declared.getAnnotations().getName();
+        Declaration.newBuilder().setDigest(SpecDigest.of(declared)).setVersion(version).build();
     ServiceSpec wanted = declared;
     try {
       wanted = resolveReferences(declared);
@@ -165,18 +204,6 @@ public final class Services extends SwarmObjects<Service> {
                             < FeatureLevel.DECLARATIONS
                     ? current
                     : write.update(control, request(current, spec).setDeclaration(declaration))));
-  }
-
-  private static ByteString digest(ServiceSpec spec) {
-    byte[] bytes = new byte[spec.getSerializedSize()];
-    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-    out.useDeterministicSerialization(); // sorts the labels
-    try {
-      spec.writeTo(out);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return ByteString.copyFrom(Sha256.of(bytes));
   }
 
   /**
@@ -246,6 +273,8 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private void remove(String nameOrId, RemoveServiceRequest.Builder request) {
+    connection.copy().ifPresent(copy -> copy.cancel(nameOrId));
+    request.setApplicationVersion(connection.applicationVersion());
     removeOnce(nameOrId, (control, id) -> control.removeService(request.setServiceId(id).build()));
   }
 

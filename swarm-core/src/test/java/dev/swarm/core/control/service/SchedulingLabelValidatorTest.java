@@ -38,7 +38,8 @@ class SchedulingLabelValidatorTest {
           conflicts    | db,,cache               | separated by commas
           with         | db*                     | --with (the label dev.swarm.with) must list
           with         | web                     | leads back to service web
-          constraint   | node.labels.size>3      | only node.engine.version supports >
+          constraint   | node.labels.size>3      | only node.engine.version and node.application.version support >
+          constraint   | node.application.version>1.2 | must be a positive number
           constraint   | node.engine.version>=v2 | must be a version such as 28
           shm-size     | 0                       | a whole number such as 256m
           shm-size     | 999999999999999g        | at most 1 PiB
