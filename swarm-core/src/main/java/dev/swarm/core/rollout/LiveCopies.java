@@ -33,7 +33,7 @@ public final class LiveCopies {
             .toList();
     nodes =
         state.nodes().stream()
-            .filter(node -> !node.isDown())
+            .filter(node -> !node.isDown() && !node.isOnBreak())
             .filter(
                 node ->
                     versionOf(node) != ApplicationVersion.NONE
