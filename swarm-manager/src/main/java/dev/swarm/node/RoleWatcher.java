@@ -2,6 +2,7 @@ package dev.swarm.node;
 
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.host.NodeThreads;
+import dev.swarm.node.client.Callbacks;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -34,21 +35,13 @@ final class RoleWatcher {
             LocalRole now = role.get();
             if (now != reported) {
               reported = now;
-              report(listener, now);
+              Callbacks.run(
+                  () -> listener.accept(now), LOG, "a role listener failed for the role " + now);
             }
           }
           atEnd.run();
         };
     NodeThreads.factory("swarm-role").newThread(watch).start();
     return () -> cancelled.set(true);
-  }
-
-  private static void report(Consumer<LocalRole> listener, LocalRole role) {
-    try {
-      listener.accept(role);
-    } catch (RuntimeException e) {
-      LOG.warn("a role listener failed for the role {}", role, e);
-    }
-    var unused = Thread.interrupted(); // would end every later wait immediately
   }
 }

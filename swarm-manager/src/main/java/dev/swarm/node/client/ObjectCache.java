@@ -18,4 +18,13 @@ public interface ObjectCache<T> {
 
   /** Returns all selected objects, sorted by ID. */
   List<T> list();
+
+  /**
+   * Whether the copy follows {@link SwarmObjects#list}. If not, reads return the last known
+   * objects. False before the first listing, after a lost connection or a close, and when the
+   * leader has not confirmed the copy for 5 s, plus 2.5 s for each MB of objects. Never blocks.
+   */
+  default boolean isCurrent() {
+    return true;
+  }
 }

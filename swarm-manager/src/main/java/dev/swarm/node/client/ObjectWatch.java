@@ -6,22 +6,13 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.worker.api.PermissionDeniedException;
 import dev.swarm.worker.api.SwarmException;
-import docker.swarmkit.v1.Annotations;
-import docker.swarmkit.v1.Config;
-import docker.swarmkit.v1.Meta;
-import docker.swarmkit.v1.Network;
-import docker.swarmkit.v1.Node;
-import docker.swarmkit.v1.Secret;
-import docker.swarmkit.v1.Service;
-import docker.swarmkit.v1.Task;
+import io.grpc.Deadline;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -32,8 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An {@link ObjectCache} that its own thread keeps current. It reconnects without limit, and lists
- * the objects again after each gap. Close it after use.
+ * An {@link ObjectCache} that its own thread keeps current. It reconnects without limit. Close it
+ * after use.
+ *
+ * <p>The cache holds what {@link SwarmObjects#list(Map)} returns. An event updates it directly only
+ * if the event has the object as listed, and otherwise causes a new listing. An idle watch also
+ * lists, because neither a partition nor a change of a derived field causes an event.
  *
  * @param <T> the object's protobuf message
  */
@@ -41,14 +36,28 @@ import org.slf4j.LoggerFactory;
 public final class ObjectWatch<T extends Message> implements ObjectCache<T>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ObjectWatch.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration BUSY_INTERVAL = Duration.ofMillis(10);
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
+
+  /** How long the cache stays current after a listing was due. */
+  private static final Duration GRACE = Duration.ofSeconds(3);
+
+  // Large listings are repeated less often, to limit the leader's load.
+  private static final int BUSY_BYTES_PER_MILLI = 4000;
+  private static final int IDLE_BYTES_PER_MILLI = 400;
 
   private final SwarmObjects<T> objects;
   private final Map<String, String> labels;
   private final Consumer<Event<T>> listener;
-  private final Map<String, T> cache = new ConcurrentSkipListMap<>();
   private final CountDownLatch listed = new CountDownLatch(1);
   private final Thread thread = NodeThreads.factory("swarm-watch").newThread(this::run);
   private volatile @Nullable SwarmException failure;
+  private volatile Map<String, T> cache = new ConcurrentSkipListMap<>();
+  private volatile long listingBytes;
+  private volatile Deadline listedAt = now();
+  private volatile Deadline confirmedAt = now();
+  private volatile boolean connected;
+  private volatile boolean needsListing;
   private volatile boolean closed;
 
   ObjectWatch(SwarmObjects<T> objects, Map<String, String> labels, Consumer<Event<T>> listener) {
@@ -75,6 +84,16 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
     return List.copyOf(cache.values());
   }
 
+  @Override
+  public boolean isCurrent() {
+    return connected && !closed && !plus(confirmedAt, idleInterval().plus(GRACE)).isExpired();
+  }
+
+  /** Whether an event has arrived that the cache does not reflect yet. */
+  boolean needsListing() {
+    return needsListing && !closed;
+  }
+
   List<String> ids() {
     return List.copyOf(cache.keySet());
   }
@@ -95,9 +114,9 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
 
   private void run() {
     while (!closed) {
-      try (Feed<Event<T>> feed = objects.events()) {
+      try (Feed<Event<T>> feed = objects.events(() -> connected = false)) {
         relist();
-        feed.forEach(this::apply);
+        follow(feed);
       } catch (SwarmException e) {
         if (e instanceof PermissionDeniedException
             && !(failure instanceof PermissionDeniedException)) {
@@ -107,6 +126,8 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
       } catch (IllegalStateException e) {
         LOG.debug("a watch has ended with its client", e);
         return;
+      } finally {
+        connected = false;
       }
       if (!Thread.interrupted() && !closed) {
         LockSupport.parkNanos(RETRY.toNanos());
@@ -114,55 +135,112 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
     }
   }
 
+  private void follow(Feed<Event<T>> feed) {
+    boolean inStep = false;
+    while (!closed) {
+      Optional<Event<T>> event = feed.poll(Duration.ZERO);
+      if (event.isEmpty()) {
+        if (inStep) {
+          confirmedAt = now();
+        }
+        Deadline due = nextListing();
+        event = feed.poll(Duration.ofNanos(due.timeRemaining(TimeUnit.NANOSECONDS)));
+        if (event.isEmpty() && !due.isExpired()) {
+          return; // the feed has ended
+        }
+      }
+      inStep = event.isPresent() && apply(event.get());
+      if (!inStep && nextListing().isExpired()) {
+        relist();
+        needsListing = false;
+      }
+    }
+  }
+
+  private Deadline nextListing() {
+    return needsListing
+        ? plus(listedAt, BUSY_INTERVAL.plusMillis(listingBytes / BUSY_BYTES_PER_MILLI))
+        : plus(confirmedAt, idleInterval());
+  }
+
+  private Duration idleInterval() {
+    return IDLE_INTERVAL.plusMillis(listingBytes / IDLE_BYTES_PER_MILLI);
+  }
+
+  private static Deadline plus(Deadline time, Duration span) {
+    return time.offset(span.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private static Deadline now() {
+    return RetryingManagerConnection.after(Duration.ZERO);
+  }
+
   /** Replaces the cache with a linearizable listing, and only then reports the differences. */
   synchronized void relist() {
-    Map<String, T> fresh = new TreeMap<>();
+    Deadline start = now();
+    Map<String, T> old = cache;
+    Map<String, T> fresh = new ConcurrentSkipListMap<>();
     objects.list(labels).forEach(object -> fresh.put(objects.idOf(object), object));
-    List<Event<T>> changes = new ArrayList<>();
-    ids().stream()
-        .filter(id -> !fresh.containsKey(id))
-        .forEach(id -> store(id, null).ifPresent(changes::add));
-    fresh.forEach((id, object) -> store(id, object).ifPresent(changes::add));
+    cache = fresh;
+    listingBytes = fresh.values().stream().mapToLong(Message::getSerializedSize).sum();
+    listedAt = now();
+    confirmedAt = start; // the process may have been paused since
+    connected = true;
     listed.countDown();
-    changes.forEach(this::report);
+    old.keySet().stream()
+        .filter(id -> !fresh.containsKey(id))
+        .forEach(id -> report(old.get(id), null));
+    fresh.forEach((id, object) -> report(old.get(id), object));
   }
 
-  private synchronized void apply(Event<T> event) {
-    switch (event) {
-      case Event.Created<T>(T object) -> update(object);
-      case Event.Updated<T> updated -> update(updated.after());
-      case Event.Removed<T>(T object) -> store(objects.idOf(object), null).ifPresent(this::report);
-      case Event.Gap<T> gap -> relist();
+  /** Returns whether the cache is in step with the feed, and so needs no listing. */
+  private synchronized boolean apply(Event<T> event) {
+    return switch (event) {
+      case Event.Created<T>(T object) -> replace(object, null, ifListed(object));
+      case Event.Updated<T>(T before, T after) -> replace(after, ifListed(before), ifListed(after));
+      case Event.Removed<T>(T object) -> replace(object, ifListed(object), null);
+      case Event.Gap<T> gap -> {
+        relist();
+        yield false;
+      }
+    };
+  }
+
+  private @Nullable T ifListed(T object) {
+    return ListedObjects.isListed(object, labels) ? object : null;
+  }
+
+  private boolean replace(T object, @Nullable T before, @Nullable T after) {
+    if (ListedObjects.hasDerivedFields(object)) {
+      if (before != null || after != null) {
+        needsListing = true;
+      }
+      return false;
     }
-  }
-
-  /** An event may be older than the last listing. */
-  private void update(T object) {
     String id = objects.idOf(object);
-    T known = cache.get(id);
-    Header header = Header.of(object);
-    if (known == null || Header.of(known).version() <= header.version()) {
-      store(id, header.has(labels) ? object : null).ifPresent(this::report);
+    if (!Objects.equals(cache.get(id), before)) {
+      return false; // the event is older than the last listing
     }
+    if (after == null) {
+      cache.remove(id);
+    } else {
+      cache.put(id, after);
+    }
+    report(before, after);
+    return true;
   }
 
-  private Optional<Event<T>> store(String id, @Nullable T object) {
-    T old = object == null ? cache.remove(id) : cache.put(id, object);
-    if (object == null) {
-      return Optional.ofNullable(old).map(Event.Removed::new);
+  private void report(@Nullable T before, @Nullable T after) {
+    if (after != null && !after.equals(before)) {
+      report(before == null ? new Event.Created<>(after) : new Event.Updated<>(before, after));
+    } else if (after == null && before != null) {
+      report(new Event.Removed<>(before));
     }
-    return object.equals(old)
-        ? Optional.empty()
-        : Optional.of(old == null ? new Event.Created<>(object) : new Event.Updated<>(old, object));
   }
 
   private void report(Event<T> event) {
-    try {
-      if (!closed) {
-        listener.accept(event);
-      }
-    } catch (RuntimeException e) {
-      LOG.warn("a watch's listener failed", e);
+    if (!closed) {
+      Callbacks.run(() -> listener.accept(event), LOG, "a watch's listener failed");
     }
   }
 
@@ -171,34 +249,5 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
   public void close() {
     closed = true;
     thread.interrupt();
-  }
-
-  private record Header(Meta meta, Annotations annotations) {
-    static Header of(Message object) {
-      return switch (object) {
-        case Service it -> new Header(it.getMeta(), it.getSpec().getAnnotations());
-        case Task it -> new Header(it.getMeta(), it.getServiceAnnotations());
-        case Node it -> new Header(it.getMeta(), it.getSpec().getAnnotations());
-        case Network it -> new Header(it.getMeta(), it.getSpec().getAnnotations());
-        case Secret it -> new Header(it.getMeta(), it.getSpec().getAnnotations());
-        case Config it -> new Header(it.getMeta(), it.getSpec().getAnnotations());
-        default -> throw new IllegalArgumentException("cannot watch a " + object.getClass());
-      };
-    }
-
-    long version() {
-      return meta.getVersion().getIndex();
-    }
-
-    boolean has(Map<String, String> labels) {
-      return labels.entrySet().stream()
-          .allMatch(
-              label ->
-                  annotations.containsLabels(label.getKey())
-                      && (label.getValue().isEmpty()
-                          || label
-                              .getValue()
-                              .equals(annotations.getLabelsOrThrow(label.getKey()))));
-    }
   }
 }

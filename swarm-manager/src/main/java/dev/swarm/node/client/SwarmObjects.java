@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 public abstract sealed class SwarmObjects<T extends Message>
     permits Services, Tasks, Nodes, Networks, Secrets, Configs {
   final RetryingManagerConnection connection;
-  private final String kind;
+  final String kind;
   private final Class<T> type;
   private final Function<T, String> idOf;
 
@@ -105,6 +105,10 @@ public abstract sealed class SwarmObjects<T extends Message>
     return WatchEventSource.open(connection, type, List.of(kind));
   }
 
+  final Feed<Event<T>> events(Runnable onDisconnect) {
+    return WatchEventSource.open(connection, type, List.of(kind), onDisconnect);
+  }
+
   /** Starts to keep a local copy of the objects that {@link #list(Map)} returns. */
   public final ObjectWatch<T> watch(Map<String, String> labels) {
     return watch(labels, event -> {});
@@ -112,6 +116,7 @@ public abstract sealed class SwarmObjects<T extends Message>
 
   /**
    * Like {@link #watch(Map)}, and reports each change of the copy, starting with the first listing.
+   * Changes in quick succession can be merged, especially those of nodes and tasks.
    *
    * @param listener runs on the watch's thread, and never gets an {@link Event.Gap}
    */

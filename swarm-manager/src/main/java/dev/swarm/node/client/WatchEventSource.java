@@ -17,20 +17,30 @@ final class WatchEventSource<T>
 
   private final Class<T> type;
   private final List<String> kinds;
+  private final Runnable onDisconnect;
   private boolean subscribed;
 
-  private WatchEventSource(Class<T> type, List<String> kinds) {
+  private WatchEventSource(Class<T> type, List<String> kinds, Runnable onDisconnect) {
     this.type = type;
     this.kinds = kinds;
+    this.onDisconnect = onDisconnect;
   }
 
   static <T> Feed<Event<T>> open(
       RetryingManagerConnection retryingManagerConnection, Class<T> type, List<String> kinds) {
+    return open(retryingManagerConnection, type, kinds, () -> {});
+  }
+
+  static <T> Feed<Event<T>> open(
+      RetryingManagerConnection retryingManagerConnection,
+      Class<T> type,
+      List<String> kinds,
+      Runnable onDisconnect) {
     var feed =
         new ResumingFeed<>(
             retryingManagerConnection,
             WatchGrpc.getWatchMethod(),
-            new WatchEventSource<>(type, kinds));
+            new WatchEventSource<>(type, kinds, onDisconnect));
     feed.awaitFirstResponse();
     return feed;
   }
@@ -55,6 +65,7 @@ final class WatchEventSource<T>
 
   @Override
   public boolean resumesAfter(Status status) {
+    onDisconnect.run();
     return RetryingManagerConnection.isTransient(status)
         || status.getCode() == Status.Code.ABORTED
         || status.getCode() == Status.Code.RESOURCE_EXHAUSTED;
