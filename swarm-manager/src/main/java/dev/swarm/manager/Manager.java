@@ -122,6 +122,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -193,6 +194,7 @@ public final class Manager implements AutoCloseable {
   private final LeaderChannel leader;
   private final LeaderGate gate;
   private final LeadershipHandler leadershipHandler;
+  private final LeadershipConfirmer confirmer;
   private final RoleKeeper roles;
   private final UnlockKeySync keySync;
   private final WatchService watch;
@@ -266,6 +268,7 @@ public final class Manager implements AutoCloseable {
             memberEvents,
             this::stopAfterFatalError);
     control.listen(leadershipHandler);
+    confirmer = new LeadershipConfirmer(log.log()::leadership, control, clock);
     pushedImages =
         new ImageStorage(
             new ImageStorage.Host(
@@ -588,6 +591,12 @@ public final class Manager implements AutoCloseable {
 
   public boolean leads() {
     return leadershipHandler.serves();
+  }
+
+  /** Returns this leader's fencing token, if a quorum confirms its leadership now. Blocks. */
+  @PublicApi.Excluded
+  public OptionalLong confirmLeadership() throws InterruptedException {
+    return leads() ? confirmer.confirm() : OptionalLong.empty();
   }
 
   /** Returns whether {@link #ready} has completed normally. The leader may have been lost since. */

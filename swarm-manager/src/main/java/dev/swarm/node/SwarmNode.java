@@ -25,6 +25,7 @@ import dev.swarm.node.adopt.Adoption;
 import dev.swarm.node.adopt.AdoptionWorkflow;
 import dev.swarm.node.bootstrap.AutomaticSwarmBootstrapper;
 import dev.swarm.node.bootstrap.Bootstrap;
+import dev.swarm.node.client.FencedReconciler;
 import dev.swarm.node.client.ReconcileLoop;
 import dev.swarm.node.client.Reconciler;
 import dev.swarm.node.client.SwarmClient;
@@ -68,9 +69,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -107,12 +106,13 @@ public final class SwarmNode implements AutoCloseable {
   private final AdoptionWorkflow adoption;
   private final Optional<Bootstrap> bootstrap;
   private final Path dataDir;
-  private final List<ReconcileLoop> reconcilers = new CopyOnWriteArrayList<>();
+  private final NodeReconcilers reconcilers = new NodeReconcilers(this);
   private volatile Optional<AutomaticSwarmBootstrapper> bootstrapper = Optional.empty();
 
   private SwarmNode(Builder builder) throws IOException {
     bootstrap = builder.bootstrap;
     dataDir = builder.dataDir;
+    builder.config.setConditions(reconcilers.withConditions(builder.conditions));
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
     var settings =
@@ -236,22 +236,14 @@ public final class SwarmNode implements AutoCloseable {
   public <T extends Message> ReconcileLoop reconcile(
       SwarmObjects<T> objects, Map<String, String> labels, Reconciler<T> reconciler) {
     Arguments.notNull("objects", objects, "labels", labels, "reconciler", reconciler);
-    // A second reading of the role could differ from the reported one, and never be corrected.
-    AtomicBoolean leads = new AtomicBoolean();
-    ReconcileLoop loop =
-        ReconcileLoop.start(objects, labels, reconciler, leads::get, Optional.empty());
-    reconcilers.removeIf(ReconcileLoop::isClosed);
-    reconcilers.add(loop);
-    var unused =
-        RoleWatcher.start(
-            this::role,
-            () -> loop.isClosed() || phase() == NodePhase.CLOSED,
-            role -> {
-              leads.set(role == LocalRole.LEADER);
-              loop.checkLeadership();
-            },
-            loop::close);
-    return loop;
+    return reconcile(objects, labels, (key, cache, token) -> reconciler.reconcile(key, cache));
+  }
+
+  /** Like {@link #reconcile(SwarmObjects, Map, Reconciler)}, with a fencing token for each call. */
+  public <T extends Message> ReconcileLoop reconcile(
+      SwarmObjects<T> objects, Map<String, String> labels, FencedReconciler<T> reconciler) {
+    Arguments.notNull("objects", objects, "labels", labels, "reconciler", reconciler);
+    return reconcilers.start(objects, labels, reconciler);
   }
 
   /** Creates a swarm with the default options; see {@link #init(InitRequest)}. */
@@ -697,7 +689,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   private void stopBackgroundWork() {
-    reconcilers.forEach(ReconcileLoop::close);
+    reconcilers.close();
     bootstrapper.ifPresent(AutomaticSwarmBootstrapper::close);
     adoption.close();
   }
@@ -711,6 +703,7 @@ public final class SwarmNode implements AutoCloseable {
     private Consumer<String> adoptionCheckpoint = unused -> {};
     private Optional<Bootstrap> bootstrap = Optional.empty();
     private Measures measures = Measures.NONE;
+    private Supplier<List<NodeCondition>> conditions = List::of;
     private Optional<Validity> certificateValidity = Optional.empty();
 
     private Builder(Path dataDir) {
@@ -796,7 +789,7 @@ public final class SwarmNode implements AutoCloseable {
     @PublicApi.Excluded
     public Builder conditions(Supplier<List<NodeCondition>> conditions) {
       Arguments.notNull("conditions", conditions);
-      config.setConditions(conditions);
+      this.conditions = conditions;
       return this;
     }
 

@@ -3,10 +3,12 @@ package dev.swarm.testkit;
 import com.google.protobuf.Message;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.Clock;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.SimulatedManager;
+import dev.swarm.node.client.FencedReconciler;
 import dev.swarm.node.client.ReconcileLoop;
 import dev.swarm.node.client.Reconciler;
 import dev.swarm.node.client.SwarmClient;
@@ -123,16 +125,33 @@ public final class TestCluster implements AutoCloseable {
     return SwarmClient.of(channel());
   }
 
-  /** Like {@code SwarmNode.reconcile}. Delays and backoffs follow the cluster's clock. */
+  /**
+   * Like {@code SwarmNode.reconcile}. Delays and backoffs follow the cluster's clock, and {@code
+   * client().alerts().problems()} reports blocked and failing calls.
+   */
   public <T extends Message> ReconcileLoop reconcile(
       SwarmObjects<T> objects, Map<String, String> labels, Reconciler<T> reconciler) {
     Arguments.notNull("objects", objects, "labels", labels, "reconciler", reconciler);
+    return reconcile(objects, labels, (key, cache, token) -> reconciler.reconcile(key, cache));
+  }
+
+  /** Like {@link #reconcile(SwarmObjects, Map, Reconciler)}, with a fencing token for each call. */
+  public <T extends Message> ReconcileLoop reconcile(
+      SwarmObjects<T> objects, Map<String, String> labels, FencedReconciler<T> reconciler) {
+    Arguments.notNull("objects", objects, "labels", labels, "reconciler", reconciler);
     requireUsable();
     ReconcileLoop loop =
-        ReconcileLoop.start(objects, labels, reconciler, () -> true, Optional.of(time.deadlines()));
+        ReconcileLoop.start(
+            objects, labels, reconciler, manager::confirmLeadership, Optional.of(time.deadlines()));
     reconcilers.add(loop);
-    loop.checkLeadership();
+    loop.setLeading(true);
     return loop;
+  }
+
+  List<NodeCondition> conditionsOf(NodeId node) {
+    return node.equals(simulated.id())
+        ? reconcilers.stream().flatMap(loop -> loop.conditions().stream()).toList()
+        : List.of();
   }
 
   /** Returns a channel to the manager, for gRPC stubs or a client with interceptors. */
@@ -197,7 +216,7 @@ public final class TestCluster implements AutoCloseable {
   public void advance(Duration span) {
     requireUsable();
     engines().forEach(ObservedEngine::noteActivity); // the test may have woken a task
-    reconcilers.forEach(ReconcileLoop::checkLeadership);
+    reconcilers.forEach(loop -> loop.setLeading(true)); // updates the caches
     CompletableFuture<Void> done = time.advance(span, new Advancing());
     try {
       await("the clock to advance by " + span, done, time::nanoTime);

@@ -166,6 +166,7 @@ public final class TestNode {
             .nodeId(id::value)
             .hostname(hostname)
             .engine(observed)
+            .conditions(() -> cluster.conditionsOf(id))
             .disk(disk)
             .clock(time)
             .eventLoop(loop)

@@ -94,6 +94,21 @@ final class NodeHealthRules {
                   .formatted(who, condition.detail()),
               "fix the cause, which its daemon log shows in full, or drain the node; the node"
                   + " recovers automatically");
+      case RECONCILER_BLOCKED ->
+          problems.add(
+              ProblemKind.RECONCILER_BLOCKED,
+              nodeReference,
+              "a call of the reconciler for %s does not return on %s"
+                  .formatted(condition.detail(), who),
+              "the application's log on that node shows the key and where the call waits; give"
+                  + " that wait a timeout");
+      case RECONCILER_FAILING ->
+          problems.add(
+              ProblemKind.RECONCILER_FAILING,
+              nodeReference,
+              "the reconciler for %s keeps failing on %s".formatted(condition.detail(), who),
+              "fix the cause, which the application's log on that node shows; the call is retried"
+                  + " automatically");
       case ADDRESS_GONE ->
           problems.add(
               ProblemKind.NODE_ADDRESS_GONE,

@@ -58,6 +58,8 @@ public enum ProblemKind {
   DOMAIN_FAILED("DomainFailed", "domain", Severity.WARNING, 300),
   DOMAIN_CERTIFICATE_EXPIRING("DomainCertificateExpiring", "domain", Severity.WARNING, 300),
   PROXY_OUTDATED("ProxyOutdated", "service", Severity.WARNING, 60),
+  RECONCILER_BLOCKED("ReconcilerBlocked", "node", Severity.WARNING, 300),
+  RECONCILER_FAILING("ReconcilerFailing", "node", Severity.WARNING, 300),
   NO_BACKUP("NoBackup", "swarm", Severity.INFO, 0),
   NO_ALERT_RECEIVER("NoAlertReceiver", "swarm", Severity.INFO, 0),
   LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0);

@@ -41,7 +41,11 @@ public record NodeCondition(Kind kind, String detail) {
     /** The machine has lost its advertise or data path address. The detail is that address. */
     ADDRESS_GONE,
     /** A TLS file of the daemon expires soon, or has expired. The detail has the path and date. */
-    SERVER_CERTIFICATE_EXPIRING;
+    SERVER_CERTIFICATE_EXPIRING,
+    /** A call of an application's reconciler does not return. The detail names its objects. */
+    RECONCILER_BLOCKED,
+    /** An application's reconciler keeps throwing for a key. The detail names its objects. */
+    RECONCILER_FAILING;
 
     private final String pluginType =
         "Condition/" + name().toLowerCase(Locale.ROOT).replace('_', '-');
