@@ -62,7 +62,8 @@ public enum ProblemKind {
   RECONCILER_FAILING("ReconcilerFailing", "node", Severity.WARNING, 300),
   NO_BACKUP("NoBackup", "swarm", Severity.INFO, 0),
   NO_ALERT_RECEIVER("NoAlertReceiver", "swarm", Severity.INFO, 0),
-  LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0);
+  LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0),
+  DECLARATION_NOT_APPLIED("DeclarationNotApplied", "service", Severity.WARNING, 60);
 
   private final String id;
   private final String objectType;
