@@ -5,16 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.swarm.node.client.Event;
+import dev.swarm.node.client.Specs;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.worker.engine.SimpleEngine;
+import docker.swarmkit.v1.Task;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
@@ -65,6 +70,32 @@ class WatchListenersTest {
       assertEquals(configs.list(), watch.list());
     }
     assertFalse(watch.isCurrent());
+  }
+
+  @Test
+  void slowListenerSeesEveryShortLivedTask() {
+    Set<String> created = ConcurrentHashMap.newKeySet();
+    Semaphore proceed = new Semaphore(0);
+    var tasks = cluster.client().tasks();
+    try (var watch =
+        tasks.watch(
+            Map.of(),
+            event -> {
+              proceed.acquireUninterruptibly();
+              if (event instanceof Event.Created<Task>(Task task)) {
+                created.add(task.getId());
+              }
+            })) {
+      assertEquals(List.of(), watch.list());
+      for (int i = 0; i < 5; i++) {
+        cluster.client().services().create(Specs.generic("brief", "work", ""));
+        await("the task", () -> tasks.list().size() == 1);
+        cluster.client().services().remove("brief");
+        await("its removal", () -> tasks.list().isEmpty());
+      }
+      proceed.release(Integer.MAX_VALUE);
+      await("all tasks", () -> created.size() == 5 && watch.list().isEmpty());
+    }
   }
 
   @Test

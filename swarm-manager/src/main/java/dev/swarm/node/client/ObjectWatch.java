@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
  * An {@link ObjectCache} that its own thread keeps current. It reconnects without limit. Close it
  * after use.
  *
- * <p>The cache holds what {@link SwarmObjects#list(Map)} returns. An event updates it directly only
- * if the event has the object as listed, and otherwise causes a new listing. An idle watch also
- * lists, because neither a partition nor a change of a derived field causes an event.
+ * <p>The cache holds what {@link SwarmObjects#list(Map)} returns. The events of nodes and tasks
+ * lack derived fields, which a listing adds afterwards. An idle watch also lists, because neither a
+ * partition nor a change of a derived field causes an event.
  *
  * @param <T> the object's protobuf message
  */
@@ -89,7 +89,7 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
     return connected && !closed && !plus(confirmedAt, idleInterval().plus(GRACE)).isExpired();
   }
 
-  /** Whether an event has arrived that the cache does not reflect yet. */
+  /** Whether a cached object may lack its derived fields. */
   boolean needsListing() {
     return needsListing && !closed;
   }
@@ -150,9 +150,11 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
         }
       }
       inStep = event.isPresent() && apply(event.get());
-      if (!inStep && nextListing().isExpired()) {
-        relist();
+      if (needsListing && nextListing().isExpired()) {
+        addDerivedFields();
         needsListing = false;
+      } else if (!inStep && nextListing().isExpired()) {
+        relist();
       }
     }
   }
@@ -193,7 +195,20 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
     fresh.forEach((id, object) -> report(old.get(id), object));
   }
 
-  /** Returns whether the cache is in step with the feed, and so needs no listing. */
+  /** Leaves newer versions to their events, so that the listener misses no change. */
+  private synchronized void addDerivedFields() {
+    List<T> listing = objects.list(labels);
+    listingBytes = listing.stream().mapToLong(Message::getSerializedSize).sum();
+    listedAt = now();
+    for (T object : listing) {
+      String id = objects.idOf(object);
+      if (ListedObjects.isSameVersion(cache.get(id), object)) {
+        report(cache.put(id, object), object);
+      }
+    }
+  }
+
+  /** Returns whether the cache is in step with the feed. */
   private synchronized boolean apply(Event<T> event) {
     return switch (event) {
       case Event.Created<T>(T object) -> replace(object, null, ifListed(object));
@@ -211,22 +226,18 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
   }
 
   private boolean replace(T object, @Nullable T before, @Nullable T after) {
-    if (ListedObjects.hasDerivedFields(object)) {
-      if (before != null || after != null) {
-        needsListing = true;
-      }
-      return false;
-    }
     String id = objects.idOf(object);
-    if (!Objects.equals(cache.get(id), before)) {
+    T cached = cache.get(id);
+    if (!ListedObjects.isSameVersion(cached, before)) {
       return false; // the event is older than the last listing
     }
     if (after == null) {
       cache.remove(id);
     } else {
-      cache.put(id, after);
+      needsListing = ListedObjects.hasDerivedFields(after);
+      cache.put(id, ListedObjects.withRaftStatusOf(cached, after));
     }
-    report(before, after);
+    report(cached, cache.get(id));
     return true;
   }
 
