@@ -1,5 +1,6 @@
 package dev.swarm.manager.api;
 
+import dev.swarm.core.control.UnchangedWrites;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
@@ -65,7 +66,9 @@ public final class Replies {
   /** Submits a request, at most once, with the permissions of the current call. */
   public static <R> void submit(
       Requests requests, Decision<R> decision, StreamObserver<R> observer) {
-    answer(requests.submit(RequestIds.current().once(caller().guard(decision))), observer);
+    // Permissions apply even to a write that changes nothing.
+    Decision<R> permitted = UnchangedWrites.skip(caller().guard(decision));
+    answer(requests.submit(RequestIds.current().once(permitted)), observer);
   }
 
   public static <R> void answer(CompletionStage<R> stage, StreamObserver<R> observer) {

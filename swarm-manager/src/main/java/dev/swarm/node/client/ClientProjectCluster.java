@@ -160,7 +160,7 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
 
   @Override
   public void edit(String service, Consumer<ServiceSpec.Builder> edit) {
-    client.services().update(service, builder -> builder.spec(edit));
+    client.services().updateIfChanged(service, builder -> builder.spec(edit));
   }
 
   @Override

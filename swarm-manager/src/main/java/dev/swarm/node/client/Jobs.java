@@ -79,7 +79,15 @@ public final class Jobs {
     Arguments.notNull("job", job);
     var unused =
         new Services(connection)
-            .update(job, spec -> spec.label(Schedule.SUSPENDED_LABEL, String.valueOf(suspended)));
+            .update(
+                job,
+                spec -> {
+                  if (Schedule.of(spec.build())
+                      .filter(now -> now.suspended() == suspended)
+                      .isEmpty()) {
+                    spec.label(Schedule.SUSPENDED_LABEL, String.valueOf(suspended));
+                  }
+                });
   }
 
   private String id(String job) {

@@ -7,6 +7,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.Sha256;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.Declaration;
@@ -180,7 +181,8 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   /**
-   * Changes a service's spec, which starts a rolling update if tasks are affected.
+   * Changes a service's spec, which starts a rolling update if tasks are affected. As in Docker,
+   * even an unchanged spec resumes a paused update, and runs a job without a schedule again.
    *
    * @param edit modifies the current spec; called again after a version conflict, so it should have
    *     no side effects
@@ -189,26 +191,43 @@ public final class Services extends SwarmObjects<Service> {
    */
   public Rollout update(String nameOrId, Consumer<ServiceBuilder> edit) {
     Arguments.notNull("nameOrId", nameOrId, "edit", edit);
-    return write(
-        nameOrId,
-        UpdateServiceRequest.Rollback.NONE,
-        current -> {
-          ServiceBuilder builder = Specs.from(current.getSpec());
-          edit.accept(builder);
-          ServiceSpec edited = builder.build();
-          requireSupport(edited);
-          return resolveReferences(edited);
-        });
+    return write(nameOrId, UpdateServiceRequest.Rollback.NONE, current -> edited(current, edit));
   }
 
   /**
-   * Sets the number of replicas of a replicated service.
+   * Like {@link #update}, but an unchanged spec never resumes an update or runs a job. Use it in a
+   * reconciler.
+   */
+  public Rollout updateIfChanged(String nameOrId, Consumer<ServiceBuilder> edit) {
+    Arguments.notNull("nameOrId", nameOrId, "edit", edit);
+    ServiceWrite write = new ServiceWrite(connection);
+    return write.finish(
+        updateSpec(
+            nameOrId,
+            Service::getSpec,
+            current -> edited(current, edit),
+            (control, current, spec) ->
+                spec.equals(current.getSpec())
+                    ? current
+                    : write.update(control, request(current, spec))));
+  }
+
+  private ServiceSpec edited(Service current, Consumer<ServiceBuilder> edit) {
+    ServiceBuilder builder = Specs.from(current.getSpec());
+    edit.accept(builder);
+    ServiceSpec edited = builder.build();
+    requireSupport(edited);
+    return resolveReferences(edited);
+  }
+
+  /**
+   * Sets the number of replicas of a replicated service. The present number changes nothing.
    *
    * @throws NotFoundException if the service does not exist
    */
   public Rollout scale(String nameOrId, int replicas) {
     Arguments.notNull("nameOrId", nameOrId);
-    return update(nameOrId, service -> service.replicas(replicas));
+    return updateIfChanged(nameOrId, service -> service.replicas(replicas));
   }
 
   /**
@@ -327,6 +346,9 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private void requireSupport(ServiceSpec spec) {
+    if (MoveVolumes.isRequested(spec)) {
+      connection.requireFeatureLevel(FeatureLevel.VOLUME_MARKS, "move volumes in an update");
+    }
     if (RouteOption.anyIn(spec)) {
       connection.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "set route options");
     }

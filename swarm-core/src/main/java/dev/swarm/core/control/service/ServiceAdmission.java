@@ -1,6 +1,7 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.UnchangedWrites;
 import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.model.Service;
@@ -146,7 +147,7 @@ public final class ServiceAdmission {
         && change.origin() != Origin.ADOPTION
         && !change.movesVolumes()
         && change.spec().equals(old.spec())
-        && old.updateStatus().isEmpty()
+        && UnchangedWrites.keepsUpdateStatus(old)
         && !runsOnUpdate(old);
   }
 
