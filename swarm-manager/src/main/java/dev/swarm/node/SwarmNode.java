@@ -551,6 +551,17 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
+   * Replaces the unlock key, and returns the new one once this manager's files use it. A manager
+   * that is offline still needs the previous key.
+   *
+   * @throws InvalidRequestException if autolock is off
+   */
+  public String rotateUnlockKey() {
+    awaitKeysStored(client().rotateUnlockKey().getMeta().getVersion().getIndex());
+    return unlockKey();
+  }
+
+  /**
    * Waits until this manager has rewritten its key files after an autolock change. Returns
    * immediately on a worker.
    *

@@ -69,6 +69,8 @@ class NullArgumentsTest {
               client.secrets(),
               client.configs(),
               client.stacks(),
+              client.projects(),
+              client.limitedJoinTokens(),
               client.moves(),
               client.updates(),
               client.drains(),

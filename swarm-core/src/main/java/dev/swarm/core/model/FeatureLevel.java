@@ -116,6 +116,9 @@ public final class FeatureLevel {
   /** The level from which a leader can reject a write that separates a service from its data. */
   public static final int DATA_GATE = 9;
 
+  /** The level from which the managers can start only a service's exited tasks. */
+  public static final int START_EXITED = 9;
+
   /** The format version that adds what a Compose project keeps across {@code down}. */
   public static final int PROJECT_STATE = 10;
 

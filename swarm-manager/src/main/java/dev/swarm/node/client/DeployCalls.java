@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.core.deploy.StackParts;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.RouteOption;
@@ -10,6 +11,7 @@ import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.DeploysGrpc;
 import dev.swarm.v1.GetDeployRequest;
+import dev.swarm.v1.KeepData;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.StackPlan;
@@ -33,6 +35,14 @@ record DeployCalls(RetryingManagerConnection connection) {
     int stricter = Math.max(request.getKeepDataValue(), connection.keepData().getNumber());
     return stream(
         DeploysGrpc.getDeployMethod(), request.toBuilder().setKeepDataValue(stricter).build());
+  }
+
+  /** Rejects a loss of data before any of the project's images and files are sent. */
+  void requireKeepsData(ProjectDeploy project) {
+    KeepData keep = connection.keepData();
+    if (keep != KeepData.KEEP_DATA_NONE) {
+      var unused = plan(project.request().toBuilder().clearInspect().setKeepData(keep).build());
+    }
   }
 
   StackPlan plan(DeployRequest request) {

@@ -137,6 +137,10 @@ public final class DeployOptions {
     return with(ProjectMode.ADOPT);
   }
 
+  ProjectOptions projectOptions() {
+    return project;
+  }
+
   DeployOptions forPlan() {
     return mode == ProjectMode.STORED ? with(ProjectMode.PREVIEW) : this;
   }

@@ -7,6 +7,8 @@ import dev.swarm.core.progress.Progresses;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.v1.KeepData;
 import dev.swarm.v1.Progress;
+import dev.swarm.v1.ReadmitNodeRequest;
+import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
@@ -158,6 +160,20 @@ public final class Nodes extends SwarmObjects<Node> {
   public void forceRemove(String nameOrId) {
     Arguments.notNull("nameOrId", nameOrId);
     remove(nameOrId, true);
+  }
+
+  /**
+   * Returns a secret token for the {@code rejoin} method of a node whose certificate has expired.
+   * The token works once, and for at least 15 minutes.
+   *
+   * @throws InvalidRequestException if the node is connected, or is a Docker Engine node
+   */
+  public String readmit(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
+    var request = ReadmitNodeRequest.newBuilder().setNodeId(get(nameOrId).getId()).build();
+    return connection
+        .callService(RecoveryGrpc::newBlockingStub, stub -> stub.readmitNode(request))
+        .getToken();
   }
 
   /**

@@ -79,7 +79,7 @@ public final class Rollout {
     if (ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is a job: use awaitCompletion");
     }
-    return await(timeout, "run");
+    return await(timeout, ServiceProgressRequest.Goal.RUNNING, "run");
   }
 
   /**
@@ -97,7 +97,7 @@ public final class Rollout {
     if (!ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is not a job: use awaitRunning");
     }
-    return await(timeout, "complete");
+    return await(timeout, ServiceProgressRequest.Goal.RUNNING, "complete");
   }
 
   /**
@@ -115,11 +115,16 @@ public final class Rollout {
         .getOutcome();
   }
 
-  private List<Task> await(Duration timeout, String verb) {
+  /** Waits as the CLI does, for which a project's task may also exit successfully. */
+  void awaitConverged(Duration timeout) {
+    var unused = await(timeout, ServiceProgressRequest.Goal.CONVERGED, "start");
+  }
+
+  private List<Task> await(Duration timeout, ServiceProgressRequest.Goal goal, String verb) {
     ServiceProgressRequest request =
         ServiceProgressRequest.newBuilder()
             .setServiceId(id())
-            .setGoal(ServiceProgressRequest.Goal.RUNNING)
+            .setGoal(goal)
             .setExpectsRollback(ServiceConvergence.isRollback(service.getUpdateStatus()))
             .setListTasks(true)
             .build();

@@ -12,13 +12,17 @@ import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.EmbeddedService;
+import dev.swarm.core.spec.MoveVolumes;
+import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Privilege;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.ProcessSpec;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.EndpointSpec;
@@ -106,6 +110,40 @@ public final class ServiceBuilder {
   public ServiceBuilder rebalanceAfter(Duration delay) {
     Arguments.notNull("delay", delay);
     return label(AutoRebalance.LABEL, delay.toSeconds() + "s");
+  }
+
+  /**
+   * Runs at most one instance of each replica, like {@code --on-disconnect stop=30s}. A node that
+   * has no contact with the managers for {@code limit} stops the task, and the replacement waits
+   * for that.
+   *
+   * @throws IllegalArgumentException unless the limit is from 10 s to 24 hours
+   */
+  public ServiceBuilder stopOnDisconnect(Duration limit) {
+    Arguments.notNull("limit", limit);
+    String value = "stop=" + limit.toSeconds() + "s";
+    if (!OnDisconnect.isValid(
+        Annotations.newBuilder().putLabels(OnDisconnect.LABEL, value).build())) {
+      throw new IllegalArgumentException(
+          "the disconnection limit must be from 10 s to 24 hours, but is " + limit);
+    }
+    return label(OnDisconnect.LABEL, value);
+  }
+
+  /** Sets how long a task waits for its Down node before it is replaced; at most 365 days. */
+  public ServiceBuilder rescheduleAfter(Duration delay) {
+    Arguments.notNull("delay", delay);
+    return label(RescheduleDelay.LABEL, delay.toSeconds() + "s");
+  }
+
+  /** Makes a task wait for its Down node without a limit, like {@code --reschedule-after never}. */
+  public ServiceBuilder neverReschedule() {
+    return label(RescheduleDelay.LABEL, "never");
+  }
+
+  /** Makes this one update move local volumes along with the tasks that must leave their node. */
+  public ServiceBuilder moveVolumes() {
+    return label(MoveVolumes.LABEL, "true");
   }
 
   /**

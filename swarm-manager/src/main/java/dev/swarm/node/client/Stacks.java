@@ -94,6 +94,7 @@ public final class Stacks {
     ClientProjectCluster cluster = new ClientProjectCluster(client, connection, stack);
     StackSource active = ComposeProject.withDeployed(source, stack, cluster::services);
     Optional<ProjectDeploy> project = options.projectDeploy(active, cluster);
+    project.ifPresent(new DeployCalls(connection)::requireKeepsData);
     DeployResponse response;
     try {
       if (project.filter(ProjectDeploy::adopts).isPresent()) {

@@ -5,6 +5,8 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.host.tls.UserCredential;
+import dev.swarm.v1.DescribeRestoreRequest;
+import dev.swarm.v1.DescribeRestoreResponse;
 import dev.swarm.v1.FinishRestoreRequest;
 import dev.swarm.v1.KeepData;
 import dev.swarm.v1.RecoveryGrpc;
@@ -263,6 +265,11 @@ public final class SwarmClient implements AutoCloseable {
     return new Stacks(this, retryingManagerConnection);
   }
 
+  /** Returns the operations on Compose projects, other than those of {@link #stacks}. */
+  public Projects projects() {
+    return new Projects(this, retryingManagerConnection);
+  }
+
   /**
    * Starts a query that predicts the effect of a failure or a change, like {@code swarm whatif}.
    */
@@ -288,6 +295,15 @@ public final class SwarmClient implements AutoCloseable {
   /** Returns the operations on users. */
   public Users users() {
     return new Users(retryingManagerConnection);
+  }
+
+  /**
+   * Returns whether a restore is in progress, and what {@link #finishRestore} would stop or lose.
+   */
+  public DescribeRestoreResponse describeRestore() {
+    return retryingManagerConnection.callService(
+        RecoveryGrpc::newBlockingStub,
+        recovery -> recovery.describeRestore(DescribeRestoreRequest.getDefaultInstance()));
   }
 
   /**
@@ -317,7 +333,7 @@ public final class SwarmClient implements AutoCloseable {
    */
   public Cluster updateCluster(Consumer<ClusterSpec.Builder> edit) {
     Arguments.notNull("edit", edit);
-    return updateCluster(edit, KeyRotation.getDefaultInstance());
+    return updateCluster(edit, UpdateClusterRequest.newBuilder());
   }
 
   /**
@@ -357,7 +373,42 @@ public final class SwarmClient implements AutoCloseable {
             .setWorkerJoinToken(role == NodeRole.WORKER)
             .setManagerJoinToken(role == NodeRole.MANAGER)
             .build();
-    return JoinTokens.of(updateCluster(builder -> {}, rotation));
+    return JoinTokens.of(
+        updateCluster(builder -> {}, UpdateClusterRequest.newBuilder().setRotation(rotation)));
+  }
+
+  /** Returns the operations on join tokens with an expiry or a use limit. */
+  public LimitedJoinTokens limitedJoinTokens() {
+    return new LimitedJoinTokens(retryingManagerConnection);
+  }
+
+  /**
+   * Replaces the key that unlocks managers. Only a manager can read the new key, so on a manager,
+   * call {@code SwarmNode.rotateUnlockKey}, which returns it.
+   *
+   * @throws InvalidRequestException if autolock is off
+   */
+  public Cluster rotateUnlockKey() {
+    return updateCluster(
+        spec -> {
+          if (!spec.getEncryptionConfig().getAutoLockManagers()) {
+            throw new InvalidRequestException(
+                "cannot rotate the unlock key: autolock is off; turn it on with updateCluster");
+          }
+        },
+        UpdateClusterRequest.newBuilder()
+            .setRotation(KeyRotation.newBuilder().setManagerUnlockKey(true)));
+  }
+
+  /**
+   * Keeps the feature level from rising, so that upgraded managers can return to an older version,
+   * like {@code swarm update --feature-level}.
+   *
+   * @param max the highest level; 0 removes the limit
+   * @throws InvalidRequestException if the swarm's level is already higher
+   */
+  public Cluster limitFeatureLevel(int max) {
+    return updateCluster(spec -> {}, UpdateClusterRequest.newBuilder().setFeatureLevelMax(max));
   }
 
   /**
@@ -381,13 +432,14 @@ public final class SwarmClient implements AutoCloseable {
         List.of("cluster", "node", "service", "task", "network", "secret", "config"));
   }
 
-  private Cluster updateCluster(Consumer<ClusterSpec.Builder> edit, KeyRotation rotation) {
+  private Cluster updateCluster(
+      Consumer<ClusterSpec.Builder> edit, UpdateClusterRequest.Builder request) {
     return new VersionedUpdate<>(
             retryingManagerConnection,
             "the cluster",
             this::cluster,
             Cluster::getSpec,
-            cluster -> trace(cluster, rotation))
+            cluster -> trace(cluster, request))
         .run(
             cluster(),
             current -> {
@@ -398,16 +450,19 @@ public final class SwarmClient implements AutoCloseable {
             (control, current, spec) ->
                 control
                     .updateCluster(
-                        UpdateClusterRequest.newBuilder()
+                        request
                             .setClusterId(current.getId())
                             .setClusterVersion(current.getMeta().getVersion())
                             .setSpec(spec)
-                            .setRotation(rotation)
                             .build())
                     .getCluster());
   }
 
-  private static Object trace(Cluster cluster, KeyRotation rotation) {
+  private static Object trace(Cluster cluster, UpdateClusterRequest.Builder request) {
+    KeyRotation rotation = request.getRotation();
+    if (rotation.getManagerUnlockKey() || request.hasFeatureLevelMax()) {
+      return cluster.getId(); // the spec does not show these writes, and repeating them is safe
+    }
     if (rotation.getWorkerJoinToken()) {
       return JoinTokens.of(cluster).worker();
     }

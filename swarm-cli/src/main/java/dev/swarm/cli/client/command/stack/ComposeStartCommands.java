@@ -9,6 +9,7 @@ import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ProjectOptions;
 import dev.swarm.compose.ProjectRestart;
 import dev.swarm.compose.ProjectStops;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.Service;
@@ -22,9 +23,6 @@ import java.util.Map;
 
 /** Implements {@code swarm compose start} and {@code restart}. */
 public final class ComposeStartCommands {
-  /** The feature level from which the managers can start only the exited tasks. */
-  private static final int START_EXITED_LEVEL = 9;
-
   private final DeployedProject project;
   private final ComposeInvocation compose;
   private final boolean restart;
@@ -132,7 +130,7 @@ public final class ComposeStartCommands {
       ServiceSpec spec = service.getSpec();
       ServiceSpec wanted = edited.getOrDefault(ComposeInvocation.nameOf(service), spec);
       boolean all = restart || ProjectStops.isStopped(spec) || !wanted.equals(spec);
-      if (!all && compose.context().featureLevel() >= START_EXITED_LEVEL) {
+      if (!all && compose.context().featureLevel() >= FeatureLevel.START_EXITED) {
         if (startExited(compose, service)) {
           changed.add(unchanged(service));
           project.report(service, "starting");

@@ -1,0 +1,204 @@
+package dev.swarm.node.client;
+
+import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.ProjectDeploy;
+import dev.swarm.compose.ProjectOutline;
+import dev.swarm.compose.ProjectRestart;
+import dev.swarm.compose.ProjectStops;
+import dev.swarm.core.Arguments;
+import dev.swarm.core.PublicApi;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployResponse;
+import dev.swarm.v1.ProjectDirectory;
+import dev.swarm.v1.RestartServiceRequest;
+import dev.swarm.v1.TaskMovesGrpc;
+import dev.swarm.v1.UpdateProjectRequest;
+import dev.swarm.worker.api.ConflictException;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Creates, stops and starts a Compose project's services, like the {@code swarm compose} commands
+ * of those names. Each method affects the services that are selected in a file from {@link
+ * ComposeFile#project}, which by default include their dependencies. {@link Stacks} deploys and
+ * removes projects.
+ */
+@PublicApi
+public final class Projects {
+  private final SwarmClient client;
+  private final RetryingManagerConnection connection;
+
+  Projects(SwarmClient client, RetryingManagerConnection connection) {
+    this.client = client;
+    this.connection = connection;
+  }
+
+  /** Deploys the new and changed services as stopped services. */
+  public StackDeploy create(ComposeFile project, DeployOptions options) throws IOException {
+    Arguments.notNull("project", project, "options", options);
+    ClientProjectCluster cluster = cluster(project);
+    ProjectDeploy deploy = options.projectDeploy(project, cluster).orElseThrow();
+    if (deploy.adopts()) {
+      throw new IllegalArgumentException(
+          "cannot adopt a project without starting it: call Stacks.deploy");
+    }
+    new DeployCalls(connection).requireKeepsData(deploy);
+    DeployResponse.Builder response =
+        DeployResponse.newBuilder().addAllWarnings(project.warnings());
+    DeployRequest request =
+        ProjectStops.withoutStart(deploy.prepare(), deploy.plan(), true, response::addWarnings);
+    response.addAllWarnings(deploy.mountNotes()).addAllWarnings(deploy.warnings());
+    return new StackDeploy(connection, response.mergeFrom(cluster.deploy(request)).build());
+  }
+
+  /** Stops each service before its dependencies, and waits for its tasks to end. Jobs continue. */
+  public void stop(ComposeFile project) {
+    Arguments.notNull("project", project);
+    for (List<Service> stage : stages(project).reversed()) {
+      cluster(project).stop(stage.stream().map(Projects::name).toList());
+    }
+  }
+
+  /**
+   * Starts the stopped or exited services with their edited files, each after its dependencies.
+   *
+   * @param options only {@link DeployOptions#send} and {@link DeployOptions#skip} apply
+   * @param timeout limits the wait for each service
+   * @throws RolloutFailedException if a service fails; later services then stay as they are
+   */
+  public void start(ComposeFile project, DeployOptions options, Duration timeout)
+      throws IOException {
+    startStages(project, options, timeout, false);
+  }
+
+  /** Like {@link #start}, and also replaces the running tasks. */
+  public void restart(ComposeFile project, DeployOptions options, Duration timeout)
+      throws IOException {
+    startStages(project, options, timeout, true);
+  }
+
+  /**
+   * Forgets a removed project's image digests, and where its directories are, like {@code down
+   * --forget}.
+   *
+   * @throws dev.swarm.worker.api.InvalidRequestException if the project still has services
+   */
+  public void forget(String name) {
+    Arguments.notNull("name", name);
+    connection.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "forget a project");
+    new ClientProjectCluster(client, connection, name)
+        .updateProject(
+            UpdateProjectRequest.newBuilder()
+                .setStack(name)
+                .setDirectory(ProjectDirectory.getDefaultInstance())
+                .setForgetImages(true)
+                .setForgetPaths(true)
+                .build());
+  }
+
+  private void startStages(
+      ComposeFile project, DeployOptions options, Duration timeout, boolean restart)
+      throws IOException {
+    Arguments.notNull("project", project, "options", options, "timeout", timeout);
+    ClientProjectCluster cluster = cluster(project);
+    connection.requireFeatureLevel(FeatureLevel.START_EXITED, "start a project");
+    List<List<Service>> stages = stages(project);
+    List<Task> tasks = cluster.tasks();
+    List<ServiceSpec> starting =
+        stages.stream()
+            .flatMap(List::stream)
+            .filter(
+                service ->
+                    restart
+                        || ProjectStops.isStopped(service.getSpec())
+                        || ProjectStops.hasEnded(service, tasks))
+            .map(Service::getSpec)
+            .toList();
+    Map<String, ServiceSpec> edited =
+        new ProjectRestart(project, starting, options.projectOptions(), cluster)
+            .send(request -> new RevisionCalls(connection).apply(request.toBuilder()));
+    for (List<Service> stage : stages) {
+      List<Rollout> rollouts = new ArrayList<>();
+      for (Service service : stage) {
+        ServiceSpec wanted = edited.get(name(service));
+        if (wanted != null) {
+          rollouts.add(replaceTasks(service, wanted));
+        } else if (startExited(service)) {
+          rollouts.add(new Rollout(connection, service));
+        }
+      }
+      rollouts.forEach(rollout -> rollout.awaitConverged(timeout));
+    }
+  }
+
+  /** Returns whether any replica of a running service had exited. */
+  private boolean startExited(Service service) {
+    var request =
+        RestartServiceRequest.newBuilder().setServiceId(service.getId()).setExited(true).build();
+    return connection
+            .callService(TaskMovesGrpc::newBlockingStub, stub -> stub.restartService(request))
+            .getMovesCount()
+        > 0;
+  }
+
+  private Rollout replaceTasks(Service service, ServiceSpec wanted) {
+    return client
+        .services()
+        .update(
+            service.getId(),
+            builder -> {
+              if (!builder.build().equals(service.getSpec())) {
+                throw new ConflictException(
+                    "cannot start %s: another client has changed the service; try again"
+                        .formatted(name(service)),
+                    null);
+              }
+              builder.spec(spec -> ProjectStops.start(spec.clear().mergeFrom(wanted)));
+            });
+  }
+
+  /**
+   * Groups the services in their start order. A job counts only if {@link #create} has left it
+   * stopped.
+   */
+  private List<List<Service>> stages(ComposeFile project) {
+    StackNamespace stack = StackNamespace.named(cluster(project).stack());
+    List<Service> deployed = client.services().list(Map.of(StackNamespace.LABEL, stack.name()));
+    if (deployed.isEmpty()) {
+      throw new NotFoundException("nothing found in stack: " + stack.name(), null);
+    }
+    List<String> names = new ProjectOutline(project).list("services");
+    List<Service> selected =
+        deployed.stream()
+            .filter(service -> names.contains(stack.descope(name(service))))
+            .filter(
+                service ->
+                    ProjectStops.canStop(service.getSpec())
+                        || ProjectStops.isStopped(service.getSpec()))
+            .toList();
+    return ProjectStops.stages(project, selected, service -> stack.descope(name(service)));
+  }
+
+  private ClientProjectCluster cluster(ComposeFile project) {
+    String stack =
+        project
+            .projectName()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "the files were read as a stack; read them with ComposeFile.project"));
+    return new ClientProjectCluster(client, connection, stack);
+  }
+
+  private static String name(Service service) {
+    return service.getSpec().getAnnotations().getName();
+  }
+}

@@ -1,0 +1,172 @@
+package dev.swarm.node.client;
+
+import static dev.swarm.node.client.ImageEngine.TIMEOUT;
+import static dev.swarm.node.client.Specs.container;
+import static dev.swarm.node.client.Specs.overlay;
+import static dev.swarm.node.client.Specs.stack;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Message;
+import dev.swarm.core.deploy.ResolveImage;
+import dev.swarm.testkit.TestCluster;
+import dev.swarm.v1.ProxySettings;
+import dev.swarm.worker.api.InvalidRequestException;
+import docker.swarmkit.v1.NodeSpec;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.UpdateStatus.UpdateState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class UnchangedWritesTest {
+  @AutoClose private final TestCluster cluster = TestCluster.start(1, node -> new ImageEngine());
+  private final SwarmClient client = cluster.client();
+  private final Services services = client.services();
+  private final String node = cluster.nodes().getFirst().id();
+
+  private void assertNoEvent(Runnable write) {
+    try (Feed<Event<Message>> events = client.events()) {
+      write.run();
+      var marker = client.configs().create("marker" + client.configs().list().size(), new byte[1]);
+      assertEquals(new Event.Created<>(marker), events.poll(TIMEOUT).orElseThrow());
+    }
+  }
+
+  private void assertRepetitionCausesNoEvent(Runnable write) {
+    write.run();
+    cluster.advance(Duration.ofSeconds(30));
+    assertNoEvent(write);
+  }
+
+  private UpdateState updateState() {
+    return services.get("web").getUpdateStatus().getState();
+  }
+
+  @Test
+  void repeatedWriteOfANodeOrTheClusterCausesNoEvent() {
+    assertRepetitionCausesNoEvent(() -> client.nodes().setLabel(node, "zone", "a"));
+    assertRepetitionCausesNoEvent(
+        () -> client.nodes().setAvailability(node, NodeSpec.Availability.DRAIN));
+    assertNoEvent(() -> client.nodes().demote(node));
+    assertNoEvent(() -> client.updateCluster(spec -> {}));
+    assertRepetitionCausesNoEvent(() -> client.setRescheduleAfter("10m"));
+    assertRepetitionCausesNoEvent(() -> client.images().setPruneAfter("48h"));
+    assertRepetitionCausesNoEvent(() -> client.limitFeatureLevel(99));
+    assertRepetitionCausesNoEvent(
+        () ->
+            client
+                .proxy()
+                .enable(
+                    ProxySettings.newBuilder().setAcmeDirectory("https://127.0.0.1:1/").build()));
+  }
+
+  @Test
+  void repeatedWriteOfASecretOrConfigCausesNoEvent() {
+    client.secrets().create("key", new byte[1]);
+    client.configs().create("site", new byte[1]);
+    services.create(container("web", "nginx").secret("key").config("site", "/site"));
+    assertRepetitionCausesNoEvent(() -> client.secrets().setLabels("key", Map.of("a", "b")));
+    assertRepetitionCausesNoEvent(() -> client.configs().setLabels("site", Map.of("a", "b")));
+    assertRepetitionCausesNoEvent(() -> client.secrets().rotate("key", new byte[2], false));
+    assertRepetitionCausesNoEvent(() -> client.configs().rotate("site", new byte[2], false));
+    assertNoEvent(() -> client.configs().apply(client.configs().get("site").getSpec(), false));
+    assertNoEvent(() -> services.update("web", web -> web.secret("key")));
+  }
+
+  @Test
+  void repeatedDeployOrScheduleChangeCausesNoEvent() {
+    for (String image : List.of("nginx:1", "nginx:2")) {
+      var shop =
+          stack()
+              .secret("key", new byte[1])
+              .network(overlay("net"))
+              .service(container("web", image).secret("key"));
+      assertRepetitionCausesNoEvent(
+          () -> {
+            client
+                .stacks()
+                .deploy("shop", shop, DeployOptions.defaults().resolveImage(ResolveImage.NEVER));
+            cluster.advance(Duration.ofSeconds(10));
+          });
+    }
+    services.create(container("job", "exit").job(1, 1).schedule(JobSchedule.cron("@daily")));
+    cluster.advance(Duration.ofSeconds(1));
+    assertNoEvent(() -> client.jobs().resume("job"));
+    assertRepetitionCausesNoEvent(() -> client.jobs().suspend("job"));
+  }
+
+  @Test
+  void unchangedSpecLeavesARunningOrCompletedUpdateAndCanariesAlone() {
+    services
+        .create(
+            container("web", "nginx:1")
+                .spec(spec -> spec.getUpdateBuilder().getMonitorBuilder().setSeconds(600)))
+        .awaitRunning(TIMEOUT);
+    Runnable update = () -> services.update("web", web -> web.image("nginx:2"));
+    assertRepetitionCausesNoEvent(update);
+    assertEquals(UpdateState.UPDATING, updateState());
+    cluster.advance(Duration.ofMinutes(11));
+    assertNoEvent(update);
+    assertEquals(UpdateState.COMPLETED, updateState());
+    assertRepetitionCausesNoEvent(
+        () -> services.update("web", web -> web.image("nginx:3").canaries(1)));
+  }
+
+  @Test
+  void onlyUpdateResumesAPausedUpdate() {
+    services
+        .create(
+            container("web", "nginx:1")
+                .replicas(2)
+                .spec(
+                    spec ->
+                        spec.getUpdateBuilder()
+                            .setParallelism(1)
+                            .getDelayBuilder()
+                            .setSeconds(600)))
+        .awaitRunning(TIMEOUT);
+    services.update("web", web -> web.image("nginx:2"));
+    assertRepetitionCausesNoEvent(() -> client.updates().pause("web"));
+    assertNoEvent(() -> services.scale("web", 2));
+    services.update("web", web -> {});
+    assertNotEquals(UpdateState.PAUSED, updateState());
+  }
+
+  @Test
+  void onlyUpdateRunsAJobAgain() {
+    Service job = services.create(container("job", "exit").job(1, 1)).service();
+    assertRepetitionCausesNoEvent(
+        () -> services.updateIfChanged("job", same -> same.image("exit")));
+    assertEquals(job.getJobStatus(), services.get("job").getJobStatus());
+    assertNotEquals(
+        job.getJobStatus(), services.update("job", same -> {}).service().getJobStatus());
+  }
+
+  @Test
+  void unchangedWriteWithALostResponseKeepsAnotherClientsChange() {
+    FaultyChannel faults = new FaultyChannel(cluster.channel());
+    Nodes nodes = SwarmClient.of(faults).nodes();
+    nodes.setLabel(node, "zone", "a");
+    faults.loseResponse("UpdateNode", () -> {});
+    assertRepetitionCausesNoEvent(() -> nodes.setLabel(node, "zone", "a"));
+    faults.loseResponse("UpdateNode", () -> client.nodes().setLabel(node, "rack", "1"));
+    assertEquals(
+        Map.of("zone", "a", "rack", "1"),
+        nodes.setLabel(node, "zone", "a").getSpec().getAnnotations().getLabelsMap());
+    assertTrue(faults.injectedAll());
+  }
+
+  @Test
+  void lostRequestThatKeepsTheClusterSpecIsRepeated() {
+    FaultyChannel faults = new FaultyChannel(cluster.channel());
+    faults.loseRequest("UpdateCluster", () -> client.setRescheduleAfter("1m"));
+    assertEquals(99, SwarmClient.of(faults).limitFeatureLevel(99).getFeatureLevelMax());
+    assertTrue(faults.injectedAll());
+    assertThrows(InvalidRequestException.class, () -> client.limitFeatureLevel(-1));
+  }
+}
