@@ -99,7 +99,9 @@ public final class Rollout {
     if (ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is a job: use awaitCompletion");
     }
-    return deferred ? tasksIn(TaskState.RUNNING) : await(timeout, "run");
+    return deferred
+        ? tasksIn(TaskState.RUNNING)
+        : await(timeout, ServiceProgressRequest.Goal.RUNNING, "run");
   }
 
   /**
@@ -117,7 +119,9 @@ public final class Rollout {
     if (!ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is not a job: use awaitRunning");
     }
-    return deferred ? tasksIn(TaskState.COMPLETE) : await(timeout, "complete");
+    return deferred
+        ? tasksIn(TaskState.COMPLETE)
+        : await(timeout, ServiceProgressRequest.Goal.RUNNING, "complete");
   }
 
   /**
@@ -148,11 +152,16 @@ public final class Rollout {
             .toList();
   }
 
-  private List<Task> await(Duration timeout, String verb) {
+  /** Waits as the CLI does, for which a project's task may also exit successfully. */
+  void awaitConverged(Duration timeout) {
+    var unused = await(timeout, ServiceProgressRequest.Goal.CONVERGED, "start");
+  }
+
+  private List<Task> await(Duration timeout, ServiceProgressRequest.Goal goal, String verb) {
     ServiceProgressRequest request =
         ServiceProgressRequest.newBuilder()
             .setServiceId(id())
-            .setGoal(ServiceProgressRequest.Goal.RUNNING)
+            .setGoal(goal)
             .setExpectsRollback(ServiceConvergence.isRollback(service.getUpdateStatus()))
             .setListTasks(true)
             .build();
