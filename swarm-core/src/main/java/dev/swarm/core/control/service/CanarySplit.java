@@ -1,5 +1,6 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.control.Refuse;
@@ -7,6 +8,7 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.rollout.LiveCopies;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.ServiceMode;
@@ -47,11 +49,19 @@ record CanarySplit(Snapshot draft, Service old, Service made, Instant now) {
         && CanaryLabelValidator.unsuitable(made.spec()).isEmpty()
         && !made.template().runsLike(stable().template())
         && (keepsCanaries() || !restoring)
+        && stableHasCopies()
         && (inProgress || (replicas() > 0 && !draft.tasksOf(old.id()).runnable().isEmpty()));
   }
 
   private Service stable() {
     return old.stable().orElse(old);
+  }
+
+  /** After an application's rollback, no node could run the replicas beside the canaries. */
+  private boolean stableHasCopies() {
+    long required = ApplicationVersion.requiredBy(stable().spec().getTask());
+    return required == ApplicationVersion.NONE
+        || LiveCopies.anyHas(draft, version -> version >= required);
   }
 
   private int replicas() {

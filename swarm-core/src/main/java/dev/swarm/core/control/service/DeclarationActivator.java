@@ -4,7 +4,6 @@ import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.model.Cause;
-import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskState;
@@ -13,16 +12,12 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.EmbeddedService;
-import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.Table;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.v1.DeclarationSet;
 import dev.swarm.v1.VersionDeclaration;
-import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.RemoveServiceRequest;
-import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.util.ArrayList;
@@ -66,11 +61,27 @@ final class DeclarationActivator {
     if (service.isPresent() && wanted.equals(set.getApplied()) && !(repeat && rolledBack)) {
       return Activation.none(set);
     }
-    ServiceSpec spec = withReferenceIds(specFor(wanted));
+    try {
+      return deploy(wanted);
+    } catch (RejectedException e) {
+      if (!set.hasRemovedSpec()) {
+        throw e;
+      }
+      // An operator cannot edit the removed spec, which may refer to objects that have gone.
+      DeclarationSet fresh = set.toBuilder().clearApplied().clearRemovedSpec().build();
+      return new DeclarationActivator(state, context, fresh).deploy(wanted);
+    }
+  }
+
+  private Activation deploy(VersionDeclaration wanted) throws RejectedException {
+    ServiceSpec spec = DeclaredReferences.withIds(state, specFor(wanted), service.isEmpty());
     DeclarationSet.Builder next = set.toBuilder().setApplied(wanted).clearRemovedSpec();
     if (service.isPresent()
         && spec.equals(service.get().spec())
         && !hasFailedUpdate(service.get())) {
+      if (rolledBack) {
+        next.clearFallback(); // the rollback has put this declaration into effect
+      }
       return Activation.none(next.build());
     }
     Refuse.ifPresent(ServiceSpecValidator.check(true, spec, service.map(Service::spec)));
@@ -100,10 +111,12 @@ final class DeclarationActivator {
     ServiceSpec declared = wanted.getSpec();
     ServiceSpec applied = set.getApplied().getSpec();
     ServiceSpec current = service.map(Service::spec).orElse(set.getRemovedSpec());
+    long own = ApplicationVersion.requiredBy(declared.getTask());
     if (declared.equals(applied) && !rolledBack) {
       // The earlier version declared the same, so it may still run the tasks.
       long required = ApplicationVersion.requiredBy(current.getTask());
-      return ApplicationVersion.require(current, Math.min(required, wanted.getVersion()));
+      return ApplicationVersion.require(
+          current, Math.min(required, Math.max(own, wanted.getVersion())));
     }
     ServiceSpec spec = declared;
     if (wanted.getChangedFieldsOnly() && set.hasApplied()) {
@@ -120,35 +133,7 @@ final class DeclarationActivator {
     return ApplicationVersion.require(
         HostAddressValidator.withStoredAddresses(
             current.getEndpoint().getPortsList(), next.build()),
-        EmbeddedService.isEmbedded(spec) ? wanted.getVersion() : ApplicationVersion.NONE);
-  }
-
-  /** A secret or config may have been replaced since the declaration, or the service's removal. */
-  private ServiceSpec withReferenceIds(ServiceSpec spec) throws RejectedException {
-    if (!TaskFiles.any(spec.getTask())) {
-      return spec;
-    }
-    ServiceSpec.Builder resolved = spec.toBuilder();
-    for (SecretReference.Builder reference : TaskFiles.editSecrets(resolved.getTaskBuilder())) {
-      if (reference.getSecretId().isEmpty() || service.isEmpty()) {
-        reference.setSecretId(idOf("secret", state.secrets(), reference.getSecretName()));
-      }
-    }
-    for (ConfigReference.Builder reference : TaskFiles.editConfigs(resolved.getTaskBuilder())) {
-      if (reference.getConfigId().isEmpty() || service.isEmpty()) {
-        reference.setConfigId(idOf("config", state.configs(), reference.getConfigName()));
-      }
-    }
-    return resolved.build();
-  }
-
-  private static String idOf(String kind, Table<String, ? extends Payload<?>> all, String name)
-      throws RejectedException {
-    return all.stream()
-        .filter(each -> each.name().equals(name))
-        .findAny()
-        .orElseThrow(() -> new RejectedException(Refuse.notFound(kind, name)))
-        .id();
+        EmbeddedService.isEmbedded(spec) ? Math.max(own, wanted.getVersion()) : own);
   }
 
   /** Another version may succeed with the same spec, and submitting it resumes the update. */

@@ -15,7 +15,6 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.rollout.LiveCopies;
 import dev.swarm.core.rollout.Rollouts;
-import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -24,7 +23,6 @@ import dev.swarm.v1.DeclarationSet;
 import dev.swarm.v1.DeclareServiceRequest;
 import dev.swarm.v1.DeclareServiceResponse;
 import dev.swarm.v1.VersionDeclaration;
-import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.UpdateServiceResponse;
 import java.util.ArrayList;
@@ -88,7 +86,10 @@ public final class DeclarationControl {
   /** Handles the declaration of a client without a version, if {@link #find} knows the service. */
   static Verdict<UpdateServiceResponse> declareWithoutVersion(
       Service old, UpdateServiceRequest request, Snapshot state, Decision.Context context) {
-    var declaration = VersionDeclaration.newBuilder().setSpec(request.getSpec()).build();
+    var declaration =
+        VersionDeclaration.newBuilder()
+            .setSpec(DeclaredReferences.withoutIds(state, request.getSpec()))
+            .build();
     try {
       Refuse.ifPresent(
           ServiceSpecValidator.check(true, request.getSpec(), Optional.of(old.spec())));
@@ -162,20 +163,8 @@ public final class DeclarationControl {
     if (!declaration.getSpec().getAnnotations().getName().equals(request.getName())) {
       return Optional.of(Refuse.invalid("the declared spec has another name than the request"));
     }
-    return ServiceSpecValidator.check(true, withPlaceholderIds(declaration.getSpec()));
-  }
-
-  /** Secrets and configs get their IDs when the declaration takes effect. */
-  private static ServiceSpec withPlaceholderIds(ServiceSpec spec) {
-    if (!TaskFiles.any(spec.getTask())) {
-      return spec;
-    }
-    ServiceSpec.Builder filled = spec.toBuilder();
-    TaskFiles.editSecrets(filled.getTaskBuilder())
-        .forEach(secret -> secret.setSecretId(secret.getSecretName()));
-    TaskFiles.editConfigs(filled.getTaskBuilder())
-        .forEach(config -> config.setConfigId(config.getConfigName()));
-    return filled.build();
+    return ServiceSpecValidator.check(
+        true, DeclaredReferences.withPlaceholderIds(declaration.getSpec()));
   }
 
   private static Optional<Rejection> checkSupport(Snapshot state, long version) {
@@ -203,7 +192,11 @@ public final class DeclarationControl {
     }
     boolean unchanged = Declarations.isLast(state, service.id(), declaration.getSpec());
     var existing =
-        VersionDeclaration.newBuilder().setSpec(unchanged ? declaration.getSpec() : service.spec());
+        VersionDeclaration.newBuilder()
+            .setSpec(
+                unchanged
+                    ? declaration.getSpec()
+                    : DeclaredReferences.withoutIds(state, service.spec()));
     return set.setServiceId(service.id().value())
         .setApplied(existing)
         .addDeclarations(existing)

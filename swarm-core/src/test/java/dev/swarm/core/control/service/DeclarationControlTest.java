@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.control.secret.SecretControl;
+import dev.swarm.core.health.Diagnoses;
+import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -20,6 +22,7 @@ import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.SpecDigest;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
@@ -30,9 +33,12 @@ import dev.swarm.v1.Declaration;
 import dev.swarm.v1.DeclarationSet;
 import dev.swarm.v1.DeclareServiceRequest;
 import dev.swarm.v1.DeclareServiceResponse;
+import dev.swarm.v1.Problem;
+import dev.swarm.v1.RunJobRequest;
 import dev.swarm.v1.VersionDeclaration;
 import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.NodeDescription;
+import docker.swarmkit.v1.RemoveSecretRequest;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.ReplicatedJob;
 import docker.swarmkit.v1.ServiceSpec;
@@ -241,27 +247,19 @@ class DeclarationControlTest {
   @Test
   void rejectedDeclarationIsStoredAndRetried() {
     ServiceSpec.Builder second = shards("p2");
-    second
-        .getTaskBuilder()
-        .getGenericBuilder()
-        .addSecretsBuilder()
-        .setSecretName("key")
-        .getFileBuilder()
-        .setName("key");
+    addSecret(second, "");
     start("a", 2);
     declare(2, second);
     startAll(2);
     pass(5);
     assertEquals("secret key not found", stored().getRejection());
-    var secret = CreateSecretRequest.newBuilder();
-    secret
-        .getSpecBuilder()
-        .setData(ByteString.copyFromUtf8("s"))
-        .getAnnotationsBuilder()
-        .setName("key");
-    cluster.accept(SecretControl.create(secret.build()));
+    assertEquals(
+        List.of("the application's declaration of service app was rejected (secret key not found)"),
+        problems());
+    createSecret();
     assertRollsOut("p2");
     assertEquals("", stored().getRejection());
+    assertEquals(List.of(), problems());
   }
 
   @Test
@@ -310,6 +308,139 @@ class DeclarationControlTest {
     assertEquals(
         List.of(1L, 6L, 7L, 8L, 9L),
         stored().getDeclarationsList().stream().map(VersionDeclaration::getVersion).toList());
+  }
+
+  @Test
+  void declarationThatWaitsForAnHourIsAProblem() {
+    start("a", 2);
+    declare(2, shards("p2"));
+    assertEquals(List.of(), problems());
+    cluster.advanceTime(Duration.ofMinutes(61));
+    assertEquals(
+        List.of(
+            "a declaration of service app waits, because the application's copies differ"
+                + " (version 1 on b, c; version 2 on a)"),
+        problems());
+    declare(2, shards("p1"));
+    assertEquals(List.of(), problems());
+  }
+
+  @Test
+  void rollbackDoesNotWaitForThePromotionOfCanaries() {
+    deploy(2, shards("p2"));
+    edit(spec -> spec.getAnnotationsBuilder().putLabels("dev.swarm.update-canary", "1"));
+    startAll(1);
+    assertRollsOut("p1");
+  }
+
+  @Test
+  void rollbackReplacesTheWaitingTasksWithoutTheUpdateDelay() {
+    deploy(5, shards("p5"));
+    edit(spec -> spec.getUpdateBuilder().setParallelism(1).getDelayBuilder().setSeconds(600));
+    startAll(4);
+    pass(3);
+    deploy(4, shards("p4"));
+    assertEquals(Collections.nCopies(6, "p4"), payloads());
+  }
+
+  @Test
+  void scheduledRunContinuesAfterARollback() {
+    for (int version : new int[] {1, 2}) {
+      ServiceSpec.Builder scheduled = job("m" + version);
+      scheduled.getAnnotationsBuilder().putLabels(Schedule.LABEL, "0 3 1 6 *");
+      deploy(version, scheduled);
+    }
+    var id = cluster.snapshot().serviceNamed("migrate").orElseThrow().id();
+    cluster.accept(JobControl.run(RunJobRequest.newBuilder().setServiceId(id.value()).build()));
+    cluster.settle();
+    startAll(1);
+    pass(25);
+    assertEquals(1, running("migrate").count(), () -> cluster.tasks(id).toString());
+  }
+
+  @Test
+  void restartAfterAFailedUpgradeKeepsTheReplicas() {
+    var first = VersionDeclaration.newBuilder().setVersion(1).setSpec(shards("p1"));
+    send("app", first);
+    ServiceSpec.Builder second = shards("p2");
+    second.getUpdateBuilder().setParallelism(1).setFailureAction(FailureAction.ROLLBACK);
+    startAll(2);
+    declare(2, second);
+    failANewTask("boom");
+    pass(60);
+    startAll(1);
+    pass(5);
+    edit(spec -> spec.getReplicatedBuilder().setReplicas(9));
+    send("app", first);
+    assertEquals(9, service().spec().getReplicated().getReplicas());
+  }
+
+  @Test
+  void declaredVersionConstraintIsKept() {
+    ServiceSpec.Builder web = ServiceSpecFixtures.replicated("web", 1).toBuilder();
+    web.getTaskBuilder().getPlacementBuilder().addConstraints(ApplicationVersion.AT_LEAST + 3);
+    for (int version : new int[] {1, 2}) {
+      startAll(version);
+      assertEquals(web.build(), declare(version, web).getService().getSpec());
+    }
+  }
+
+  @Test
+  void retiredServiceReturnsAsDeclaredIfAnOperatorsSecretHasGone() {
+    String secret = createSecret();
+    edit(spec -> addSecret(spec, secret));
+    startAll(2);
+    send("app", VersionDeclaration.newBuilder().setVersion(2));
+    pass(5);
+    removeSecret(secret);
+    startAll(1);
+    assertRollsOut("p1");
+  }
+
+  @Test
+  void rollbackToABuildWithoutAVersionUsesTheCurrentSecret() {
+    remove(0);
+    startAll(0);
+    String secret = createSecret();
+    ServiceSpec.Builder unversioned = shards("p0");
+    addSecret(unversioned, secret);
+    cluster.running(unversioned.build());
+    deploy(1, shards("p1"));
+    removeSecret(secret);
+    createSecret();
+    startAll(0);
+    assertRollsOut("p0");
+  }
+
+  private List<String> problems() {
+    return Diagnoses.of(cluster).problems().stream()
+        .filter(problem -> problem.getKind().equals(ProblemKind.DECLARATION_NOT_APPLIED.id()))
+        .map(Problem::getSummary)
+        .toList();
+  }
+
+  private String createSecret() {
+    var secret = CreateSecretRequest.newBuilder();
+    secret
+        .getSpecBuilder()
+        .setData(ByteString.copyFromUtf8("s"))
+        .getAnnotationsBuilder()
+        .setName("key");
+    return cluster.accept(SecretControl.create(secret.build())).getSecret().getId();
+  }
+
+  private void removeSecret(String id) {
+    cluster.accept(SecretControl.remove(RemoveSecretRequest.newBuilder().setSecretId(id).build()));
+  }
+
+  private static void addSecret(ServiceSpec.Builder spec, String id) {
+    spec.getTaskBuilder()
+        .getGenericBuilder()
+        .addSecretsBuilder()
+        .setSecretId(id)
+        .setSecretName("key")
+        .getFileBuilder()
+        .setName("key");
   }
 
   private Rejection.Kind rejection(Decision<?> decision) {

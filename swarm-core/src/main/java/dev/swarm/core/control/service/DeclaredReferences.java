@@ -1,0 +1,77 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.Payload;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.Table;
+import docker.swarmkit.v1.ConfigReference;
+import docker.swarmkit.v1.SecretReference;
+import docker.swarmkit.v1.ServiceSpec;
+
+/** Converts the references to secrets and configs, which a declaration stores by name. */
+final class DeclaredReferences {
+  private DeclaredReferences() {}
+
+  /** Secrets and configs get their IDs when the declaration takes effect. */
+  static ServiceSpec withPlaceholderIds(ServiceSpec spec) {
+    if (!TaskFiles.any(spec.getTask())) {
+      return spec;
+    }
+    ServiceSpec.Builder filled = spec.toBuilder();
+    TaskFiles.editSecrets(filled.getTaskBuilder())
+        .forEach(secret -> secret.setSecretId(secret.getSecretName()));
+    TaskFiles.editConfigs(filled.getTaskBuilder())
+        .forEach(config -> config.setConfigId(config.getConfigName()));
+    return filled.build();
+  }
+
+  /** Removes the IDs that the names imply. Stored, they would undo a later rotation. */
+  static ServiceSpec withoutIds(Snapshot state, ServiceSpec spec) {
+    if (!TaskFiles.any(spec.getTask())) {
+      return spec;
+    }
+    ServiceSpec.Builder named = spec.toBuilder();
+    TaskFiles.editSecrets(named.getTaskBuilder()).stream()
+        .filter(secret -> hasName(state.secrets(), secret.getSecretId(), secret.getSecretName()))
+        .forEach(SecretReference.Builder::clearSecretId);
+    TaskFiles.editConfigs(named.getTaskBuilder()).stream()
+        .filter(config -> hasName(state.configs(), config.getConfigId(), config.getConfigName()))
+        .forEach(ConfigReference.Builder::clearConfigId);
+    return named.build();
+  }
+
+  /** A secret or config may have been replaced since the declaration, or the service's removal. */
+  static ServiceSpec withIds(Snapshot state, ServiceSpec spec, boolean replaceIds)
+      throws RejectedException {
+    if (!TaskFiles.any(spec.getTask())) {
+      return spec;
+    }
+    ServiceSpec.Builder resolved = spec.toBuilder();
+    for (SecretReference.Builder reference : TaskFiles.editSecrets(resolved.getTaskBuilder())) {
+      if (reference.getSecretId().isEmpty() || replaceIds) {
+        reference.setSecretId(idOf("secret", state.secrets(), reference.getSecretName()));
+      }
+    }
+    for (ConfigReference.Builder reference : TaskFiles.editConfigs(resolved.getTaskBuilder())) {
+      if (reference.getConfigId().isEmpty() || replaceIds) {
+        reference.setConfigId(idOf("config", state.configs(), reference.getConfigName()));
+      }
+    }
+    return resolved.build();
+  }
+
+  private static boolean hasName(Table<String, ? extends Payload<?>> all, String id, String name) {
+    return all.find(id).filter(found -> found.name().equals(name)).isPresent();
+  }
+
+  private static String idOf(String kind, Table<String, ? extends Payload<?>> all, String name)
+      throws RejectedException {
+    return all.stream()
+        .filter(each -> each.name().equals(name))
+        .findAny()
+        .orElseThrow(() -> new RejectedException(Refuse.notFound(kind, name)))
+        .id();
+  }
+}
