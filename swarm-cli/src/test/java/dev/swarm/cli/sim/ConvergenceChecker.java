@@ -93,7 +93,8 @@ final class ConvergenceChecker {
     if (VolumeOperations.all(now).anyMatch(VolumeOperation::isTransferring)) {
       return "a volume is still being moved or exported";
     }
-    return missingOnHosts(now);
+    String missing = missingOnHosts(now);
+    return missing.isEmpty() ? new DeclarationChecker(simulation).missing() : missing;
   }
 
   private String missing(Snapshot now, SimManager manager) {
@@ -437,6 +438,8 @@ final class ConvergenceChecker {
           .filter(ConvergenceChecker::isWanted)
           .forEach(task -> wanted.add(task.id().value()));
       Set<String> running = host.engine().running();
+      host.application()
+          .ifPresent(copy -> copy.running().forEach(task -> running.add(task.getId())));
       if (!Objects.equals(wanted, running)) {
         return "%s should run %s, it runs %s".formatted(host, wanted, running);
       }

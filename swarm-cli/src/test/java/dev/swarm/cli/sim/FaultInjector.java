@@ -63,6 +63,7 @@ final class FaultInjector {
   }
 
   private void inject(String kind, SimWorkerHost host, Duration length, ScriptLine line) {
+    line.value("version").map(Long::parseLong).ifPresent(host::install);
     workersAffected |= !kind.equals("fill-disk");
     daemonsStalled |= Set.of("crash", "restart", "pause", "starve").contains(kind);
     switch (kind) {

@@ -49,6 +49,8 @@ enum Feature {
   ENGINE_NODES,
   ROLE_CHANGES,
   CLIENTS,
+  /** Each host is a copy of an application. Never drawn: the other requests assume containers. */
+  APPLICATIONS,
 
   // Faults that last for the whole run.
   TASKS_FAIL,
@@ -112,7 +114,8 @@ enum Feature {
     if (SimRandom.of(seed + 5).split().percent(20)) {
       enabled.add(HOST_PATHS);
     }
-    for (Feature feature : EnumSet.complementOf(EnumSet.of(ALERTS, BACKUPS, PROXY, HOST_PATHS))) {
+    for (Feature feature :
+        EnumSet.complementOf(EnumSet.of(ALERTS, BACKUPS, PROXY, HOST_PATHS, APPLICATIONS))) {
       int percent =
           switch (feature) {
             case OLD_LEVEL, DRILL, CLIENTS -> 12;

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;
@@ -135,6 +136,10 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
     return placement.getConstraintsList().stream()
         .allMatch(
             constraint -> {
+              if (constraint.startsWith("node.application.version>=")) {
+                return ApplicationVersion.of(node.description())
+                    >= Long.parseLong(constraint.substring(constraint.indexOf('=') + 1));
+              }
               boolean equal = constraint.contains("==");
               String[] sides = constraint.split(equal ? "==" : "!=");
               String actual =

@@ -82,6 +82,7 @@ class RequestCoverageTest {
     }
     return switch (method.replaceAll(".*\\.|/.*", "")) {
       case "Alerts" -> Set.of(Feature.ALERTS);
+      case "Applications" -> Set.of(Feature.APPLICATIONS);
       case "Backups" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.BACKUPS, Feature.RESTORES);
       case "Proxy" -> Set.of(Feature.SERVICES, Feature.NETWORKS, Feature.PROXY);
       case "Maintenance" -> Set.of(Feature.MAINTENANCE);

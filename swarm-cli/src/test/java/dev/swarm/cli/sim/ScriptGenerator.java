@@ -21,6 +21,7 @@ final class ScriptGenerator {
   private final FaultGenerator faults;
   private final ImageGenerator images;
   private final BackupGenerator backups;
+  private final ApplicationGenerator application;
   private final Choices proxy;
   private final Optional<AlertGenerator> alerts;
   private final List<Feature> requestKinds = new ArrayList<>();
@@ -45,6 +46,8 @@ final class ScriptGenerator {
     images = new ImageGenerator(SimRandom.of(~seed).split().split());
     proxy = new Choices(SimRandom.of(seed + 4), features, choose.setup());
     backups = new BackupGenerator(new Choices(SimRandom.of(seed + 2), features, choose.setup()));
+    application =
+        new ApplicationGenerator(new Choices(SimRandom.of(seed + 6), features, choose.setup()));
     alerts =
         Optional.of(
                 new AlertGenerator(
@@ -91,7 +94,7 @@ final class ScriptGenerator {
 
   private static int weight(Feature feature) {
     return switch (feature) {
-      case SERVICES -> 8;
+      case SERVICES, APPLICATIONS -> 8;
       case STACKS -> 5;
       case DRAINS, VOLUME_COMMANDS, CANARIES, NODE_UPDATES, ROLE_CHANGES, RESTORES -> 2;
       case SCHEDULES, OLD_LEVEL -> 1;
@@ -110,7 +113,8 @@ final class ScriptGenerator {
 
   /** Returns the lines after the last turn. */
   List<ScriptLine> ending() {
-    return Script.of(alerts.map(AlertGenerator::ending).orElse("")).lines();
+    String deploy = choose.has(Feature.APPLICATIONS) ? application.deployToAll() + "\n" : "";
+    return Script.of(deploy + alerts.map(AlertGenerator::ending).orElse("")).lines();
   }
 
   /** Returns how often a run calls {@link #next}. */
@@ -157,7 +161,8 @@ final class ScriptGenerator {
         return services.create(state);
       }
     }
-    if (state.services().stream().anyMatch(one -> one.stable().isPresent())
+    if (!choose.has(Feature.APPLICATIONS)
+        && state.services().stream().anyMatch(one -> one.stable().isPresent())
         && choose.random().percent(40)) {
       return services.steerUpdate(state).orElseThrow();
     }
@@ -173,6 +178,7 @@ final class ScriptGenerator {
   private Optional<String> request(Feature kind, Snapshot state) {
     return switch (kind) {
       case SERVICES -> services.next(state);
+      case APPLICATIONS -> Optional.of(application.next());
       case CANARIES -> services.steerUpdate(state);
       case SCHEDULES -> services.run(state);
       case STACKS -> Optional.of(stacks.next());

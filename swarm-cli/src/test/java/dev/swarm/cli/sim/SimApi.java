@@ -12,6 +12,7 @@ import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.whatif.RestoreForecast;
 import dev.swarm.manager.alert.AlertsService;
+import dev.swarm.manager.api.ApplicationsService;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;
@@ -92,6 +93,7 @@ final class SimApi {
             new DrainService(control, whatIf, move -> move, clock, direct),
             new RevisionsService(control, direct),
             new UpdatesService(control),
+            new ApplicationsService(control),
             new AlertsService(
                 control,
                 () -> CompletableFuture.completedStage(diagnose(_ -> true)),

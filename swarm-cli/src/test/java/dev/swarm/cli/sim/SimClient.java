@@ -72,6 +72,7 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
       case "service", "task", "rebalance" -> new ServiceCommands(this).run();
       case "stack", "compose", "repeat-deploy", "abandon-upload" -> new StackCommands(this).run();
       case "alert" -> new AlertCommands(this).run();
+      case "declare" -> new ApplicationCommands(this).run();
       case "node" -> new NodeCommands(this).run();
       case "image" -> new ImageCommands(this).run();
       case "volume" -> new VolumeCommands(this).run();

@@ -7,6 +7,9 @@ import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.worker.Worker;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.Engines;
+import dev.swarm.worker.runtime.VersionGuardEngine;
 import dev.swarm.worker.session.AgentListener;
 import dev.swarm.worker.volume.NodeMarks;
 import docker.swarmkit.v1.NodeRole;
@@ -38,6 +41,8 @@ final class SimWorkerHost {
 
   private boolean hasSession;
   private int boots;
+  private long installedVersion = 1;
+  private Optional<SimApplicationEngine> application = Optional.empty();
   private Optional<SimEngine.Image> diskSnapshot = Optional.empty();
 
   SimWorkerHost(Simulation simulation, int index, NodeId nodeId, SimRandom simRandom) {
@@ -71,6 +76,16 @@ final class SimWorkerHost {
 
   SimEngine engine() {
     return engine;
+  }
+
+  /** Present while a copy of the application runs. */
+  Optional<SimApplicationEngine> application() {
+    return application;
+  }
+
+  /** Sets the application's version from the next start. */
+  void install(long version) {
+    installedVersion = version;
   }
 
   SimDataPlane dataPlane() {
@@ -168,7 +183,7 @@ final class SimWorkerHost {
         Worker.builder()
             .nodeId(nodeId::value)
             .hostname(toString())
-            .engine(engine)
+            .engine(simulation.has(Feature.APPLICATIONS) ? startApplication() : engine)
             .disk(disk)
             .eventLoop(started)
             .clock(simulation.time())
@@ -218,6 +233,12 @@ final class SimWorkerHost {
                 simulation.reportException(error);
               }
             });
+  }
+
+  private Engine startApplication() {
+    var embedded = new SimApplicationEngine(simulation, this, installedVersion);
+    application = Optional.of(embedded);
+    return new VersionGuardEngine(new Engines(List.of(engine, embedded)), installedVersion);
   }
 
   private static void reregister(Worker agent) {
@@ -312,7 +333,8 @@ final class SimWorkerHost {
           var request = TakeBreakRequest.newBuilder();
           request
               .getEndedBuilder()
-              .setRuntime("container")
+              .setRuntime(
+                  simulation.has(Feature.APPLICATIONS) ? SimApplicationEngine.RUNTIME : "container")
               .addAllCompletedTaskIds(engine.completed());
           engine.crash();
           if (engine.isNative()) {
@@ -360,6 +382,7 @@ final class SimWorkerHost {
     loop.ifPresent(SimEventLoop::kill);
     loop = Optional.empty();
     agent = Optional.empty();
+    application = Optional.empty();
     sessionChanged(false);
   }
 

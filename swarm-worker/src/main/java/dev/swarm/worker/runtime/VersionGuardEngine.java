@@ -15,10 +15,10 @@ import java.util.concurrent.CompletionStage;
  * Keeps the tasks of a newer application version from an engine. A copy that was rolled back still
  * has such assignments until the managers learn its version.
  */
-final class VersionGuardEngine extends ForwardingEngine {
+public final class VersionGuardEngine extends ForwardingEngine {
   private final long version;
 
-  VersionGuardEngine(Engine engine, long version) {
+  public VersionGuardEngine(Engine engine, long version) {
     super(engine);
     this.version = version;
   }
