@@ -13,6 +13,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.DeclareServiceRequest;
 import docker.swarmkit.v1.AssignmentsRequest;
 import docker.swarmkit.v1.AttachNetworkRequest;
 import docker.swarmkit.v1.ControlGrpc;
@@ -142,6 +143,11 @@ final class FuzzedManagerFixture implements AutoCloseable {
             .setServiceVersion(ToWire.version(service.meta().version()))
             .setSpec(service.spec())
             .build();
+      }
+      case DeclareServiceRequest ignored -> {
+        DeclareServiceRequest.Builder made = DeclareServiceRequest.newBuilder().setName("declared");
+        made.getDeclarationBuilder().setSpec(spec("declared")).setChangedFieldsOnly(true);
+        yield made.build();
       }
       case UpdateNodeRequest ignored ->
           UpdateNodeRequest.newBuilder()

@@ -1,6 +1,7 @@
 package dev.swarm.manager;
 
 import com.google.protobuf.Message;
+import dev.swarm.v1.ApplicationsGrpc;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.DispatcherGrpc;
@@ -47,7 +48,8 @@ final class RawGrpcClient {
           LogsGrpc.getServiceDescriptor(),
           ResourceAllocatorGrpc.getServiceDescriptor(),
           WatchGrpc.getServiceDescriptor(),
-          HealthGrpc.getServiceDescriptor());
+          HealthGrpc.getServiceDescriptor(),
+          ApplicationsGrpc.getServiceDescriptor());
 
   private static final MethodDescriptor.Marshaller<byte[]> BYTES =
       new MethodDescriptor.Marshaller<>() {

@@ -1,0 +1,214 @@
+package dev.swarm.node.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.StringValue;
+import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.testkit.TestCluster;
+import dev.swarm.testkit.TestNode;
+import dev.swarm.v1.ServiceRollout;
+import dev.swarm.worker.engine.Dependencies;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.EngineOffer;
+import dev.swarm.worker.engine.ForwardingEngine;
+import dev.swarm.worker.engine.SimpleEngine;
+import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.runtime.VersionGuardEngine;
+import docker.swarmkit.v1.ListClustersResponse;
+import docker.swarmkit.v1.Task;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Tests the clients and agents of nodes that report their application's version. */
+class ApplicationCopyTest {
+  private static final Duration SETTLED = Duration.ofSeconds(40);
+
+  private final Map<String, Integer> versions = new ConcurrentHashMap<>();
+  private final List<String> prepared = new CopyOnWriteArrayList<>();
+  private volatile boolean preparationHangs;
+  private volatile int featureLevel = FeatureLevel.PROJECT_STATE;
+
+  @AutoClose private final TestCluster cluster = TestCluster.start(2, this::engine);
+
+  @Test
+  void waitsReturnThePresentTasksWhileAnOldCopyLives() {
+    Rollout first = services(1).apply(service("app", "p1"));
+    assertFalse(first.isDeferred());
+    restart("node-1", 2);
+    cluster.advance(SETTLED);
+    Rollout deferred = services(2).apply(service("app", "p2"));
+    assertTrue(deferred.isDeferred());
+    assertEquals(first.id(), deferred.id());
+    assertEquals(ServiceRollout.Outcome.OPEN, deferred.outcome());
+    assertEquals(List.of("p1", "p1"), payloads(deferred.awaitRunning(Duration.ZERO)));
+
+    restart("node-2", 2);
+    Rollout last = services(2).apply(service("app", "p2"));
+    assertFalse(last.isDeferred());
+    cluster.advance(SETTLED);
+    assertEquals(List.of("p2", "p2"), payloads(last.awaitRunning(ImageEngine.TIMEOUT)));
+  }
+
+  @Test
+  void oldCopyDoesNotWaitForARetiredJob() {
+    restart("node-1", 2);
+    services(2).retire("app");
+    Rollout retired = services(1).apply(service("app", "p1").job(1, 1));
+    assertEquals("", retired.id());
+    assertEquals(List.of(), retired.awaitCompletion(Duration.ZERO));
+  }
+
+  @Test
+  void rolledBackAgentKeepsItsStoredAssignmentsFromTheEngine() {
+    restart("node-1", 2);
+    restart("node-2", 2);
+    preparationHangs = true;
+    Rollout extra = services(2).apply(service("extra", "p2"));
+    cluster.advance(Duration.ofSeconds(2));
+    assertTrue(prepared.contains("p2 on version 2"));
+    preparationHangs = false;
+    restart("node-1", 1);
+    restart("node-2", 2);
+    cluster.advance(SETTLED);
+    assertFalse(prepared.contains("p2 on version 1"));
+    String newCopy = cluster.node("node-2").id();
+    assertEquals(
+        List.of(newCopy, newCopy),
+        extra.awaitRunning(ImageEngine.TIMEOUT).stream().map(Task::getNodeId).toList());
+  }
+
+  @Test
+  void lastDeclarationsAreSentOnceTheFeatureLevelAllows() {
+    featureLevel = FeatureLevel.PROJECT_STATE - 1;
+    Services services = services(1);
+    services.create(service("removed", "p0"));
+    services.apply(service("removed", "p1"));
+    services.apply(service("app", "p0"));
+    Rollout deferred = services.apply(service("app", "p1"));
+    services.remove("removed");
+    assertTrue(deferred.isDeferred());
+    assertTrue(deferred.warnings().getFirst().contains("feature level 10"));
+    assertEquals(List.of(), services.list());
+
+    featureLevel = FeatureLevel.PROJECT_STATE;
+    ConditionPoller.until(
+        new RetryingManagerConnection(cluster::channel, ImageEngine.TIMEOUT),
+        ImageEngine.TIMEOUT,
+        "the declaration",
+        poll -> services.find("app").isPresent() ? Optional.empty() : Optional.of("no service"));
+    assertEquals(
+        List.of("p1", "p1"), payloads(services.rollout("app").awaitRunning(ImageEngine.TIMEOUT)));
+    assertEquals(Optional.empty(), services.find("removed"));
+  }
+
+  private Services services(int version) {
+    Channel channel = ClientInterceptors.intercept(cluster.channel(), new FeatureLevelOverride());
+    return SwarmClient.of(new ApplicationCopy(version, () -> channel)).services();
+  }
+
+  private void restart(String node, int version) {
+    cluster.node(node).kill();
+    versions.put(node, version);
+    cluster.node(node).restore();
+  }
+
+  private Engine engine(TestNode node) {
+    int version = versions.getOrDefault(node.hostname(), 1);
+    return new VersionGuardEngine(new VersionedEngine(version), version);
+  }
+
+  private static ServiceBuilder service(String name, String payload) {
+    return Specs.generic(name, "shard", payload).replicas(2);
+  }
+
+  private static List<String> payloads(List<Task> tasks) {
+    return tasks.stream().map(ApplicationCopyTest::payload).toList();
+  }
+
+  private static String payload(Task task) {
+    try {
+      return task.getSpec().getGeneric().getPayload().unpack(StringValue.class).getValue();
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private final class VersionedEngine extends ForwardingEngine {
+    private final int version;
+
+    VersionedEngine(int version) {
+      super(SimpleEngine.of("shard", task -> new CountDownLatch(1).await()));
+      this.version = version;
+    }
+
+    @Override
+    public CompletionStage<EngineOffer> describe() {
+      return super.describe()
+          .thenApply(
+              offer ->
+                  new EngineOffer(
+                      offer.platform(),
+                      offer.resources(),
+                      offer.engine().toBuilder()
+                          .addPlugins(ApplicationVersion.plugin(version))
+                          .build()));
+    }
+
+    @Override
+    public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
+      prepared.add(payload(task) + " on version " + version);
+      return preparationHangs ? new CompletableFuture<>() : super.prepare(task, dependencies);
+    }
+  }
+
+  private final class FeatureLevelOverride implements ClientInterceptor {
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+        @Override
+        public void start(Listener<R> listener, Metadata headers) {
+          super.start(
+              new SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                public void onMessage(R message) {
+                  super.onMessage(override(method, message));
+                }
+              },
+              headers);
+        }
+      };
+    }
+
+    private <R> R override(MethodDescriptor<?, R> method, R message) {
+      if (!(message instanceof ListClustersResponse clusters)) {
+        return message;
+      }
+      ListClustersResponse.Builder changed = clusters.toBuilder();
+      changed.getClustersBuilder(0).setFeatureLevel(featureLevel);
+      return method.parseResponse(changed.build().toByteString().newInput());
+    }
+  }
+}
