@@ -1,7 +1,9 @@
 package dev.swarm.node;
 
+import dev.swarm.core.model.Cluster;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.ManagerOptions;
 import dev.swarm.manager.RandomIds;
@@ -19,6 +21,7 @@ import dev.swarm.worker.lifecycle.Membership;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
 import dev.swarm.worker.lifecycle.Startup;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -76,7 +79,20 @@ final class ClusterInitializer {
         cluster.identity(),
         addresses,
         UnlockKey.of(cluster.cluster()),
-        options -> options.withFounding(cluster));
+        options -> options.withRestored(firstState(cluster)));
+  }
+
+  private Snapshot firstState(ClusterBootstrap created) {
+    Instant now = clock.now();
+    Generations.Start start = Generations.first(now);
+    Cluster cluster = created.cluster();
+    ClusterBootstrap numbered =
+        new ClusterBootstrap(
+            cluster.withObject(cluster.object().toBuilder().setGeneration(start.generation()).build()),
+            created.node(),
+            created.identity(),
+            created.networks());
+    return Snapshot.EMPTY.apply(start.index(), now, numbered.changes()).snapshot();
   }
 
   String restore(RestoreRequest request) {

@@ -21,20 +21,36 @@ public final class Generations {
   /** Allows a million versions per second, and keeps them exact in JavaScript's numbers. */
   private static final int VERSION_BITS = 20;
 
+  /** Stored by a swarm that was never restored, but whose versions start from the clock. */
+  private static final int NEVER_RESTORED = 1;
+
   private Generations() {}
 
   /**
-   * The numbers with which a restored swarm starts.
+   * The numbers with which a new or restored swarm starts.
    *
    * @param generation the value to store in the cluster object
-   * @param index above every object version that was issued before the restore
+   * @param index above every object version that was issued before
    */
   public record Start(int generation, long index) {}
 
   /** Returns the swarm's generation, which is 0 if it was never restored. */
   public static int of(Snapshot snapshot) {
     int stored = stored(snapshot);
-    return stored != 0 ? stored : Math.toIntExact(snapshot.index() >>> GENERATION_BITS);
+    return switch (stored) {
+      case 0 -> Math.toIntExact(snapshot.index() >>> GENERATION_BITS);
+      case NEVER_RESTORED -> 0;
+      default -> stored;
+    };
+  }
+
+  /**
+   * Returns the numbers for a swarm that is created at the time {@code now}. Its versions, and so its
+   * fencing tokens, are above those of every swarm that was created or restored earlier.
+   */
+  public static Start first(Instant now) {
+    long millis = Math.clamp(Duration.between(ORIGIN, now).toMillis(), 1, Integer.MAX_VALUE * 1000L);
+    return new Start(NEVER_RESTORED, (millis << VERSION_BITS) / 1000);
   }
 
   /** Returns the Raft index at which the swarm was last restored, or 0. */

@@ -80,6 +80,7 @@ public enum CertificateStanding {
             .map(cluster -> cluster.object().getGeneration())
             .orElse(0);
     return generation != 0
+        && Generations.of(snapshot) != 0
         && snapshot.featureLevel() >= Generations.FEATURE_LEVEL
         && !serial.isEmpty()
         && !CertificateAuthority.isOfGeneration(serial, generation)
