@@ -639,6 +639,12 @@ public final class Manager implements AutoCloseable {
     }
   }
 
+  /** Records for the health report whether a node that asked this peer is in another swarm. */
+  @PublicApi.Excluded
+  public void recordBootstrapQuestion(String machine, String host, boolean foreign) {
+    ownCheckup.foreignNodes().record(machine, host, foreign);
+  }
+
   /** Returns the Raft voters, whose reachability only the leader knows. */
   @PublicApi.Excluded
   public LogVoters voters() {

@@ -59,6 +59,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -608,8 +609,8 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Warnings about this node's overlay networks, damaged Raft entries that it discarded, and an
-   * unfinished adoption.
+   * Warnings about this node's overlay networks, damaged Raft entries that it discarded, an
+   * unfinished adoption, bootstrap peers in another swarm, and the files of a former swarm.
    */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>(lifecycle.networkWarnings());
@@ -620,6 +621,13 @@ public final class SwarmNode implements AutoCloseable {
           "cannot check whether this manager discarded damaged Raft log entries: " + Reason.of(e));
     }
     adoption.reminder().ifPresent(warnings::add);
+    bootstrapper.flatMap(AutomaticSwarmBootstrapper::warning).ifPresent(warnings::add);
+    Path quarantined = lifecycle.directory().quarantined();
+    if (Files.isDirectory(quarantined)) {
+      warnings.add(
+          "the files of a swarm that this node has given up are in %s: delete that directory when you no longer need them"
+              .formatted(quarantined));
+    }
     return warnings;
   }
 

@@ -6,11 +6,13 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.Manager;
 import dev.swarm.node.bootstrap.BootstrapNodeOperations;
 import dev.swarm.v1.BootstrapMember;
+import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.v1.BootstrapSwarm;
 import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.JoinRequest;
@@ -23,10 +25,13 @@ import dev.swarm.worker.lifecycle.Membership;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
 import dev.swarm.worker.lifecycle.Waits;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +45,11 @@ import org.slf4j.LoggerFactory;
 record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String advertised)
     implements BootstrapNodeOperations {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmNodeBootstrapAdapter.class);
-  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(20);
+
+  /** The join then continues in the background, while the bootstrap checks that the swarm exists. */
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
   @Override
@@ -91,15 +100,63 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
 
   @Override
   public Optional<BootstrapMember> self() {
-    return lifecycle
-        .membership()
-        .map(
-            member ->
-                BootstrapMember.newBuilder()
-                    .setClusterId(member.identity().clusterId())
-                    .setNodeId(member.nodeId())
-                    .setManagerAddress(member.isManager() ? member.state().advertise() : "")
-                    .build());
+    return lifecycle.membership().map(this::describe);
+  }
+
+  private BootstrapMember describe(Membership member) {
+    Optional<Manager> manager = LocalManagerRunner.of(member).running();
+    boolean votes = voters().contains(member.nodeId());
+    BootstrapMember.Builder self =
+        BootstrapMember.newBuilder()
+            .setClusterId(member.identity().clusterId())
+            .setNodeId(member.nodeId())
+            .setManagerAddress(member.isManager() ? member.state().advertise() : "")
+            .setAwaitsVote(member.isManager() && !votes)
+            .setHasLeader(
+                member.isConnected()
+                    || manager.filter(own -> own.leads() || own.otherLeader().isPresent()).isPresent());
+    manager
+        .filter(own -> own.voters().votes(new NodeId(member.nodeId())))
+        .map(own -> own.requests().snapshot()).filter(state -> state.cluster().isPresent()).ifPresent(state -> self.setGeneration(Generations.of(state)));
+    return self.build();
+  }
+
+  @Override
+  public Set<String> voters() {
+    return node.manager()
+        .map(own -> own.voters().weighted())
+        .filter(voters -> !voters.isEmpty())
+        .map(voters -> voters.stream().map(voter -> voter.getPeer().getNodeId()))
+        .orElseGet(() -> node.status().remoteManagers().stream().map(LocalNodeStatus.Peer::nodeId))
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public void quarantine() {
+    Path kept = lifecycle.quarantine();
+    new DiskReserve(kept.resolve(lifecycle.directory().manager().getFileName())).release();
+    LOG.warn("the files of this node's former swarm are now in {}", kept);
+  }
+
+  @Override
+  public void askedBy(BootstrapQuestion question, String host) {
+    Manager manager = node.manager().orElse(null);
+    if (manager == null) {
+      return;
+    }
+    String cluster = question.getClusterId();
+    if (cluster.isEmpty()) { // version 0.2.0 names only its node
+      manager.recordBootstrapQuestion(question.getNodeId(), host, hasNeverKnown(manager, question.getNodeId()));
+    } else {
+      manager.recordBootstrapQuestion(question.getMachine(), host, !node.clusterId().orElse(cluster).equals(cluster));
+    }
+  }
+
+  private boolean hasNeverKnown(Manager manager, String nodeId) {
+    return manager.requests().snapshot().cluster()
+            .filter(cluster -> !cluster.object().containsBlacklistedCertificates(nodeId))
+            .isPresent()
+        && hasRemoved(nodeId);
   }
 
   @Override
@@ -202,7 +259,7 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
               leader
                   .requests()
                   .submit(replacement.decide(leader.voters(), leader.voters()::isReachable)),
-              JOIN_TIMEOUT,
+              WRITE_TIMEOUT,
               "cannot replace a peer's former node")
           .ifPresent(
               former ->

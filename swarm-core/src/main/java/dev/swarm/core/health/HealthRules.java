@@ -40,12 +40,19 @@ public final class HealthRules {
   /** Finds all problems. Those that {@code previous} also has keep their start times. */
   public static Diagnosis diagnose(
       HealthFacts facts, Snapshot state, ImageCopies images, Optional<Diagnosis> previous) {
+    return diagnose(facts, state, images, List.of(), previous);
+  }
+
+  /** Also reports {@code foreignHosts}, whose nodes have the same bootstrap peers but another swarm. */
+  public static Diagnosis diagnose(
+      HealthFacts facts, Snapshot state, ImageCopies images, List<String> foreignHosts, Optional<Diagnosis> previous) {
     Quorum quorum = Quorum.of(facts.managers());
     boolean changes = quorum.isThere() && facts.managers().stream().anyMatch(ManagerHealth::serves);
     ProblemList problems = new ProblemList(new ProblemOrigins(facts, state, previous));
     if (!changes) {
       checkQuorum(facts, quorum, problems);
     }
+    checkSplit(foreignHosts, problems);
     checkPauses(facts, state, problems);
     DateHealthRules.check(facts, problems);
     DateHealthRules.checkJoinTokens(state, facts.at(), problems);
@@ -86,6 +93,18 @@ public final class HealthRules {
         new HealthReport(status, quorum, problems.messages(), facts),
         problems.problems(),
         LastBackup.of(state));
+  }
+
+  private static void checkSplit(List<String> foreignHosts, ProblemList problems) {
+    if (!foreignHosts.isEmpty()) {
+      problems.add(
+          ProblemKind.SWARM_SPLIT,
+          "",
+          "another swarm with the same bootstrap peers has nodes at %s, so tasks may run twice"
+              .formatted(String.join(", ", foreignHosts)),
+          "choose the swarm to keep, and run 'swarm leave --force' and 'swarm join' on the other"
+              + " swarm's nodes; an embedded copy without a leader joins by itself");
+    }
   }
 
   private static void checkPauses(HealthFacts facts, Snapshot state, ProblemList problems) {

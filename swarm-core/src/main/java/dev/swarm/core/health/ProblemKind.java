@@ -23,6 +23,7 @@ public enum ProblemKind {
   MANAGER_DISK_FULL("ManagerDiskFull", "node", Severity.CRITICAL, 60),
   NODE_DOWN("NodeDown", "node", Severity.WARNING, 300),
   NODE_CLONED("NodeCloned", "node", Severity.WARNING, 300),
+  SWARM_SPLIT("SwarmSplit", "swarm", Severity.CRITICAL, 60),
   ENGINE_DOWN("EngineDown", "node", Severity.WARNING, 300),
   ENGINE_DISK_LOW("EngineDiskLow", "node", Severity.WARNING, 300),
   LEGACY_NETWORK("LegacyNetwork", "node", Severity.WARNING, 300),

@@ -35,8 +35,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -134,9 +136,10 @@ public final class Checkup {
   private Diagnosis examine() {
     CompletableFuture<Optional<ListBeatsResponse>> leaderResponse =
         CompletableFuture.supplyAsync(this::askLeader, blocking);
+    Set<String> foreignHosts = new ConcurrentSkipListSet<>();
     List<CompletableFuture<ManagerHealth>> asked =
         log.peers().stream()
-            .map(peer -> CompletableFuture.supplyAsync(() -> ask(peer), blocking))
+            .map(peer -> CompletableFuture.supplyAsync(() -> ask(peer, foreignHosts), blocking))
             .toList();
     ImageCopies copies = images.get();
     List<ManagerHealth> managers =
@@ -157,6 +160,7 @@ public final class Checkup {
                 response.isPresent()),
             now,
             copies,
+            List.copyOf(foreignHosts),
             last);
     last = Optional.of(report);
     return report;
@@ -187,26 +191,30 @@ public final class Checkup {
     return heartbeats;
   }
 
-  private ManagerHealth ask(Peer peer) {
-    if (peer.id().equals(self)) {
-      return healthOf(peer, Optional.of(answer(own.check().toCompletableFuture().join())), "");
-    }
-    ManagedChannel channel = dial.apply(peer);
+  /** Also adds the nodes of other swarms that the manager knows to {@code foreignHosts}. */
+  private ManagerHealth ask(Peer peer, Set<String> foreignHosts) {
     try {
-      return healthOf(
-          peer,
-          Optional.of(
-              answer(
-                  ManagerCheckupGrpc.newBlockingStub(channel)
-                      .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                      .checkManager(CheckManagerRequest.getDefaultInstance()))),
-          "");
+      CheckManagerResponse response = check(peer);
+      foreignHosts.addAll(response.getForeignHostsList());
+      return healthOf(peer, Optional.of(answer(response)), "");
     } catch (StatusRuntimeException e) {
       String why = HealthCheckErrorClassifier.of(e);
       ManagerHealth.Trial refused = new ManagerHealth.Trial(Duration.ZERO, why);
       return HealthCheckErrorClassifier.isUnreachable(e)
           ? healthOf(peer, Optional.empty(), why)
           : healthOf(peer, Optional.of(new Answer(refused, refused, Disk.NONE)), "");
+    }
+  }
+
+  private CheckManagerResponse check(Peer peer) {
+    if (peer.id().equals(self)) {
+      return own.check().toCompletableFuture().join();
+    }
+    ManagedChannel channel = dial.apply(peer);
+    try {
+      return ManagerCheckupGrpc.newBlockingStub(channel)
+          .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
+          .checkManager(CheckManagerRequest.getDefaultInstance());
     } finally {
       channel.shutdownNow();
     }

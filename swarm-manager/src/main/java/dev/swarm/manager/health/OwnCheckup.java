@@ -46,6 +46,7 @@ public final class OwnCheckup {
   private final Optional<Path> directory;
   private final Clock clock;
   private final Executor blocking;
+  private final ForeignNodes foreignNodes;
   private @Nullable CachedCheck last;
 
   private record CachedCheck(
@@ -64,13 +65,22 @@ public final class OwnCheckup {
     this.directory = directory;
     this.clock = clock;
     this.blocking = blocking;
+    foreignNodes = new ForeignNodes(clock);
+  }
+
+  public ForeignNodes foreignNodes() {
+    return foreignNodes;
   }
 
   /**
    * Returns the cached result or runs a new check. A failed read or commit is reported in the
    * result, not thrown.
    */
-  public synchronized CompletionStage<CheckManagerResponse> check() {
+  public CompletionStage<CheckManagerResponse> check() {
+    return cachedCheck().thenApply(answer -> answer.toBuilder().addAllForeignHosts(foreignNodes.hosts()).build());
+  }
+
+  private synchronized CompletionStage<CheckManagerResponse> cachedCheck() {
     Leadership now = log.leadership();
     CachedCheck before = last;
     if (before != null && (!before.answer().isDone() || stillHolds(before, now))) {

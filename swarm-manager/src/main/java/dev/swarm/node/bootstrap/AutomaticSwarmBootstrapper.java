@@ -1,6 +1,8 @@
 package dev.swarm.node.bootstrap;
 
+import dev.swarm.core.bootstrap.Answer;
 import dev.swarm.core.bootstrap.Ballot;
+import dev.swarm.core.bootstrap.PeerCensus;
 import dev.swarm.core.bootstrap.Question;
 import dev.swarm.core.bootstrap.Try;
 import dev.swarm.core.net.HostPort;
@@ -14,11 +16,15 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +42,8 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
    */
   private static final int PAUSE_MILLIS_MAX = 2000;
 
-  /** About 20 s, after the join's own timeout. */
-  private static final int JOINING_STEPS_MAX = 16;
+  /** About 35 s, after the join's own timeout. */
+  private static final int JOINING_STEPS_MAX = 28;
 
   private final Bootstrap options;
   private final BootstrapElectionStore memory;
@@ -52,6 +58,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   private final boolean hasListedHostname;
 
   private int joiningSteps;
+  private Optional<String> joinToken = Optional.empty();
   private Ballot preemptingBallot = new Ballot(0, "");
   private volatile String lastLogged = "";
 
@@ -71,7 +78,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     this.random = random;
     this.server = server;
     hasListedHostname = options.lists(NodeAddresses.hostname());
-    follower = new PeerFollower(options, memory, node, blocking);
+    follower = new PeerFollower(options, memory, node, blocking, random);
   }
 
   /**
@@ -127,22 +134,20 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   private void step() throws IOException {
     BootstrapNodeOperations.MembershipState state = node.membershipState();
     joiningSteps = state == BootstrapNodeOperations.MembershipState.JOINING ? joiningSteps + 1 : 0;
+    if (state != BootstrapNodeOperations.MembershipState.INSIDE) {
+      follower.reset();
+    }
     switch (state) {
       case INSIDE -> {
         memory.settle();
         memory.setRemoved(false);
-        if (follower.step()) {
-          becomeManager();
-        } else {
-          logOnce("the swarm has removed this node: joining again as a new node");
-          memory.setRemoved(true);
-          node.leave();
-        }
+        followPeers();
       }
       case INITIALIZING -> {}
       case JOINING -> {
-        if (isDiscovering() && memory.isCandidate() && joiningSteps > JOINING_STEPS_MAX) {
-          node.leave(); // the managers may have other addresses by now
+        if (isDiscovering() && memory.isCandidate() && isJoinStalled()) {
+          memory.setRemoved(true); // the join may still complete before the leave
+          node.leave();
         }
       }
       case REFUSED -> {
@@ -151,6 +156,9 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
         }
       }
       case OUTSIDE -> {
+        if (memory.isRemoved()) {
+          memory.unsettle();
+        }
         if (isDiscovering()) {
           discoverPeers();
         } else {
@@ -158,6 +166,35 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
         }
       }
     }
+  }
+
+  private void followPeers() throws IOException {
+    switch (follower.step()) {
+      case STAYS -> becomeManager();
+      case REMOVED -> {
+        logOnce("the swarm has removed this node: joining again as a new node");
+        memory.setRemoved(true);
+        node.leave();
+      }
+      case SWARM_ENDED -> {
+        memory.setRemoved(true); // first, so that the node also joins again after a crash
+        node.quarantine();
+      }
+    }
+  }
+
+  /** Whether the swarm that this node joins has ended, or its managers may have other addresses. */
+  private boolean isJoinStalled() throws IOException {
+    if (joiningSteps > JOINING_STEPS_MAX) {
+      return true;
+    }
+    return joinToken.isPresent()
+        && !look().swarm().map(BootstrapSwarm::getWorkerToken).equals(joinToken)
+        && node.membershipState() == BootstrapNodeOperations.MembershipState.JOINING;
+  }
+
+  private PeerResponses look() throws IOException {
+    return ask(Try.look(memory.machine(), options.expect()));
   }
 
   private boolean isDiscovering() {
@@ -190,7 +227,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   }
 
   private void discoverPeers() throws IOException {
-    PeerResponses peerResponses = ask(Try.look(memory.machine(), options.expect()));
+    PeerResponses peerResponses = look();
     switch (peerResponses.result().state()) {
       case Try.State.Settled() -> join(peerResponses);
       case Try.State.Complete() -> {
@@ -213,11 +250,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   }
 
   private void join(PeerResponses peerResponses) throws IOException {
-    Optional<BootstrapSwarm> swarm =
-        peerResponses.answers().values().stream()
-            .map(BootstrapAnswer::getSettled)
-            .filter(known -> known.getManagersCount() > 0)
-            .findFirst();
+    Optional<BootstrapSwarm> swarm = peerResponses.swarm();
     if (swarm.isEmpty()) {
       logOnce("a swarm already exists, but none of its managers responds");
       return;
@@ -225,6 +258,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     logOnce(
         "joining the existing swarm through " + String.join(", ", swarm.get().getManagersList()));
     memory.setCandidate(true);
+    joinToken = swarm.map(BootstrapSwarm::getWorkerToken);
     node.join(swarm.get(), PeerAnswers.ownAddress(peerResponses.answers(), memory.machine()));
     memory.settle();
   }
@@ -256,6 +290,18 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
    * state.
    */
   private record PeerResponses(Try result, Map<HostPort, BootstrapAnswer> answers) {
+    /** Returns the swarm that most managers offer; a peer may still be in an earlier swarm. */
+    Optional<BootstrapSwarm> swarm() {
+      List<BootstrapSwarm> offers =
+          answers.values().stream()
+              .map(BootstrapAnswer::getSettled)
+              .filter(offer -> offer.getManagersCount() > 0)
+              .toList();
+      List<String> tokens = offers.stream().map(BootstrapSwarm::getWorkerToken).toList();
+      return offers.stream()
+          .max(Comparator.comparingInt(offer -> Collections.frequency(tokens, offer.getWorkerToken())));
+    }
+
     String missing(List<HostPort> peers) {
       return String.join(
           ", ",
@@ -278,11 +324,17 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   private PeerResponses ask(Try attempt) throws IOException {
     Question question = attempt.question();
     Map<HostPort, BootstrapAnswer> answers =
-        PeerAnswers.ask(options, BootstrapCodec.of(question), blocking);
+        PeerAnswers.ask(
+            options, BootstrapCodec.of(question).toBuilder().setNonce(random.nextLong()).build(), blocking);
+    Set<String> machines =
+        answers.values().stream().map(BootstrapAnswer::getMachine).collect(Collectors.toSet());
     Try result = attempt;
     for (Map.Entry<HostPort, BootstrapAnswer> each : answers.entrySet()) {
-      Try.Heard reply =
-          new Try.Heard(each.getValue().getMachine(), BootstrapCodec.of(each.getValue()));
+      Answer answer = BootstrapCodec.of(each.getValue());
+      if (options.isEmbedded()) {
+        answer = PeerCensus.withoutVoteForLostPeer(answer, machines, options.peers().size());
+      }
+      Try.Heard reply = new Try.Heard(each.getValue().getMachine(), answer);
       result = result.on(question, each.getKey().toString(), reply);
     }
     return new PeerResponses(result, answers);
@@ -291,6 +343,11 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   /** Whether this node is, or may be, a listed peer that has yet to become a manager. Does not block. */
   public boolean awaitsPromotion() {
     return memory.isCandidate() && (!follower.hasAsked() || memory.isListed() || hasListedHostname);
+  }
+
+  /** Describes a split or a lost quorum that needs an operator. */
+  public Optional<String> warning() {
+    return follower.warning();
   }
 
   /** Returns what the bootstrap last did or waited for. */

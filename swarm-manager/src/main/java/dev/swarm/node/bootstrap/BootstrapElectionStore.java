@@ -10,6 +10,7 @@ import dev.swarm.v1.BootstrapMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Stores this machine's Paxos state for electing the peer that initializes the swarm. Each change
@@ -77,12 +78,19 @@ final class BootstrapElectionStore {
     remember(memory.inSwarm());
   }
 
+  /** Lets a machine whose membership has ended take part in the election of a new swarm. */
+  synchronized void unsettle() throws IOException {
+    if (memory.settled()) {
+      remember(new Memory(memory.promised(), Optional.empty(), false));
+    }
+  }
+
   /** Whether a question has arrived since the start, as happens only to the listed peers. */
   boolean isListed() {
     return listed;
   }
 
-  /** Whether the swarm has removed this machine's node, and it has not joined again yet. */
+  /** Whether this machine has lost its node or its swarm, and has not joined again yet. */
   synchronized boolean isRemoved() {
     return removed;
   }

@@ -2,10 +2,12 @@ package dev.swarm.node.bootstrap;
 
 import dev.swarm.core.bootstrap.PeerReplacement;
 import dev.swarm.v1.BootstrapMember;
+import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.v1.BootstrapSwarm;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The calls that automatic swarm formation makes on the local node. Methods may block. With the
@@ -56,6 +58,17 @@ public interface BootstrapNodeOperations {
   default Optional<BootstrapMember> self() {
     return Optional.empty();
   }
+
+  /** Returns the IDs of the Raft voters, as far as the local node knows them. */
+  default Set<String> voters() {
+    return Set.of();
+  }
+
+  /** Stops the tasks and leaves a swarm that has ended, but keeps the node's files. */
+  default void quarantine() {}
+
+  /** Reports a question from a member of any swarm, whose IP address is {@code host}. */
+  default void askedBy(BootstrapQuestion question, String host) {}
 
   /** Whether the local manager can confirm that its swarm has no such node. */
   default boolean hasRemoved(String nodeId) {

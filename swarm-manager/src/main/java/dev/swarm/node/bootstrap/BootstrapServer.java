@@ -127,6 +127,7 @@ final class BootstrapServer implements Closeable {
       BootstrapAnswer.Builder reply =
           BootstrapCodec.of(memory.machine(), answer, node.joinInfo()).toBuilder();
       if (!asked.getNodeId().isEmpty()) {
+        node.askedBy(asked, call.getInetAddress().getHostAddress());
         node.self()
             .ifPresent(
                 self ->

@@ -7,6 +7,7 @@ import dev.swarm.core.net.HostPort;
 import dev.swarm.core.network.AddressOrigin;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.host.DurableFiles;
 import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.disk.ForeignTree;
@@ -222,6 +223,28 @@ public final class NodeDirectory {
   public void delete() throws IOException {
     identity().delete();
     ForeignTree.delete(root);
+  }
+
+  /** The directory that keeps the files of the swarms that this node has given up. */
+  public Path quarantined() {
+    return root.resolveSibling("quarantine");
+  }
+
+  /**
+   * Moves all files to a new directory in {@link #quarantined}, and returns that directory. One
+   * rename inside the data directory is atomic, and works if the data directory is a mount point.
+   */
+  public Path quarantine(String clusterId) throws IOException {
+    DurableFiles.createDirectory(quarantined());
+    DurableFiles.force(root.resolveSibling("."));
+    Path target = quarantined().resolve(clusterId);
+    for (int number = 2; Files.exists(target); number++) {
+      target = quarantined().resolve(clusterId + "-" + number);
+    }
+    DurableFiles.publish(root, target);
+    identity.lock(Optional.empty());
+    DurableFiles.force(root.resolveSibling("."));
+    return target;
   }
 
   /** Deletes the Raft log and its keys, which a worker must not keep. */

@@ -4,6 +4,7 @@ import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
+import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.disk.FileDisk;
 import dev.swarm.worker.engine.Engine;
@@ -14,6 +15,7 @@ import dev.swarm.worker.task.AdoptedTasks;
 import dev.swarm.worker.task.StoredTasks;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -179,6 +181,27 @@ final class MembershipController {
       throw new IOException(error);
     }
     cleanup.releaseHost();
+  }
+
+  /** See {@link NodeLifecycle#quarantine}. */
+  Path quarantine(Membership member) {
+    member.manager().close(); // a running manager would wait for a leader to demote it
+    member.leave(true);
+    if (machine.isClosed() || Thread.currentThread().isInterrupted()) {
+      // Tasks may remain, so the next start needs their records.
+      throw new NodeStateException(NodeStateMachine.CLOSED);
+    }
+    host.runtime().networks().ifPresent(networks -> networks.leave());
+    try {
+      Path kept = directory.quarantine(member.identity().clusterId());
+      machine.changeTo(new NodeState.Inactive());
+      return kept;
+    } catch (IOException e) {
+      fail(
+          "cannot move the files of this node's former swarm to %s: %s; fix the cause, and restart the node"
+              .formatted(directory.quarantined(), Reason.of(e)));
+      throw failure();
+    }
   }
 
   /** Removes the tasks of a node that has no agent. Only logs a failure, as the leave is forced. */

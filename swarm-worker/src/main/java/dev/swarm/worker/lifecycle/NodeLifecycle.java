@@ -24,6 +24,7 @@ import dev.swarm.worker.identity.NodeDirectory;
 import dev.swarm.worker.library.LibraryCheck;
 import dev.swarm.worker.runtime.NodeRuntime;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -387,6 +388,16 @@ public final class NodeLifecycle implements AutoCloseable {
           }
           membershipController.discard();
         });
+  }
+
+  /**
+   * Leaves a swarm that has no leader. Removes the tasks like a forced {@link #leave}, but keeps the
+   * node's files.
+   *
+   * @return the directory to which the files were moved
+   */
+  public Path quarantine() {
+    return machine.call(() -> membershipController.quarantine(requireMembership()));
   }
 
   private static void requireForce(boolean force, String error) {

@@ -1,0 +1,265 @@
+package dev.swarm.node;
+
+import static dev.swarm.node.EmbeddedNodes.TIMEOUT;
+import static dev.swarm.node.EmbeddedNodes.await;
+import static dev.swarm.node.client.Specs.generic;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.swarm.core.health.ProblemKind;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.host.FileTrees;
+import dev.swarm.node.bootstrap.Bootstrap;
+import dev.swarm.node.client.Requeue;
+import dev.swarm.node.client.Services;
+import dev.swarm.testing.FreePorts;
+import dev.swarm.testing.TestSuite;
+import dev.swarm.worker.api.NodePhase;
+import dev.swarm.worker.api.NodeStateException;
+import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.engine.SimpleEngine;
+import dev.swarm.worker.engine.TaskContext;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Bootstrapped copies whose listed peers return without their disks. */
+class LostDisksTest {
+  private final List<String> addresses = Stream.generate(FreePorts::address).limit(4).toList();
+  private final Map<Integer, SwarmNode> copies = new TreeMap<>();
+  private final Set<TaskContext> running = ConcurrentHashMap.newKeySet();
+  private final EmbeddedNodes nodes;
+  private int listed = 3;
+
+  LostDisksTest(@TempDir Path directory) {
+    nodes = new EmbeddedNodes(directory);
+  }
+
+  @AfterEach
+  void stop() {
+    copies.values().forEach(SwarmNode::shutdown);
+  }
+
+  @Test
+  void embeddedWorkerJoinsTheNewSwarmButADaemonKeepsItsTaskAndIsReported() throws IOException {
+    listed = 1;
+    SwarmNode embedded = start(1);
+    SwarmNode daemon = start(2, settings(2).forDaemon());
+    String reason =
+        assertThrows(UnavailableException.class, () -> embedded.awaitReady(Duration.ZERO)).getMessage();
+    assertTrue(reason.contains("it is not in a swarm"), reason);
+    SwarmNode first = start(0);
+    String old = awaitSwarmOtherThan("");
+    first.client().services().create(generic("old", "shard", "old").global());
+    await("three tasks run", () -> running.size() == 3);
+    long oldToken = running.stream().mapToLong(TaskContext::fencingToken).max().orElseThrow();
+
+    wipe(0);
+    assertFalse(first.isReady());
+    assertThrows(NodeStateException.class, () -> first.awaitReady(TIMEOUT));
+    SwarmNode second = start(0);
+    await("the worker has joined", () -> embedded.isReady() && embedded.clusterId().equals(second.clusterId()));
+    await("the daemon warns", () -> daemon.warnings().toString().contains("in another swarm"));
+    await("the new swarm reports the daemon", () -> reportsSplit(second));
+
+    assertEquals(1, running.size());
+    assertFalse(daemon.isReady());
+    assertEquals(old, daemon.clusterId().orElseThrow());
+    assertTrue(Files.exists(quarantine(1).resolve(old).resolve("state.json")));
+    assertTrue(embedded.warnings().toString().contains(quarantine(1).toString()));
+
+    daemon.leave(true);
+    daemon.join(second.client().joinTokens().worker(), nodes.address("copy0"));
+    second.client().services().create(generic("new", "shard", "new").global());
+    await("the split has ended", () -> running.size() == 3 && !reportsSplit(second));
+    assertTrue(running.stream().allMatch(task -> task.fencingToken() > oldToken));
+  }
+
+  @Test
+  void lastManagerFormsANewSwarmWithTwoEmptyPeersAndKeepsItsCallbacks() throws IOException {
+    String old = startSwarm(4);
+    SwarmNode survivor = copy(2);
+    Services services = survivor.client().services();
+    Set<String> reconciled = ConcurrentHashMap.newKeySet();
+    survivor.reconcile(
+        services,
+        Map.of(),
+        (key, cache) -> {
+          reconciled.add(key);
+          return Requeue.NEVER;
+        });
+    services.create(generic("old", "shard", "old").global());
+    await("four tasks run", () -> running.size() == 4);
+    var unused =
+        survivor.onRoleChange(
+            role -> {
+              if (role.isManager()) {
+                services.apply(generic("declared", "shard", "").replicas(0));
+              }
+            });
+    try (var watch = services.watch(Map.of())) {
+      await("the cache is filled", () -> watch.list().size() == 2);
+
+      wipe(0, 1);
+      start(0);
+      start(1);
+      awaitSwarmOtherThan(old);
+
+      assertEquals(Set.of(), running);
+      assertTrue(Files.isDirectory(quarantine(2).resolve(old).resolve("manager/raft")));
+      await("the cache has the new service", () -> watch.list().equals(List.of(services.get("declared"))));
+    }
+    await("the swarm is healthy", () -> survivor.health().problems().isEmpty());
+    survivor.client().nodes().demote(copy(0).id());
+    survivor.client().nodes().demote(copy(1).id());
+    await("the reconciler runs", () -> reconciled.contains(services.get("declared").getId()));
+  }
+
+  @Test
+  void stoppedManagerJoinsTheNewSwarmOnlyOnceItCanKeepItsFiles() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
+    String old = startSwarm(3);
+    copy(2).close();
+    wipe(0, 1);
+    start(0);
+    start(1).awaitReady(TIMEOUT);
+    Files.createFile(quarantine(2));
+
+    SwarmNode blocked = start(2);
+    await("the move has failed", () -> blocked.phase() == NodePhase.FAILED);
+    blocked.close();
+    Files.delete(quarantine(2));
+    start(2);
+
+    awaitSwarmOtherThan(old);
+    assertTrue(Files.isDirectory(quarantine(2).resolve(old).resolve("manager/raft")));
+  }
+
+  @Test
+  void rollingReplacementKeepsTheSwarmIfItWaitsAndFormsANewOneIfNot() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
+    String old = startSwarm(4);
+    for (int peer = 0; peer < listed; peer++) {
+      wipe(peer);
+      start(peer).awaitReady(TIMEOUT);
+    }
+    assertEquals(old, awaitSwarmOtherThan(""));
+
+    wipe(0);
+    SwarmNode hasty = start(0);
+    await("it has joined as a worker", () -> hasty.phase() == NodePhase.MEMBER);
+    wipe(1);
+    start(1);
+    wipe(2);
+    start(2);
+    awaitSwarmOtherThan(old);
+  }
+
+  @Test
+  void restoredSwarmKeepsItsWorkerAndGetsItsFormerManagerAsANewNode() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
+    String old = startSwarm(4);
+    String worker = copy(3).id();
+    Backup backup = copy(0).backup();
+    var file = new ByteArrayOutputStream();
+    backup.writeTo(file);
+    copy(2).close();
+    wipe(0, 1);
+
+    start(0).restore(new ByteArrayInputStream(file.toByteArray()), backup.key(), nodes.address("copy0"));
+    start(1);
+    start(2);
+
+    assertEquals(old, awaitSwarmOtherThan(""));
+    assertEquals(worker, copy(3).id());
+    assertTrue(Files.isDirectory(quarantine(2).resolve(old)));
+  }
+
+  private Bootstrap settings(int copy) {
+    int port = HostPort.exact(addresses.get(copy)).port();
+    return Bootstrap.of(addresses.subList(0, listed), "s".repeat(32))
+        .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+  }
+
+  private SwarmNode start(int copy) throws IOException {
+    return start(copy, settings(copy));
+  }
+
+  private SwarmNode start(int copy, Bootstrap settings) throws IOException {
+    String name = "copy" + copy;
+    SwarmNode node =
+        nodes.start(
+            SwarmNode.builder(nodes.dataDir(name))
+                .hostname(name)
+                .listen(nodes.address(name))
+                .advertise(nodes.address(name))
+                .engine(SimpleEngine.of("shard", this::runTask))
+                .bootstrap(settings));
+    copies.put(copy, node);
+    return node;
+  }
+
+  private void runTask(TaskContext task) throws InterruptedException {
+    running.add(task);
+    try {
+      new CountDownLatch(1).await();
+    } finally {
+      running.remove(task);
+    }
+  }
+
+  private String startSwarm(int count) throws IOException {
+    for (int copy = 0; copy < count; copy++) {
+      start(copy);
+    }
+    return awaitSwarmOtherThan("");
+  }
+
+  private String awaitSwarmOtherThan(String old) {
+    await(
+        "all copies are ready in one swarm",
+        () ->
+            !copy(0).clusterId().orElse(old).equals(old)
+                && copies.values().stream()
+                    .allMatch(node -> node.clusterId().equals(copy(0).clusterId()) && node.isReady()));
+    return copy(0).clusterId().orElseThrow();
+  }
+
+  private void wipe(int... peers) throws IOException {
+    for (int peer : peers) {
+      copy(peer).shutdown();
+      FileTrees.delete(nodes.dataDir("copy" + peer));
+    }
+  }
+
+  private SwarmNode copy(int number) {
+    return Objects.requireNonNull(copies.get(number));
+  }
+
+  private Path quarantine(int copy) {
+    return nodes.dataDir("copy" + copy).resolve("quarantine");
+  }
+
+  private static boolean reportsSplit(SwarmNode manager) {
+    return manager.diagnose().problems().stream().anyMatch(ProblemKind.SWARM_SPLIT::matches);
+  }
+}
