@@ -88,7 +88,8 @@ final class ClusterInitializer {
     Cluster cluster = created.cluster();
     ClusterBootstrap numbered =
         new ClusterBootstrap(
-            cluster.withObject(cluster.object().toBuilder().setGeneration(start.generation()).build()),
+            cluster.withObject(
+                cluster.object().toBuilder().setGeneration(start.generation()).build()),
             created.node(),
             created.identity(),
             created.networks());

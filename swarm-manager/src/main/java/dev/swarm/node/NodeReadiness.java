@@ -52,8 +52,8 @@ final class NodeReadiness {
     }
     return session.isEmpty() && awaitsPromotion
         ? Optional.of(
-            "it is a listed peer, but not a manager yet: its name must lead to it, and the swarm"
-                + " must have fewer managers than listed peers")
+            "it may be a listed peer, but is not a manager yet: its name must lead to it, and the"
+                + " swarm must have fewer managers than listed peers")
         : session;
   }
 
@@ -80,7 +80,10 @@ final class NodeReadiness {
   }
 
   private Optional<String> progress() {
-    return bootstrapper.get().map(AutomaticSwarmBootstrapper::progress).filter(step -> !step.isEmpty());
+    return bootstrapper
+        .get()
+        .map(AutomaticSwarmBootstrapper::progress)
+        .filter(step -> !step.isEmpty());
   }
 
   void awaitReady(Duration timeout) {
@@ -104,7 +107,8 @@ final class NodeReadiness {
         throw lifecycle.notManager();
       }
       if (deadline.isExpired()) {
-        throw new UnavailableException("this node did not become " + goal + " in time: " + why.get());
+        throw new UnavailableException(
+            "this node did not become " + goal + " in time: " + why.get());
       }
       try {
         Thread.sleep(POLL);

@@ -189,8 +189,8 @@ public final class SwarmNode implements AutoCloseable {
    *
    * <p>A worker is ready while it has a session. A manager must also vote, know a leader and have
    * caught up with it, and the node that it replaces must no longer count for the quorum. A listed
-   * {@linkplain Builder#bootstrap peer} must be such a manager, unless it was demoted. Readiness does
-   * not depend on tasks.
+   * {@linkplain Builder#bootstrap peer} must be such a manager, unless it was demoted. Readiness
+   * does not depend on tasks.
    */
   public boolean isReady() {
     return readiness.obstacle().isEmpty();

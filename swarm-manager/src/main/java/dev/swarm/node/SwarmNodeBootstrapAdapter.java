@@ -46,7 +46,9 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
     implements BootstrapNodeOperations {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmNodeBootstrapAdapter.class);
 
-  /** The join then continues in the background, while the bootstrap checks that the swarm exists. */
+  /**
+   * The join then continues in the background, while the bootstrap checks that the swarm exists.
+   */
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
@@ -114,10 +116,14 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
             .setAwaitsVote(member.isManager() && !votes)
             .setHasLeader(
                 member.isConnected()
-                    || manager.filter(own -> own.leads() || own.otherLeader().isPresent()).isPresent());
+                    || manager
+                        .filter(own -> own.leads() || own.otherLeader().isPresent())
+                        .isPresent());
     manager
         .filter(own -> own.voters().votes(new NodeId(member.nodeId())))
-        .map(own -> own.requests().snapshot()).filter(state -> state.cluster().isPresent()).ifPresent(state -> self.setGeneration(Generations.of(state)));
+        .map(own -> own.requests().snapshot())
+        .filter(state -> state.cluster().isPresent())
+        .ifPresent(state -> self.setGeneration(Generations.of(state)));
     return self.build();
   }
 
@@ -146,14 +152,19 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
     }
     String cluster = question.getClusterId();
     if (cluster.isEmpty()) { // version 0.2.0 names only its node
-      manager.recordBootstrapQuestion(question.getNodeId(), host, hasNeverKnown(manager, question.getNodeId()));
+      manager.recordBootstrapQuestion(
+          question.getNodeId(), host, hasNeverKnown(manager, question.getNodeId()));
     } else {
-      manager.recordBootstrapQuestion(question.getMachine(), host, !node.clusterId().orElse(cluster).equals(cluster));
+      manager.recordBootstrapQuestion(
+          question.getMachine(), host, !node.clusterId().orElse(cluster).equals(cluster));
     }
   }
 
   private boolean hasNeverKnown(Manager manager, String nodeId) {
-    return manager.requests().snapshot().cluster()
+    return manager
+            .requests()
+            .snapshot()
+            .cluster()
             .filter(cluster -> !cluster.object().containsBlacklistedCertificates(nodeId))
             .isPresent()
         && hasRemoved(nodeId);

@@ -65,7 +65,8 @@ class LostDisksTest {
     SwarmNode embedded = start(1);
     SwarmNode daemon = start(2, settings(2).forDaemon());
     String reason =
-        assertThrows(UnavailableException.class, () -> embedded.awaitReady(Duration.ZERO)).getMessage();
+        assertThrows(UnavailableException.class, () -> embedded.awaitReady(Duration.ZERO))
+            .getMessage();
     assertTrue(reason.contains("it is not in a swarm"), reason);
     SwarmNode first = start(0);
     String old = awaitSwarmOtherThan("");
@@ -77,7 +78,9 @@ class LostDisksTest {
     assertFalse(first.isReady());
     assertThrows(NodeStateException.class, () -> first.awaitReady(TIMEOUT));
     SwarmNode second = start(0);
-    await("the worker has joined", () -> embedded.isReady() && embedded.clusterId().equals(second.clusterId()));
+    await(
+        "the worker has joined",
+        () -> embedded.isReady() && embedded.clusterId().equals(second.clusterId()));
     await("the daemon warns", () -> daemon.warnings().toString().contains("in another swarm"));
     await("the new swarm reports the daemon", () -> reportsSplit(second));
 
@@ -126,7 +129,9 @@ class LostDisksTest {
 
       assertEquals(Set.of(), running);
       assertTrue(Files.isDirectory(quarantine(2).resolve(old).resolve("manager/raft")));
-      await("the cache has the new service", () -> watch.list().equals(List.of(services.get("declared"))));
+      await(
+          "the cache has the new service",
+          () -> watch.list().equals(List.of(services.get("declared"))));
     }
     await("the swarm is healthy", () -> survivor.health().problems().isEmpty());
     survivor.client().nodes().demote(copy(0).id());
@@ -175,7 +180,7 @@ class LostDisksTest {
   }
 
   @Test
-  void restoredSwarmKeepsItsWorkerAndGetsItsFormerManagerAsANewNode() throws IOException {
+  void restoredSwarmKeepsItsWorkerAndPromotesItsFormerManagerAgain() throws IOException {
     assumeTrue(TestSuite.FULL, "needs the full suite");
     String old = startSwarm(4);
     String worker = copy(3).id();
@@ -185,13 +190,15 @@ class LostDisksTest {
     copy(2).close();
     wipe(0, 1);
 
-    start(0).restore(new ByteArrayInputStream(file.toByteArray()), backup.key(), nodes.address("copy0"));
+    start(0)
+        .restore(
+            new ByteArrayInputStream(file.toByteArray()), backup.key(), nodes.address("copy0"));
     start(1);
     start(2);
 
     assertEquals(old, awaitSwarmOtherThan(""));
     assertEquals(worker, copy(3).id());
-    assertTrue(Files.isDirectory(quarantine(2).resolve(old)));
+    assertTrue(copy(2).isManager());
   }
 
   private Bootstrap settings(int copy) {
@@ -240,7 +247,8 @@ class LostDisksTest {
         () ->
             !copy(0).clusterId().orElse(old).equals(old)
                 && copies.values().stream()
-                    .allMatch(node -> node.clusterId().equals(copy(0).clusterId()) && node.isReady()));
+                    .allMatch(
+                        node -> node.clusterId().equals(copy(0).clusterId()) && node.isReady()));
     return copy(0).clusterId().orElseThrow();
   }
 

@@ -34,6 +34,9 @@ public final class ManagerReadiness {
   }
 
   private static boolean isFormerNode(Node node, NodeId self) {
-    return node.spec().getAnnotations().getLabelsOrDefault(Copies.REPLACED_BY, "").equals(self.value());
+    return node.spec()
+        .getAnnotations()
+        .getLabelsOrDefault(Copies.REPLACED_BY, "")
+        .equals(self.value());
   }
 }

@@ -98,7 +98,7 @@ public final class PeerCensus {
       return Finding.NONE;
     }
     // A voter counts as lost only if a peer with a new disk accounts for it.
-    long outside = answers.size() - own.size();
+    int outside = answers.size() - own.size();
     long newDisks = outside + own.stream().filter(PeerCensus::isNewcomer).count();
     return outside == 0 || isQuorum(surviving + unknown) || isQuorum(voters.size() - newDisks)
         ? Finding.NONE
@@ -106,7 +106,9 @@ public final class PeerCensus {
   }
 
   private Stream<BootstrapMember> members() {
-    return answers.values().stream().filter(BootstrapAnswer::hasMember).map(BootstrapAnswer::getMember);
+    return answers.values().stream()
+        .filter(BootstrapAnswer::hasMember)
+        .map(BootstrapAnswer::getMember);
   }
 
   private boolean areMostInAnotherSwarm() {

@@ -43,9 +43,15 @@ public final class HealthRules {
     return diagnose(facts, state, images, List.of(), previous);
   }
 
-  /** Also reports {@code foreignHosts}, whose nodes have the same bootstrap peers but another swarm. */
+  /**
+   * Also reports {@code foreignHosts}, whose nodes have the same bootstrap peers but another swarm.
+   */
   public static Diagnosis diagnose(
-      HealthFacts facts, Snapshot state, ImageCopies images, List<String> foreignHosts, Optional<Diagnosis> previous) {
+      HealthFacts facts,
+      Snapshot state,
+      ImageCopies images,
+      List<String> foreignHosts,
+      Optional<Diagnosis> previous) {
     Quorum quorum = Quorum.of(facts.managers());
     boolean changes = quorum.isThere() && facts.managers().stream().anyMatch(ManagerHealth::serves);
     ProblemList problems = new ProblemList(new ProblemOrigins(facts, state, previous));

@@ -45,11 +45,12 @@ public final class Generations {
   }
 
   /**
-   * Returns the numbers for a swarm that is created at the time {@code now}. Its versions, and so its
-   * fencing tokens, are above those of every swarm that was created or restored earlier.
+   * Returns the numbers for a swarm that is created at the time {@code now}. Its versions, and so
+   * its fencing tokens, are above those of every swarm that was created or restored earlier.
    */
   public static Start first(Instant now) {
-    long millis = Math.clamp(Duration.between(ORIGIN, now).toMillis(), 1, Integer.MAX_VALUE * 1000L);
+    long millis =
+        Math.clamp(Duration.between(ORIGIN, now).toMillis(), 1, Integer.MAX_VALUE * 1000L);
     return new Start(NEVER_RESTORED, (millis << VERSION_BITS) / 1000);
   }
 

@@ -2,8 +2,8 @@ package dev.swarm.core.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.stage.ClusterFixture;
 import docker.swarmkit.v1.NodeRole;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,9 @@ class ManagerReadinessTest {
     cluster.label(former, Copies.REPLACED_BY, "self");
 
     assertEquals("its manager is not a Raft voter", obstacle(self, other, former));
-    assertEquals("the replaced manager former still counts for the quorum", obstacle(self, self, other, former));
+    assertEquals(
+        "the replaced manager former still counts for the quorum",
+        obstacle(self, self, other, former));
     assertEquals("it is being demoted", obstacle(former, self, other, former));
     assertEquals("", obstacle(other, self, other, former));
     assertEquals("", obstacle(self, self, other));

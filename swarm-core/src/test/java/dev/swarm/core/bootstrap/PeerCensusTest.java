@@ -77,9 +77,15 @@ class PeerCensusTest {
   private static BootstrapAnswer answer(String text) {
     List<String> words = List.of(text.split(":"));
     BootstrapAnswer.Builder answer =
-        BootstrapAnswer.newBuilder().setMachine(words.getFirst()).setSettled(BootstrapSwarm.getDefaultInstance());
+        BootstrapAnswer.newBuilder()
+            .setMachine(words.getFirst())
+            .setSettled(BootstrapSwarm.getDefaultInstance());
     BootstrapMember.Builder member = answer.getMemberBuilder();
-    member.setClusterId("old").setNodeId(words.getFirst()).setManagerAddress("host:1").setGeneration(0);
+    member
+        .setClusterId("old")
+        .setNodeId(words.getFirst())
+        .setManagerAddress("host:1")
+        .setGeneration(0);
     for (String trait : words.subList(1, words.size())) {
       switch (trait) {
         case "new", "third" -> member.setClusterId(trait);

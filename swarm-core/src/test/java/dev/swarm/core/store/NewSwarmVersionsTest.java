@@ -17,7 +17,10 @@ class NewSwarmVersionsTest {
     Generations.Start start = Generations.first(now);
     var object = docker.swarmkit.v1.Cluster.newBuilder().setGeneration(start.generation()).build();
     return Snapshot.EMPTY
-        .apply(start.index(), now, List.of(new Change.PutCluster(new Cluster("id", Meta.NONE, object))))
+        .apply(
+            start.index(),
+            now,
+            List.of(new Change.PutCluster(new Cluster("id", Meta.NONE, object))))
         .snapshot();
   }
 

@@ -8,7 +8,10 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The members of other swarms that have recently asked this manager as a bootstrap peer. Thread-safe. */
+/**
+ * The members of other swarms that have recently asked this manager as a bootstrap peer.
+ * Thread-safe.
+ */
 public final class ForeignNodes {
   private static final Logger LOG = LoggerFactory.getLogger(ForeignNodes.class);
 

@@ -77,7 +77,8 @@ public final class OwnCheckup {
    * result, not thrown.
    */
   public CompletionStage<CheckManagerResponse> check() {
-    return cachedCheck().thenApply(answer -> answer.toBuilder().addAllForeignHosts(foreignNodes.hosts()).build());
+    return cachedCheck()
+        .thenApply(answer -> answer.toBuilder().addAllForeignHosts(foreignNodes.hosts()).build());
   }
 
   private synchronized CompletionStage<CheckManagerResponse> cachedCheck() {

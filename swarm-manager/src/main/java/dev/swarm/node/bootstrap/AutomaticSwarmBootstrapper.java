@@ -299,7 +299,9 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
               .toList();
       List<String> tokens = offers.stream().map(BootstrapSwarm::getWorkerToken).toList();
       return offers.stream()
-          .max(Comparator.comparingInt(offer -> Collections.frequency(tokens, offer.getWorkerToken())));
+          .max(
+              Comparator.comparingInt(
+                  offer -> Collections.frequency(tokens, offer.getWorkerToken())));
     }
 
     String missing(List<HostPort> peers) {
@@ -325,7 +327,9 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     Question question = attempt.question();
     Map<HostPort, BootstrapAnswer> answers =
         PeerAnswers.ask(
-            options, BootstrapCodec.of(question).toBuilder().setNonce(random.nextLong()).build(), blocking);
+            options,
+            BootstrapCodec.of(question).toBuilder().setNonce(random.nextLong()).build(),
+            blocking);
     Set<String> machines =
         answers.values().stream().map(BootstrapAnswer::getMachine).collect(Collectors.toSet());
     Try result = attempt;
@@ -340,9 +344,13 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     return new PeerResponses(result, answers);
   }
 
-  /** Whether this node is, or may be, a listed peer that has yet to become a manager. Does not block. */
+  /**
+   * Whether this worker is, or may be, a listed peer that has yet to become a manager. Does not
+   * block.
+   */
   public boolean awaitsPromotion() {
-    return memory.isCandidate() && (!follower.hasAsked() || memory.isListed() || hasListedHostname);
+    return !follower.hasAskedAs(/* manager= */ false)
+        || (memory.isCandidate() && (memory.isListed() || hasListedHostname));
   }
 
   /** Describes a split or a lost quorum that needs an operator. */

@@ -22,10 +22,17 @@ final class BootstrapElectionStore {
   private Memory memory; // guarded by this
   private volatile boolean candidate; // written under this
   private boolean removed; // guarded by this
+  private int managedGeneration; // guarded by this
   private volatile boolean listed;
 
   private BootstrapElectionStore(
-      Path file, String machine, Memory memory, boolean candidate, boolean removed) {
+      Path file,
+      String machine,
+      Memory memory,
+      boolean candidate,
+      boolean removed,
+      int managedGeneration) {
+    this.managedGeneration = managedGeneration;
     this.removed = removed;
     this.file = file;
     this.machine = machine;
@@ -45,11 +52,12 @@ final class BootstrapElectionStore {
           stored.getMachine(),
           BootstrapCodec.memory(stored),
           stored.getCandidate(),
-          stored.getRemoved());
+          stored.getRemoved(),
+          stored.getManagedGeneration());
     }
     BootstrapElectionStore made =
-        new BootstrapElectionStore(file, fresh, Memory.EMPTY, false, false);
-    made.store(Memory.EMPTY, false, false);
+        new BootstrapElectionStore(file, fresh, Memory.EMPTY, false, false, 0);
+    made.store(Memory.EMPTY, false, false, 0);
     return made;
   }
 
@@ -97,7 +105,7 @@ final class BootstrapElectionStore {
 
   synchronized void setRemoved(boolean next) throws IOException {
     if (next != removed) {
-      store(memory, candidate, next);
+      store(memory, candidate, next, managedGeneration);
       removed = next;
     }
   }
@@ -109,23 +117,37 @@ final class BootstrapElectionStore {
 
   synchronized void setCandidate(boolean next) throws IOException {
     if (next != candidate) {
-      store(memory, next, removed);
+      store(memory, next, removed, managedGeneration);
       candidate = next;
+    }
+  }
+
+  /** Returns the swarm's generation when this machine was last a manager. */
+  synchronized int managedGeneration() {
+    return managedGeneration;
+  }
+
+  synchronized void setManagedGeneration(int next) throws IOException {
+    if (next != managedGeneration) {
+      store(memory, candidate, removed, next);
+      managedGeneration = next;
     }
   }
 
   private void remember(Memory next) throws IOException {
     if (!next.equals(memory)) {
-      store(next, candidate, removed);
+      store(next, candidate, removed, managedGeneration);
       memory = next;
     }
   }
 
-  private void store(Memory next, boolean isCandidate, boolean isRemoved) throws IOException {
+  private void store(Memory next, boolean isCandidate, boolean isRemoved, int generation)
+      throws IOException {
     DurableFiles.replace(
         file,
         BootstrapCodec.of(machine, next, isCandidate).toBuilder()
             .setRemoved(isRemoved)
+            .setManagedGeneration(generation)
             .build()
             .toByteArray());
   }

@@ -49,7 +49,7 @@ final class PeerFollower {
   private long rounds;
   private volatile Optional<String> warning = Optional.empty();
   private CompletableFuture<?> move = CompletableFuture.completedFuture(null);
-  private volatile boolean hasAsked;
+  private volatile Optional<Boolean> askedAsManager = Optional.empty();
   private boolean wasConnected;
   private boolean mayLackAddress = true;
 
@@ -57,7 +57,8 @@ final class PeerFollower {
       Bootstrap options,
       BootstrapElectionStore memory,
       BootstrapNodeOperations node,
-      Executor blocking, RandomGenerator random) {
+      Executor blocking,
+      RandomGenerator random) {
     this.options = options;
     this.memory = memory;
     this.node = node;
@@ -70,11 +71,15 @@ final class PeerFollower {
     if (self == null) {
       return Outcome.STAYS;
     }
+    if (self.hasGeneration()) {
+      memory.setManagedGeneration(self.getGeneration());
+    }
+    boolean manages = !self.getManagerAddress().isEmpty();
     // An election is no reason for all workers to ask.
     boolean connected = node.isConnected();
     boolean asks =
         mayLackAddress
-            || !hasAsked
+            || !hasAskedAs(manages)
             || finding != Finding.NONE
             || (!connected && !wasConnected)
             || node.lacksManagers(options.peers().size());
@@ -92,7 +97,6 @@ final class PeerFollower {
                 .setNonce(random.nextLong())
                 .build(),
             blocking);
-    hasAsked = true;
     if (hasSwarmEnded(answers.values())) {
       return Outcome.SWARM_ENDED;
     }
@@ -101,9 +105,16 @@ final class PeerFollower {
             .map(BootstrapAnswer::getMember)
             .filter(member -> member.getClusterId().equals(self.getClusterId()))
             .toList();
+    boolean restored =
+        members.stream().anyMatch(member -> member.getGeneration() > memory.managedGeneration());
     if (options.isEmbedded() && members.stream().anyMatch(BootstrapMember::getAskerRemoved)) {
-      return Outcome.REMOVED;
+      // A former manager's Raft log may be newer than the backup.
+      return manages && restored ? Outcome.SWARM_ENDED : Outcome.REMOVED;
     }
+    if (options.isEmbedded() && restored && !manages) {
+      memory.setCandidate(true); // a restore demotes all managers
+    }
+    askedAsManager = Optional.of(manages);
     members.stream()
         .filter(member -> !member.getReadmissionToken().isEmpty())
         .findFirst()
@@ -142,7 +153,8 @@ final class PeerFollower {
     }
     if (options.isEmbedded() && now.endsSwarm()) {
       LOG.warn(
-          "this node's swarm has no leader, and {}: stopping the tasks and joining the peers as a new node",
+          "this node's swarm has no leader, and {}: stopping the tasks and joining the peers as a"
+              + " new node",
           now == Finding.SUPERSEDED
               ? "most bootstrap peers are in another swarm"
               : "too many of its managers have lost their disks");
@@ -162,11 +174,13 @@ final class PeerFollower {
       case SPLIT, SUPERSEDED ->
           Optional.of(
               "most bootstrap peers are in another swarm, so this node's tasks may run twice: to"
-                  + " stop the tasks and join the peers, run 'swarm leave --force' and 'swarm join' on this node");
+                  + " stop the tasks and join the peers, run 'swarm leave --force' and 'swarm join'"
+                  + " on this node");
       case QUORUM_LOST ->
           Optional.of(
               "this swarm cannot elect a leader, because too many bootstrap peers have lost their"
-                  + " disks: run 'swarm init --force-new-cluster' on a remaining manager, or restore a backup");
+                  + " disks: run 'swarm init --force-new-cluster' on a remaining manager, or"
+                  + " restore a backup");
     };
   }
 
@@ -177,14 +191,17 @@ final class PeerFollower {
 
   /** Forgets the findings about a swarm that the node has left. */
   void reset() {
-    hasAsked = false;
+    askedAsManager = Optional.empty();
     finding = Finding.NONE;
     warning = Optional.empty();
   }
 
-  /** Whether this member has asked the peers, by which a listed peer also reaches itself. */
-  boolean hasAsked() {
-    return hasAsked;
+  /**
+   * Whether this member has asked the peers in this role, by which a listed peer also reaches
+   * itself.
+   */
+  boolean hasAskedAs(boolean manager) {
+    return askedAsManager.equals(Optional.of(manager));
   }
 
   private void moveTo(String listed) {

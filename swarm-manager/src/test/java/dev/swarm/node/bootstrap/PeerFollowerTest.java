@@ -44,7 +44,8 @@ class PeerFollowerTest {
         var peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Bootstrap options = Bootstrap.of(List.of("127.0.0.1:" + peer.getLocalPort()), SECRET);
       var memory = BootstrapElectionStore.open(directory.resolve("bootstrap"), "machine");
-      var follower = new PeerFollower(options, memory, new DisconnectedWorker(), threads, new Random(1));
+      var follower =
+          new PeerFollower(options, memory, new DisconnectedWorker(), threads, new Random(1));
       List<byte[]> questions = new ArrayList<>();
       for (int round = 1; round <= 4; round++) {
         var outcome = threads.submit(follower::step);
@@ -65,14 +66,19 @@ class PeerFollowerTest {
   }
 
   private static void answer(
-      ServerSocket peer, BootstrapMessageCipher cipher, List<byte[]> questions, boolean replays) throws IOException {
+      ServerSocket peer, BootstrapMessageCipher cipher, List<byte[]> questions, boolean replays)
+      throws IOException {
     try (Socket call = peer.accept()) {
       byte[] challenge = new byte[BootstrapMessageCipher.CHALLENGE_BYTES];
       var out = new DataOutputStream(call.getOutputStream());
       out.write(challenge);
-      questions.add(cipher.read(new DataInputStream(call.getInputStream()), BootstrapClient.requestContext(challenge)));
+      questions.add(
+          cipher.read(
+              new DataInputStream(call.getInputStream()),
+              BootstrapClient.requestContext(challenge)));
       byte[] question = replays ? questions.getFirst() : questions.getLast();
-      cipher.write(out, IN_NEW_SWARM.toByteArray(), BootstrapClient.responseContext(challenge, question));
+      cipher.write(
+          out, IN_NEW_SWARM.toByteArray(), BootstrapClient.responseContext(challenge, question));
     }
   }
 
@@ -84,7 +90,8 @@ class PeerFollowerTest {
 
     @Override
     public Optional<BootstrapMember> self() {
-      return Optional.of(BootstrapMember.newBuilder().setClusterId("old").setNodeId("worker").build());
+      return Optional.of(
+          BootstrapMember.newBuilder().setClusterId("old").setNodeId("worker").build());
     }
 
     @Override

@@ -391,8 +391,8 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   /**
-   * Leaves a swarm that has no leader. Removes the tasks like a forced {@link #leave}, but keeps the
-   * node's files.
+   * Leaves a swarm that has no leader. Removes the tasks like a forced {@link #leave}, but keeps
+   * the node's files.
    *
    * @return the directory to which the files were moved
    */
