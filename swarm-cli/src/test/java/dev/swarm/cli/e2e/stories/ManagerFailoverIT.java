@@ -116,10 +116,11 @@ final class ManagerFailoverIT {
     manager.swarm("update", "--snapshot-interval", "100000").ok();
   }
 
+  /** Ignores the snapshot at entry 0, with which every swarm starts. */
   private static boolean hasSnapshot(Path data) {
     try (Stream<Path> files = Files.walk(data.resolve("swarm/manager"))) {
       return files.anyMatch(
-          file -> file.getFileName().toString().matches("snapshot-[0-9a-f]+-[0-9a-f]+"));
+          file -> file.getFileName().toString().matches("snapshot-(?!0+-)[0-9a-f]+-[0-9a-f]+"));
     } catch (IOException | UncheckedIOException e) {
       return false; // a file was renamed during the walk
     }

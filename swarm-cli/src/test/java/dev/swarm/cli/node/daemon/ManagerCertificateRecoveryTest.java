@@ -122,12 +122,14 @@ class ManagerCertificateRecoveryTest {
                     .setSpec(spec)
                     .build());
     await(
-        "a Raft snapshot exists",
+        "a Raft snapshot after entry 0 exists",
         () -> {
           manager.addLabel(manager.node(manager));
           try (Stream<Path> files =
               Files.list(manager.dataDir.resolve("swarm/manager/raft/snapshots"))) {
-            return files.anyMatch(file -> !file.toString().endsWith(".tmp"));
+            return files.anyMatch(
+                file ->
+                    file.getFileName().toString().matches("snapshot-(?!0+-)[0-9a-f]+-[0-9a-f]+"));
           }
         });
   }
