@@ -7,6 +7,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.DrillRestore;
 import dev.swarm.core.bootstrap.Copies;
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
@@ -25,6 +26,8 @@ import dev.swarm.node.adopt.Adoption;
 import dev.swarm.node.adopt.AdoptionWorkflow;
 import dev.swarm.node.bootstrap.AutomaticSwarmBootstrapper;
 import dev.swarm.node.bootstrap.Bootstrap;
+import dev.swarm.node.client.ApplicationCopy;
+import dev.swarm.node.client.FencedReconciler;
 import dev.swarm.node.client.ReconcileLoop;
 import dev.swarm.node.client.Reconciler;
 import dev.swarm.node.client.SwarmClient;
@@ -68,9 +71,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -105,14 +106,21 @@ public final class SwarmNode implements AutoCloseable {
   private final BackupCodec backupCodec;
   private final RepositoryStateReader repositories;
   private final AdoptionWorkflow adoption;
+  private final SwarmClient client;
   private final Optional<Bootstrap> bootstrap;
   private final Path dataDir;
-  private final List<ReconcileLoop> reconcilers = new CopyOnWriteArrayList<>();
+  private final NodeReconcilers reconcilers = new NodeReconcilers(this);
   private volatile Optional<AutomaticSwarmBootstrapper> bootstrapper = Optional.empty();
 
   private SwarmNode(Builder builder) throws IOException {
     bootstrap = builder.bootstrap;
     dataDir = builder.dataDir;
+    builder.config.setConditions(reconcilers.withConditions(builder.conditions));
+    long version = builder.config.version();
+    Supplier<Channel> channel = this::clientChannel;
+    client =
+        SwarmClient.of(
+            version == ApplicationVersion.NONE ? channel : new ApplicationCopy(version, channel));
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
     var settings =
@@ -243,22 +251,14 @@ public final class SwarmNode implements AutoCloseable {
   public <T extends Message> ReconcileLoop reconcile(
       SwarmObjects<T> objects, Map<String, String> labels, Reconciler<T> reconciler) {
     Arguments.notNull("objects", objects, "labels", labels, "reconciler", reconciler);
-    // A second reading of the role could differ from the reported one, and never be corrected.
-    AtomicBoolean leads = new AtomicBoolean();
-    ReconcileLoop loop =
-        ReconcileLoop.start(objects, labels, reconciler, leads::get, Optional.empty());
-    reconcilers.removeIf(ReconcileLoop::isClosed);
-    reconcilers.add(loop);
-    var unused =
-        RoleWatcher.start(
-            this::role,
-            () -> loop.isClosed() || phase() == NodePhase.CLOSED,
-            role -> {
-              leads.set(role == LocalRole.LEADER);
-              loop.checkLeadership();
-            },
-            loop::close);
-    return loop;
+    return reconcile(objects, labels, (key, cache, token) -> reconciler.reconcile(key, cache));
+  }
+
+  /** Like {@link #reconcile(SwarmObjects, Map, Reconciler)}, with a fencing token for each call. */
+  public <T extends Message> ReconcileLoop reconcile(
+      SwarmObjects<T> objects, Map<String, String> labels, FencedReconciler<T> reconciler) {
+    Arguments.notNull("objects", objects, "labels", labels, "reconciler", reconciler);
+    return reconcilers.start(objects, labels, reconciler);
   }
 
   /** Creates a swarm with the default options; see {@link #init(InitRequest)}. */
@@ -361,7 +361,7 @@ public final class SwarmNode implements AutoCloseable {
    * changes. Its calls throw {@link NodeStateException} while this node is not a manager.
    */
   public SwarmClient client() {
-    return SwarmClient.of(this::clientChannel);
+    return client;
   }
 
   /**
@@ -558,6 +558,17 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
+   * Replaces the unlock key, and returns the new one once this manager's files use it. A manager
+   * that is offline still needs the previous key.
+   *
+   * @throws InvalidRequestException if autolock is off
+   */
+  public String rotateUnlockKey() {
+    awaitKeysStored(client().rotateUnlockKey().getMeta().getVersion().getIndex());
+    return unlockKey();
+  }
+
+  /**
    * Waits until this manager has rewritten its key files after an autolock change. Returns
    * immediately on a worker.
    *
@@ -711,7 +722,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   private void stopBackgroundWork() {
-    reconcilers.forEach(ReconcileLoop::close);
+    reconcilers.close();
     bootstrapper.ifPresent(AutomaticSwarmBootstrapper::close);
     adoption.close();
   }
@@ -725,6 +736,7 @@ public final class SwarmNode implements AutoCloseable {
     private Consumer<String> adoptionCheckpoint = unused -> {};
     private Optional<Bootstrap> bootstrap = Optional.empty();
     private Measures measures = Measures.NONE;
+    private Supplier<List<NodeCondition>> conditions = List::of;
     private Optional<Validity> certificateValidity = Optional.empty();
 
     private Builder(Path dataDir) {
@@ -792,6 +804,16 @@ public final class SwarmNode implements AutoCloseable {
       return this;
     }
 
+    /**
+     * The version of this copy of the application, such as its build number; at least 1. The
+     * services that it {@linkplain dev.swarm.node.client.Services#apply declares} change once all
+     * live copies have this version, and it gets no task that a higher version declared.
+     */
+    public Builder version(long version) {
+      config.setVersion(version);
+      return this;
+    }
+
     /** Where the node listens while it is a manager. The default is {@code 0.0.0.0:2377}. */
     public Builder listen(String address) {
       Arguments.notNull("address", address);
@@ -810,7 +832,7 @@ public final class SwarmNode implements AutoCloseable {
     @PublicApi.Excluded
     public Builder conditions(Supplier<List<NodeCondition>> conditions) {
       Arguments.notNull("conditions", conditions);
-      config.setConditions(conditions);
+      this.conditions = conditions;
       return this;
     }
 

@@ -5,7 +5,10 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.progress.NodeProgress;
 import dev.swarm.core.progress.Progresses;
 import dev.swarm.core.spec.SystemService;
+import dev.swarm.v1.KeepData;
 import dev.swarm.v1.Progress;
+import dev.swarm.v1.ReadmitNodeRequest;
+import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
@@ -60,6 +63,7 @@ public final class Nodes extends SwarmObjects<Node> {
    */
   public Node update(String nameOrId, Consumer<NodeSpec.Builder> edit) {
     Arguments.notNull("nameOrId", nameOrId, "edit", edit);
+    KeepData keepData = connection.keepData();
     return updateSpec(
         nameOrId,
         Node::getSpec,
@@ -68,15 +72,18 @@ public final class Nodes extends SwarmObjects<Node> {
           edit.accept(spec);
           return spec.build();
         },
-        (control, current, spec) ->
-            control
-                .updateNode(
-                    UpdateNodeRequest.newBuilder()
-                        .setNodeId(current.getId())
-                        .setNodeVersion(current.getMeta().getVersion())
-                        .setSpec(spec)
-                        .build())
-                .getNode());
+        (control, current, spec) -> {
+          var response =
+              control.updateNode(
+                  UpdateNodeRequest.newBuilder()
+                      .setNodeId(current.getId())
+                      .setNodeVersion(current.getMeta().getVersion())
+                      .setSpec(spec)
+                      .setKeepData(keepData)
+                      .build());
+          connection.warn(response.getWarningsList());
+          return response.getNode();
+        });
   }
 
   /**
@@ -129,11 +136,20 @@ public final class Nodes extends SwarmObjects<Node> {
   }
 
   private void remove(String nameOrId, boolean force) {
+    KeepData keepData = connection.keepData();
     removeOnce(
         nameOrId,
-        (control, id) ->
-            control.removeNode(
-                RemoveNodeRequest.newBuilder().setNodeId(id).setForce(force).build()));
+        (control, id) -> {
+          var response =
+              control.removeNode(
+                  RemoveNodeRequest.newBuilder()
+                      .setNodeId(id)
+                      .setForce(force)
+                      .setKeepData(keepData)
+                      .build());
+          connection.warn(response.getWarningsList());
+          return response;
+        });
   }
 
   /**
@@ -144,6 +160,20 @@ public final class Nodes extends SwarmObjects<Node> {
   public void forceRemove(String nameOrId) {
     Arguments.notNull("nameOrId", nameOrId);
     remove(nameOrId, true);
+  }
+
+  /**
+   * Returns a secret token for the {@code rejoin} method of a node whose certificate has expired.
+   * The token works once, and for at least 15 minutes.
+   *
+   * @throws InvalidRequestException if the node is connected, or is a Docker Engine node
+   */
+  public String readmit(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
+    var request = ReadmitNodeRequest.newBuilder().setNodeId(get(nameOrId).getId()).build();
+    return connection
+        .callService(RecoveryGrpc::newBlockingStub, stub -> stub.readmitNode(request))
+        .getToken();
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.ServiceRollout;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,10 +30,27 @@ import java.util.stream.Stream;
 public final class Rollout {
   private final RetryingManagerConnection retryingManagerConnection;
   private final Service service;
+  private final List<String> warnings;
+  private final boolean deferred;
 
   Rollout(RetryingManagerConnection retryingManagerConnection, Service service) {
+    this(retryingManagerConnection, service, List.of());
+  }
+
+  Rollout(
+      RetryingManagerConnection retryingManagerConnection, Service service, List<String> warnings) {
+    this(retryingManagerConnection, service, warnings, false);
+  }
+
+  Rollout(
+      RetryingManagerConnection retryingManagerConnection,
+      Service service,
+      List<String> warnings,
+      boolean deferred) {
     this.retryingManagerConnection = retryingManagerConnection;
     this.service = service;
+    this.warnings = List.copyOf(warnings);
+    this.deferred = deferred;
   }
 
   /** Returns the service's ID. */
@@ -43,6 +61,24 @@ public final class Rollout {
   /** Returns the service as it was committed, with its allocated ports and virtual IPs. */
   public Service service() {
     return service;
+  }
+
+  /**
+   * Returns the leader's warnings about the write of this service, such as a volume that it no
+   * longer reaches. They are missing if the response was lost, so use {@link
+   * SwarmClient#withKeepData} to prevent a loss.
+   */
+  public List<String> warnings() {
+    return warnings;
+  }
+
+  /**
+   * Whether the rollout depends on copies of another {@linkplain Services#apply version}. A wait
+   * then returns the present tasks at once, because the deploy may not replace those copies before
+   * this one has started. If the service does not exist meanwhile, its ID is empty.
+   */
+  public boolean isDeferred() {
+    return deferred;
   }
 
   /**
@@ -63,7 +99,9 @@ public final class Rollout {
     if (ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is a job: use awaitCompletion");
     }
-    return await(timeout, "run");
+    return deferred
+        ? tasksIn(TaskState.RUNNING)
+        : await(timeout, ServiceProgressRequest.Goal.RUNNING, "run");
   }
 
   /**
@@ -81,7 +119,9 @@ public final class Rollout {
     if (!ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is not a job: use awaitRunning");
     }
-    return await(timeout, "complete");
+    return deferred
+        ? tasksIn(TaskState.COMPLETE)
+        : await(timeout, ServiceProgressRequest.Goal.RUNNING, "complete");
   }
 
   /**
@@ -90,6 +130,9 @@ public final class Rollout {
    * @throws NotFoundException if the service was removed
    */
   public ServiceRollout.Outcome outcome() {
+    if (deferred) {
+      return ServiceRollout.Outcome.OPEN;
+    }
     var request =
         ServiceProgressRequest.newBuilder().setServiceId(id()).setRollout(rollout()).build();
     return new DeployCalls(retryingManagerConnection)
@@ -99,11 +142,26 @@ public final class Rollout {
         .getOutcome();
   }
 
-  private List<Task> await(Duration timeout, String verb) {
+  private List<Task> tasksIn(TaskState state) {
+    if (id().isEmpty()) {
+      return List.of();
+    }
+    return new Tasks(retryingManagerConnection)
+        .matching(filters -> filters.addServiceIds(id())).stream()
+            .filter(task -> task.getStatus().getState() == state)
+            .toList();
+  }
+
+  /** Waits as the CLI does, for which a project's task may also exit successfully. */
+  void awaitConverged(Duration timeout) {
+    var unused = await(timeout, ServiceProgressRequest.Goal.CONVERGED, "start");
+  }
+
+  private List<Task> await(Duration timeout, ServiceProgressRequest.Goal goal, String verb) {
     ServiceProgressRequest request =
         ServiceProgressRequest.newBuilder()
             .setServiceId(id())
-            .setGoal(ServiceProgressRequest.Goal.RUNNING)
+            .setGoal(goal)
             .setExpectsRollback(ServiceConvergence.isRollback(service.getUpdateStatus()))
             .setListTasks(true)
             .build();

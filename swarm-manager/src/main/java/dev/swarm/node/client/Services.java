@@ -1,15 +1,15 @@
 package dev.swarm.node.client;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.Sha256;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.RouteOption;
+import dev.swarm.core.spec.SpecDigest;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.Declaration;
+import dev.swarm.v1.VersionDeclaration;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ConfigReference;
@@ -24,8 +24,6 @@ import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -78,11 +76,11 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private Rollout create(CreateServiceRequest request) {
-    return new Rollout(
-        connection,
+    ServiceWrite write = new ServiceWrite(connection);
+    return write.finish(
         createOnce(
             request.getSpec().getAnnotations().getName(),
-            control -> control.createService(request).getService(),
+            control -> write.create(control, request),
             found -> found.getSpec().equals(request.getSpec())));
   }
 
@@ -91,6 +89,10 @@ public final class Services extends SwarmObjects<Service> {
    * copy of an application can call this at its start, even concurrently, without undoing later
    * updates such as {@link #scale}. A declaration that was rolled back before its rollout completed
    * is deployed again. Below feature level 9, any different spec is replaced.
+   *
+   * <p>On a node with a {@code SwarmNode.Builder.version}, the declaration takes effect once all
+   * live copies have that version, after an upgrade or a rollback; see {@link Rollout#isDeferred}.
+   * A new service, or a job without a schedule, starts at once, but never on an older copy.
    *
    * @throws AlreadyExistsException if another service uses a published port
    */
@@ -101,9 +103,11 @@ public final class Services extends SwarmObjects<Service> {
 
   /**
    * Like {@link #apply(ServiceBuilder)}, but does nothing once a higher version has been applied.
-   * So an old copy that restarts during an upgrade does not revert the service.
+   * So an old copy that restarts during an upgrade does not revert the service. But old copies get
+   * the new tasks, and a rollback keeps the new spec: prefer {@code SwarmNode.Builder.version}.
    *
-   * @param version at least 1, such as the application's build number
+   * @param version at least 1, such as the application's build number; the node's version, if it
+   *     has one
    */
   public Rollout apply(ServiceBuilder service, long version) {
     Arguments.notNull("service", service);
@@ -111,14 +115,50 @@ public final class Services extends SwarmObjects<Service> {
       throw new IllegalArgumentException(
           "a declaration's version must be positive, but is " + version);
     }
+    if (connection.copy().isPresent() && version != connection.applicationVersion()) {
+      throw new IllegalArgumentException(
+          "the declaration has version %d, but its node has version %d"
+              .formatted(version, connection.applicationVersion()));
+    }
     return declare(service.build(), version);
   }
 
+  /**
+   * Like {@link #apply(ServiceBuilder)}, but sets only the fields that differ from the previous
+   * declaration. So a new label keeps an autoscaler's replicas, and a suspended job stays
+   * suspended. Each label is a field; a list, such as the constraints, is one field.
+   *
+   * <p>If the swarm has not stored a previous declaration, a changed one replaces the whole spec.
+   * Requires feature level 10, and the admin role.
+   */
+  public Rollout applyChanges(ServiceBuilder service) {
+    Arguments.notNull("service", service);
+    ServiceSpec spec = service.build();
+    return new ServiceDeclarer(connection)
+        .declare(
+            spec.getAnnotations().getName(),
+            VersionDeclaration.newBuilder().setSpec(spec).setChangedFieldsOnly(true));
+  }
+
+  /**
+   * Declares that this version of the application no longer has a service. The service is removed
+   * once all live copies have this version, and returns after a rollback. It need not exist.
+   * Requires feature level 10, and the admin role.
+   */
+  public void retire(String name) {
+    Arguments.notNull("name", name);
+    var unused = new ServiceDeclarer(connection).declare(name, VersionDeclaration.newBuilder());
+  }
+
   private Rollout declare(ServiceSpec declared, long version) {
+    String name = declared.getAnnotations().getName();
+    if (connection.copy().isPresent()) {
+      return new ServiceDeclarer(connection)
+          .declare(name, VersionDeclaration.newBuilder().setSpec(declared));
+    }
     requireSupport(declared);
     Declaration declaration =
-        Declaration.newBuilder().setDigest(digest(declared)).setVersion(version).build();
-    String name = declared.getAnnotations().getName();
+        Declaration.newBuilder().setDigest(SpecDigest.of(declared)).setVersion(version).build();
     ServiceSpec wanted = declared;
     try {
       wanted = resolveReferences(declared);
@@ -140,8 +180,8 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private Rollout redeclare(String name, ServiceSpec wanted, Declaration declaration) {
-    return new Rollout(
-        connection,
+    ServiceWrite write = new ServiceWrite(connection);
+    return write.finish(
         updateSpec(
             name,
             Service::getSpec,
@@ -164,25 +204,12 @@ public final class Services extends SwarmObjects<Service> {
                                 .getFeatureLevel()
                             < FeatureLevel.DECLARATIONS
                     ? current
-                    : control
-                        .updateService(request(current, spec).setDeclaration(declaration).build())
-                        .getService()));
-  }
-
-  private static ByteString digest(ServiceSpec spec) {
-    byte[] bytes = new byte[spec.getSerializedSize()];
-    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-    out.useDeterministicSerialization(); // sorts the labels
-    try {
-      spec.writeTo(out);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return ByteString.copyFrom(Sha256.of(bytes));
+                    : write.update(control, request(current, spec).setDeclaration(declaration))));
   }
 
   /**
-   * Changes a service's spec, which starts a rolling update if tasks are affected.
+   * Changes a service's spec, which starts a rolling update if tasks are affected. As in Docker,
+   * even an unchanged spec resumes a paused update, and runs a job without a schedule again.
    *
    * @param edit modifies the current spec; called again after a version conflict, so it should have
    *     no side effects
@@ -191,26 +218,43 @@ public final class Services extends SwarmObjects<Service> {
    */
   public Rollout update(String nameOrId, Consumer<ServiceBuilder> edit) {
     Arguments.notNull("nameOrId", nameOrId, "edit", edit);
-    return write(
-        nameOrId,
-        UpdateServiceRequest.Rollback.NONE,
-        current -> {
-          ServiceBuilder builder = Specs.from(current.getSpec());
-          edit.accept(builder);
-          ServiceSpec edited = builder.build();
-          requireSupport(edited);
-          return resolveReferences(edited);
-        });
+    return write(nameOrId, UpdateServiceRequest.Rollback.NONE, current -> edited(current, edit));
   }
 
   /**
-   * Sets the number of replicas of a replicated service.
+   * Like {@link #update}, but an unchanged spec never resumes an update or runs a job. Use it in a
+   * reconciler.
+   */
+  public Rollout updateIfChanged(String nameOrId, Consumer<ServiceBuilder> edit) {
+    Arguments.notNull("nameOrId", nameOrId, "edit", edit);
+    ServiceWrite write = new ServiceWrite(connection);
+    return write.finish(
+        updateSpec(
+            nameOrId,
+            Service::getSpec,
+            current -> edited(current, edit),
+            (control, current, spec) ->
+                spec.equals(current.getSpec())
+                    ? current
+                    : write.update(control, request(current, spec))));
+  }
+
+  private ServiceSpec edited(Service current, Consumer<ServiceBuilder> edit) {
+    ServiceBuilder builder = Specs.from(current.getSpec());
+    edit.accept(builder);
+    ServiceSpec edited = builder.build();
+    requireSupport(edited);
+    return resolveReferences(edited);
+  }
+
+  /**
+   * Sets the number of replicas of a replicated service. The present number changes nothing.
    *
    * @throws NotFoundException if the service does not exist
    */
   public Rollout scale(String nameOrId, int replicas) {
     Arguments.notNull("nameOrId", nameOrId);
-    return update(nameOrId, service -> service.replicas(replicas));
+    return updateIfChanged(nameOrId, service -> service.replicas(replicas));
   }
 
   /**
@@ -248,6 +292,8 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private void remove(String nameOrId, RemoveServiceRequest.Builder request) {
+    connection.copy().ifPresent(copy -> copy.cancel(nameOrId));
+    request.setApplicationVersion(connection.applicationVersion());
     removeOnce(nameOrId, (control, id) -> control.removeService(request.setServiceId(id).build()));
   }
 
@@ -311,16 +357,14 @@ public final class Services extends SwarmObjects<Service> {
       String nameOrId,
       UpdateServiceRequest.Rollback rollback,
       Function<Service, ServiceSpec> edit) {
-    return new Rollout(
-        connection,
+    ServiceWrite write = new ServiceWrite(connection);
+    return write.finish(
         updateSpec(
             nameOrId,
             Service::getSpec,
             edit,
             (control, current, spec) ->
-                control
-                    .updateService(request(current, spec).setRollback(rollback).build())
-                    .getService()));
+                write.update(control, request(current, spec).setRollback(rollback))));
   }
 
   private static UpdateServiceRequest.Builder request(Service current, ServiceSpec spec) {
@@ -331,6 +375,9 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private void requireSupport(ServiceSpec spec) {
+    if (MoveVolumes.isRequested(spec)) {
+      connection.requireFeatureLevel(FeatureLevel.VOLUME_MARKS, "move volumes in an update");
+    }
     if (RouteOption.anyIn(spec)) {
       connection.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "set route options");
     }
