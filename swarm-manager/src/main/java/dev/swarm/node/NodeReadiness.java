@@ -52,8 +52,8 @@ final class NodeReadiness {
     }
     return session.isEmpty() && awaitsPromotion
         ? Optional.of(
-            "it is a listed peer, but not a manager yet: its name must lead to it, and the swarm"
-                + " must have fewer managers than listed peers")
+            "it may be a listed peer, but is not a manager yet: its name must lead to it, and the"
+                + " swarm must have fewer managers than listed peers")
         : session;
   }
 
