@@ -10,6 +10,7 @@
 
   <modules>
     <module>cluster</module>
+    <module>copies</module>
     <module>worker</module>
     <module>spring-boot</module>
   </modules>

@@ -55,11 +55,16 @@ final class ExampleProject {
   }
 
   /**
-   * Compiles and tests the example.
+   * Compiles and tests the example, except the module of {@link CopiesExampleIT}.
    *
    * @param packages whether to build the shaded jar and the Spring Boot modules too
    */
   static ExampleProject build(Path directory, boolean packages) throws IOException {
+    return build(directory, packages ? List.of("-pl", "!copies", "package") : List.of("-pl", "cluster,worker", "test"));
+  }
+
+  /** Runs Maven with these goals and options. */
+  static ExampleProject build(Path directory, List<String> arguments) throws IOException {
     Path repository = directory.resolve("repository");
     linkThirdPartyArtifacts(repository);
     install(repository.resolve("dev/swarm"));
@@ -78,7 +83,7 @@ final class ExampleProject {
     maven.add("-Dmaven.compiler.fork=true");
     maven.add("-Dmaven.compiler.executable=" + NeedsJdk21.HOME + "/bin/javac");
     maven.add("-Djvm=" + NeedsJdk21.HOME + "/bin/java");
-    maven.addAll(packages ? List.of("package") : List.of("-pl", "cluster,worker", "test"));
+    maven.addAll(arguments);
     ExternalCommands.run(
             maven,
             Map.of("JAVA_HOME", System.getProperty("java.home"), "MAVEN_OPTS", SHORT_LIVED_JVM),
