@@ -66,20 +66,25 @@ public final class Copies {
         .max(Comparator.naturalOrder());
   }
 
+  /**
+   * Whether this is an absent copy that needs no attention: no task waits for it, and the leader
+   * will remove it. Every deploy without volumes leaves such nodes.
+   */
+  public static boolean hasDeparted(Snapshot state, NodeId id) {
+    Node node = state.nodes().get(id);
+    return node != null
+        && (node.isDown() || node.isOnBreak())
+        && isCopy(node)
+        && isDisposable(state, node)
+        && state.tasksOnInOrder(id).noneMatch(task -> awaitedUntil(state, task, node).isPresent());
+  }
+
   /** Returns when a Down worker is removed; never if it has data, or an operator's settings. */
   public static Optional<Instant> forgottenAt(Snapshot state, Node node) {
-    NodeSpec spec = node.spec();
-    if (!node.isDown()
-        || node.role() != NodeRole.WORKER
-        || spec.getDesiredRole() != NodeRole.WORKER) {
+    if (!node.isDown() || !isDisposable(state, node)) {
       return Optional.empty();
     }
-    boolean replaced = spec.getAnnotations().containsLabels(REPLACED_BY);
-    boolean untouched =
-        isCopy(node) && node.isActive() && spec.getAnnotations().getLabelsCount() == 0;
-    if (!(replaced || untouched) || Volumes.hasData(state, node.id())) {
-      return Optional.empty();
-    }
+    boolean replaced = isReplaced(node);
     // A removal would end the waits of --on-disconnect and --reschedule-after.
     return Stream.concat(
             Stream.of(node.status().since().plus(replaced ? Duration.ZERO : FORGET_AFTER)),
@@ -92,6 +97,20 @@ public final class Copies {
                             ReplacementPolicy.fencedUntil(task, node).stream(),
                             replaced ? Stream.empty() : awaitedUntil(state, task, node).stream())))
         .max(Comparator.naturalOrder());
+  }
+
+  private static boolean isDisposable(Snapshot state, Node node) {
+    NodeSpec spec = node.spec();
+    boolean untouched =
+        isCopy(node) && node.isActive() && spec.getAnnotations().getLabelsCount() == 0;
+    return node.role() == NodeRole.WORKER
+        && spec.getDesiredRole() == NodeRole.WORKER
+        && (isReplaced(node) || untouched)
+        && !Volumes.hasData(state, node.id());
+  }
+
+  private static boolean isReplaced(Node node) {
+    return node.spec().getAnnotations().containsLabels(REPLACED_BY);
   }
 
   private static Optional<Instant> awaitedUntil(Snapshot state, Task task, Node node) {

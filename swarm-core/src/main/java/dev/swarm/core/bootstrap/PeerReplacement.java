@@ -28,6 +28,12 @@ public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> can
   /** Outlasts a restart of a second copy under the same name. */
   private static final Duration GONE_AFTER = Duration.ofSeconds(30);
 
+  /**
+   * A rolling deploy without volumes waits this long for each peer. A mistake costs little, because
+   * an application's copy joins again by itself.
+   */
+  private static final Duration COPY_GONE_AFTER = Duration.ofSeconds(5);
+
   /** Replies with the demoted node, if any. */
   public Decision<Optional<Node>> decide(Voters voters, Predicate<NodeId> reachable) {
     return (draft, context) -> {
@@ -72,7 +78,10 @@ public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> can
   }
 
   private static boolean isGone(Node node, Instant now) {
-    return node.isDown() && !now.isBefore(node.status().since().plus(GONE_AFTER));
+    Instant since = node.status().since();
+    return Copies.isCopy(node)
+        ? !now.isBefore(since.plus(COPY_GONE_AFTER))
+        : node.isDown() && !now.isBefore(since.plus(GONE_AFTER));
   }
 
   /** The peer inherits the labels that constraints may need. */

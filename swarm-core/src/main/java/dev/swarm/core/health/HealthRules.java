@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
@@ -123,7 +124,9 @@ public final class HealthRules {
 
   private static void checkNodes(HealthFacts facts, Snapshot state, ProblemList problems) {
     for (NodeHealth node : facts.nodes()) {
-      NodeHealthRules.check(node, problems.nameOf(node.id(), node.name()), facts.at(), problems);
+      if (!Copies.hasDeparted(state, node.id())) {
+        NodeHealthRules.check(node, problems.nameOf(node.id(), node.name()), facts.at(), problems);
+      }
     }
     checkUnreached(facts, problems);
     for (NodeWaits.Wait wait : facts.waits()) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -45,7 +46,7 @@ final class ProblemOrigins {
       String name = nameOf(node.id(), node.name());
       nodes.put(name, node);
       boolean down = node.state() == Node.State.DOWN || node.state() == Node.State.DISCONNECTED;
-      if ((down && !node.drained()) || isMaintained(node.id())) {
+      if ((down && !node.drained() && !Copies.hasDeparted(state, node.id())) || isMaintained(node.id())) {
         absent.put(node.id(), ProblemKind.NODE_DOWN.object(name));
       }
     }

@@ -4,6 +4,12 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.util.stream.Stream;
+import dev.swarm.core.health.Diagnoses;
+import dev.swarm.core.health.ProblemKind;
+import dev.swarm.v1.Problem;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import dev.swarm.core.control.node.RoleDecisions;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.model.Node;
@@ -170,6 +176,42 @@ class CopiesTest {
     cluster.accept(RoleDecisions.record(former, NodeRole.WORKER));
     cluster.run();
     assertFalse(cluster.snapshot().nodes().contains(former));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOWN", "DISCONNECTED"})
+  void peerWithANewNameReplacesAnAbsentCopyAfterFiveSeconds(Node.State absence) {
+    NodeId a = manager("a");
+    NodeId b = manager("b");
+    NodeId former = manager("former");
+    describe(former, description -> description.getEngineBuilder().addPlugins(Copies.PLUGIN));
+    NodeId peer = copy("peer");
+    pass(60);
+    assertEquals(Optional.empty(), replace(peer, a, b), "both copies are alive");
+
+    cluster.state(former, absence);
+    pass(4);
+    assertEquals(Optional.empty(), replace(peer, a, b));
+    pass(1);
+    assertEquals(Optional.empty(), replace(peer, a), "it may be the third peer");
+    assertEquals(Optional.of(former), replace(peer, a, b));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOWN", "DISCONNECTED"})
+  void absentCopyIsAProblemOnlyIfItIsNeededOrWillNotBeRemoved(Node.State absence) {
+    NodeId busy = copy("busy");
+    cluster.running(shards("shards"));
+    NodeId labelled = copy("labelled");
+    cluster.label(labelled, "zone", "a");
+    NodeId manager = manager("manager");
+    describe(manager, description -> description.getEngineBuilder().addPlugins(Copies.PLUGIN));
+    List.of(busy, labelled, manager, copy("idle"), cluster.node("joined"))
+        .forEach(node -> cluster.state(node, absence));
+
+    assertEquals(
+        Stream.of("busy", "joined", "labelled", "manager").map(ProblemKind.NODE_DOWN::object).toList(),
+        Diagnoses.of(cluster).problems().stream().filter(ProblemKind.NODE_DOWN::matches).map(Problem::getObject).sorted().toList());
   }
 
   @Test

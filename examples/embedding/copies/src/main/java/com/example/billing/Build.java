@@ -55,6 +55,7 @@ enum Build {
   abstract Price parse(String payload);
 
   private static ServiceBuilder service(String name, String payload) {
-    return generic(name, BillingEngine.RUNTIME, payload);
+    // The fence makes it safe to replace a failed copy's tasks before the default 30 s.
+    return generic(name, BillingEngine.RUNTIME, payload).label("dev.swarm.reschedule-after", "5s");
   }
 }
