@@ -39,6 +39,8 @@ final class Copy {
           "-Xmx256m",
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-BytecodeVerificationRemote", // shortens the many starts
           BillingApplication.class.getName());
   private int disks;
   private Build build;

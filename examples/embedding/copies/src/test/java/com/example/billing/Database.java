@@ -41,7 +41,7 @@ final class Database implements AutoCloseable {
   List<String> shardHosts() throws SQLException {
     return query(
         """
-        SELECT DISTINCT ON (shard) host FROM charges JOIN tasks ON task = tasks.id
+        SELECT DISTINCT ON (shard) host, charges.id FROM charges JOIN tasks ON task = tasks.id
         WHERE shard LIKE 'subscriptions.%' ORDER BY shard, charges.id DESC
         """);
   }
