@@ -26,9 +26,7 @@ public class Autoscaler implements Reconciler<Service> {
     }
     int waiting = queueLength.applyAsInt(spec.getAnnotations().getLabelsOrThrow("queue"));
     int replicas = Math.clamp(Math.ceilDiv(waiting, 100), 1, 10);
-    if (replicas != spec.getReplicated().getReplicas()) {
-      swarm.services().scale(id, replicas);
-    }
+    swarm.services().scale(id, replicas);
     return Requeue.after(Duration.ofSeconds(30));
   }
 }

@@ -1,7 +1,7 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.backup.SwarmRecovery;
+import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
 import dev.swarm.core.image.ImageCopies;

@@ -46,7 +46,8 @@ final class ProblemOrigins {
       String name = nameOf(node.id(), node.name());
       nodes.put(name, node);
       boolean down = node.state() == Node.State.DOWN || node.state() == Node.State.DISCONNECTED;
-      if ((down && !node.drained() && !Copies.hasDeparted(state, node.id())) || isMaintained(node.id())) {
+      if ((down && !node.drained() && !Copies.hasDeparted(state, node.id()))
+          || isMaintained(node.id())) {
         absent.put(node.id(), ProblemKind.NODE_DOWN.object(name));
       }
     }

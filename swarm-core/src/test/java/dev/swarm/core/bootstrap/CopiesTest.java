@@ -4,14 +4,10 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import java.util.stream.Stream;
-import dev.swarm.core.health.Diagnoses;
-import dev.swarm.core.health.ProblemKind;
-import dev.swarm.v1.Problem;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import dev.swarm.core.control.node.RoleDecisions;
 import dev.swarm.core.control.node.Voters;
+import dev.swarm.core.health.Diagnoses;
+import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -21,6 +17,7 @@ import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
+import dev.swarm.v1.Problem;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
@@ -32,7 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class CopiesTest {
   private final ClusterFixture cluster = new ClusterFixture();
@@ -210,8 +210,14 @@ class CopiesTest {
         .forEach(node -> cluster.state(node, absence));
 
     assertEquals(
-        Stream.of("busy", "joined", "labelled", "manager").map(ProblemKind.NODE_DOWN::object).toList(),
-        Diagnoses.of(cluster).problems().stream().filter(ProblemKind.NODE_DOWN::matches).map(Problem::getObject).sorted().toList());
+        Stream.of("busy", "joined", "labelled", "manager")
+            .map(ProblemKind.NODE_DOWN::object)
+            .toList(),
+        Diagnoses.of(cluster).problems().stream()
+            .filter(ProblemKind.NODE_DOWN::matches)
+            .map(Problem::getObject)
+            .sorted()
+            .toList());
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.DeclaredService;
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Decision;
@@ -90,7 +91,9 @@ public final class DeclarationController implements Controller<DeclarationContro
                   Cause.Plain.SERVICE_REMOVED))
           .build();
     }
-    Optional<VersionDeclaration> wanted = choose(set, new LiveCopies(snapshot, set), now, plan);
+    Optional<VersionDeclaration> wanted =
+        choose(set, new LiveCopies(snapshot, set), now, plan)
+            .filter(chosen -> !repeatsOlderJob(chosen, set, snapshot));
     Command.Drawing activation = (draft, context) -> activate(set, wanted, draft, context);
     var trial = new Decision.Context(now, snapshot.index() + 1, () -> "planned");
     if (!activation.draw(snapshot, trial).isEmpty()) {
@@ -112,6 +115,14 @@ public final class DeclarationController implements Controller<DeclarationContro
       return Optional.empty();
     }
     return chooser.chooseIfUndeclared();
+  }
+
+  /** The newer copy may only be restarting, so an older migration runs only if it is requested. */
+  private static boolean repeatsOlderJob(
+      VersionDeclaration chosen, DeclarationSet set, Snapshot state) {
+    return chosen.getVersion() < set.getApplied().getVersion()
+        && DeclarationChooser.runsOnce(chosen.getSpec())
+        && state.tasksOf(new ServiceId(set.getServiceId())).completed() > 0;
   }
 
   private static List<Change> activate(

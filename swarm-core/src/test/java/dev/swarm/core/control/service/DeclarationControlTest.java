@@ -245,6 +245,19 @@ class DeclarationControlTest {
   }
 
   @Test
+  void olderJobDoesNotRunWhileTheOnlyNewCopyIsDown() {
+    declare(1, job("m1"));
+    start("a", 2);
+    declare(2, job("m2"));
+    pass(2);
+    running("migrate").toList().forEach(task -> cluster.report(task.id(), TaskState.COMPLETE));
+    Service completed = cluster.snapshot().serviceNamed("migrate").orElseThrow();
+    cluster.state(new NodeId("a"), Node.State.DOWN);
+    pass(20);
+    assertEquals(completed.job(), cluster.service(completed.id()).job());
+  }
+
+  @Test
   void rejectedDeclarationIsStoredAndRetried() {
     ServiceSpec.Builder second = shards("p2");
     addSecret(second, "");
