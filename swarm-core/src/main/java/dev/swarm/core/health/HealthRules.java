@@ -56,7 +56,9 @@ public final class HealthRules {
     Quorum quorum = Quorum.of(facts.managers());
     boolean changes = quorum.isThere() && facts.managers().stream().anyMatch(ManagerHealth::serves);
     ProblemList problems = new ProblemList(new ProblemOrigins(facts, state, previous));
-    if (!changes) {
+    if (changes) {
+      ManagerHealthRules.checkPromotions(facts, state, problems);
+    } else {
       checkQuorum(facts, quorum, problems);
     }
     checkSplit(foreignHosts, problems);

@@ -4,10 +4,14 @@ import dev.swarm.core.health.ManagerHealth.Answer;
 import dev.swarm.core.health.ManagerHealth.Disk;
 import dev.swarm.core.health.ManagerHealth.Trial;
 import dev.swarm.core.image.ImageCopies;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.text.DurationAndSizeFormatter;
+import docker.swarmkit.v1.NodeRole;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 
 /**
  * Reports a manager that is unresponsive, cannot reach the leader, commits slowly or is low on disk
@@ -18,6 +22,7 @@ final class ManagerHealthRules {
   private static final Duration SLOW = Duration.ofSeconds(1);
 
   private static final long DISK_FREE_BYTES_MIN = 512L << 20;
+  private static final Duration PROMOTION_TIME = Duration.ofMinutes(2);
 
   private ManagerHealthRules() {}
 
@@ -72,6 +77,25 @@ final class ManagerHealthRules {
               .formatted(who, DurationAndSizeFormatter.time(answer.commit().took())),
           "check for a slow disk or network between the managers");
     }
+  }
+
+  /** Reports the nodes that should be managers, but have not joined the Raft group. */
+  static void checkPromotions(HealthFacts facts, Snapshot state, ProblemList problems) {
+    List<String> voters = facts.managers().stream().map(ManagerHealth::id).toList();
+    state.nodes().stream()
+        .filter(node -> node.spec().getDesiredRole() == NodeRole.MANAGER && node.isReady())
+        .filter(node -> !voters.contains(node.id().value()))
+        .filter(node -> facts.at().isAfter(node.meta().updatedAt().plus(PROMOTION_TIME)))
+        .sorted(Comparator.comparing(Node::id))
+        .forEach(
+            node ->
+                problems.add(
+                    ProblemKind.MANAGER_FAILING,
+                    problems.nameOf(node.id(), node.hostname()),
+                    "node %s was promoted, but has not joined the Raft group"
+                        .formatted(node.hostname()),
+                    "check that the managers can reach its advertised address; 'swarm info' on that"
+                        + " node gives the reason"));
   }
 
   static void checkImageSpace(ImageCopies images, Snapshot state, ProblemList problems) {

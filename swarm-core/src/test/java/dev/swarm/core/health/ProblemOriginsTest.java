@@ -13,6 +13,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import dev.swarm.v1.MaintenanceRun;
+import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,6 +83,17 @@ class ProblemOriginsTest {
     assertEquals(
         first.problems().getFirst(),
         Diagnoses.after(Optional.of(first), cluster).problems().getFirst());
+  }
+
+  @Test
+  void promotedNodeThatDoesNotJoinRaftIsAProblem() {
+    Node node = cluster.node(a);
+    cluster.apply(
+        new Change.PutNode(
+            node.withSpec(node.spec().toBuilder().setDesiredRole(NodeRole.MANAGER).build())));
+    assertEquals(List.of(), problems());
+    cluster.advanceTime(Duration.ofMinutes(3));
+    assertEquals(List.of("ManagerFailing node/a"), problems());
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.worker.engine.SimpleEngine;
@@ -76,6 +77,19 @@ class ApplyChangesTest {
           rotated,
           services.get("app").getSpec().getTask().getGeneric().getSecrets(0).getSecretId());
     }
+  }
+
+  @Test
+  void changedDeclarationTakesTheCurrentVersionOfItsSecret() {
+    client.secrets().create("key", "old".getBytes(UTF_8));
+    deploy(app("p1").secret("key"));
+    var changed =
+        client.secrets().get("key").getSpec().toBuilder().setData(ByteString.copyFromUtf8("new"));
+    client.secrets().apply(changed.build(), false);
+    assertEquals(List.of("p2", "p2"), deploy(app("p2").secret("key")));
+    assertEquals(
+        client.secrets().get("key").getId(),
+        services.get("app").getSpec().getTask().getGeneric().getSecrets(0).getSecretId());
   }
 
   @Test

@@ -17,6 +17,7 @@ import dev.swarm.worker.identity.MembershipFiles;
 import dev.swarm.worker.identity.NodeDirectory;
 import io.grpc.Status;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -162,6 +163,16 @@ final class SwarmJoiner {
     }
   }
 
+  /** A node that listens on one address is reachable only there, whichever it connects from. */
+  private static String chooseAddress(InetSocketAddress listen, String source) {
+    InetAddress bound = listen.getAddress();
+    boolean usable =
+        !bound.isAnyLocalAddress()
+            && (!bound.isLoopbackAddress()
+                || NodeAddresses.listen(source).getAddress().isLoopbackAddress());
+    return usable ? NodeAddresses.advertise("", listen) : source;
+  }
+
   private void enter(
       JoinRequest request, JoinTokenExchange.IssuedIdentity issuedIdentity, Duration timeout)
       throws InterruptedException {
@@ -170,7 +181,8 @@ final class SwarmJoiner {
     String requested = defaults.get().advertiseFor(request.advertiseAddr());
     String advertise =
         requested.isEmpty()
-            ? LocalAddress.towards(issuedIdentity.manager(), listen.getPort())
+            ? chooseAddress(
+                listen, LocalAddress.towards(issuedIdentity.manager(), listen.getPort()))
             : NodeAddresses.advertise(requested, listen);
     Optional<KeyPassphrase> unlock = JoinTokenExchange.unlockKey(issuedIdentity, clock, blocking);
     Lock operation = machine.operationLock();

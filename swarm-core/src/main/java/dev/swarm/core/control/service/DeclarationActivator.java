@@ -107,19 +107,20 @@ final class DeclarationActivator {
         List.of());
   }
 
-  private ServiceSpec specFor(VersionDeclaration wanted) {
+  private ServiceSpec specFor(VersionDeclaration wanted) throws RejectedException {
     ServiceSpec declared = wanted.getSpec();
     ServiceSpec applied = set.getApplied().getSpec();
-    ServiceSpec current = service.map(Service::spec).orElse(set.getRemovedSpec());
+    ServiceSpec stored = service.map(Service::spec).orElse(set.getRemovedSpec());
+    ServiceSpec current = DeclaredReferences.withCurrentVersions(state, stored, declared);
     long own = ApplicationVersion.requiredBy(declared.getTask());
-    if (declared.equals(applied) && !rolledBack) {
+    if (declared.equals(applied) && current.equals(stored) && !rolledBack) {
       // The earlier version declared the same, so it may still run the tasks.
       long required = ApplicationVersion.requiredBy(current.getTask());
       return ApplicationVersion.require(
           current, Math.min(required, Math.max(own, wanted.getVersion())));
     }
     ServiceSpec spec = declared;
-    if (wanted.getChangedFieldsOnly() && set.hasApplied()) {
+    if ((wanted.getChangedFieldsOnly() && set.hasApplied()) || declared.equals(applied)) {
       spec = ChangedFields.apply(applied, declared, current);
       if (rolledBack) {
         spec = ChangedFields.apply(set.getFallback().getSpec(), declared, spec);

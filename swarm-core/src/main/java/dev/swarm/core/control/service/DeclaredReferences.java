@@ -2,6 +2,7 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.VersionNames;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
@@ -60,6 +61,30 @@ final class DeclaredReferences {
       }
     }
     return resolved.build();
+  }
+
+  /** Moves the references that {@code declared} has by name to the current versions. */
+  static ServiceSpec withCurrentVersions(Snapshot state, ServiceSpec spec, ServiceSpec declared)
+      throws RejectedException {
+    if (!TaskFiles.any(spec.getTask())) {
+      return spec;
+    }
+    ServiceSpec.Builder named = spec.toBuilder();
+    for (SecretReference.Builder used : TaskFiles.editSecrets(named.getTaskBuilder())) {
+      String name = VersionNames.original(used.getSecretName());
+      if (TaskFiles.secrets(declared.getTask()).stream()
+          .anyMatch(each -> each.getSecretId().isEmpty() && each.getSecretName().equals(name))) {
+        used.clearSecretId().setSecretName(name);
+      }
+    }
+    for (ConfigReference.Builder used : TaskFiles.editConfigs(named.getTaskBuilder())) {
+      String name = VersionNames.original(used.getConfigName());
+      if (TaskFiles.configs(declared.getTask()).stream()
+          .anyMatch(each -> each.getConfigId().isEmpty() && each.getConfigName().equals(name))) {
+        used.clearConfigId().setConfigName(name);
+      }
+    }
+    return withIds(state, named.build(), false);
   }
 
   private static boolean hasName(Table<String, ? extends Payload<?>> all, String id, String name) {
