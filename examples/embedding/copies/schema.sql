@@ -8,7 +8,7 @@ CREATE TABLE tasks (
   shard VARCHAR NOT NULL,
   payload VARCHAR NOT NULL,
   host VARCHAR NOT NULL,
-  build BIGINT NOT NULL
+  oldest_build BIGINT NOT NULL
 );
 
 CREATE TABLE charges (

@@ -12,8 +12,14 @@ import java.time.Duration;
 final class BillingEngine extends SimpleEngine {
   static final String RUNTIME = "billing";
 
+  /** A copy that reaches no manager may restart a task with the same ID and token. */
   private static final String RECORD_TASK =
-      "INSERT INTO tasks (id, shard, payload, host, build) VALUES (?, ?, ?, ?, ?)";
+      """
+      MERGE INTO tasks USING DUAL ON id = ?1
+      WHEN MATCHED AND oldest_build > ?5 THEN UPDATE SET oldest_build = ?5
+      WHEN NOT MATCHED THEN
+        INSERT (id, shard, payload, host, oldest_build) VALUES (?1, ?2, ?3, ?4, ?5)
+      """;
 
   /**
    * Inserts nothing if the shard has written with a higher token. The fence and the charge are one

@@ -4,6 +4,7 @@ import static dev.swarm.node.client.Specs.generic;
 
 import dev.swarm.node.client.ServiceBuilder;
 import dev.swarm.node.client.Services;
+import java.time.Duration;
 
 /** The code that differs between two releases. A real application contains only one of them. */
 enum Build {
@@ -56,6 +57,6 @@ enum Build {
 
   private static ServiceBuilder service(String name, String payload) {
     // The fence makes it safe to replace a failed copy's tasks before the default 30 s.
-    return generic(name, BillingEngine.RUNTIME, payload).label("dev.swarm.reschedule-after", "5s");
+    return generic(name, BillingEngine.RUNTIME, payload).rescheduleAfter(Duration.ofSeconds(5));
   }
 }

@@ -61,7 +61,10 @@ final class Database implements AutoCloseable {
   /** Returns the tasks in which build 1 received a payload of build 2. */
   List<String> unreadableTasks() throws SQLException {
     return query(
-        "SELECT CONCAT_WS(' ', shard, id, host) FROM tasks WHERE build = 1 AND payload LIKE '%EUR'");
+        """
+        SELECT CONCAT_WS(' ', shard, id, host) FROM tasks
+        WHERE oldest_build = 1 AND payload LIKE '%EUR'
+        """);
   }
 
   private List<String> query(String sql) throws SQLException {
