@@ -1,7 +1,7 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.backup.SwarmRecovery;
+import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
 import dev.swarm.core.image.ImageCopies;
@@ -44,9 +44,15 @@ public final class HealthRules {
     return diagnose(facts, state, images, List.of(), previous);
   }
 
-  /** Also reports {@code foreignHosts}, whose nodes have the same bootstrap peers but another swarm. */
+  /**
+   * Also reports {@code foreignHosts}, whose nodes have the same bootstrap peers but another swarm.
+   */
   public static Diagnosis diagnose(
-      HealthFacts facts, Snapshot state, ImageCopies images, List<String> foreignHosts, Optional<Diagnosis> previous) {
+      HealthFacts facts,
+      Snapshot state,
+      ImageCopies images,
+      List<String> foreignHosts,
+      Optional<Diagnosis> previous) {
     Quorum quorum = Quorum.of(facts.managers());
     boolean changes = quorum.isThere() && facts.managers().stream().anyMatch(ManagerHealth::serves);
     ProblemList problems = new ProblemList(new ProblemOrigins(facts, state, previous));
