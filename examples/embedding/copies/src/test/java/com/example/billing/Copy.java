@@ -69,7 +69,9 @@ final class Copy {
 
     String prefix = hostname() + " " + build + " | ";
     var log = process.inputReader().lines();
-    Thread.ofPlatform().daemon().start(() -> log.forEach(line -> System.out.println(prefix + line)));
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> log.forEach(line -> System.out.println(prefix + line)));
   }
 
   /** Like a new container, a copy with a new disk has a new name. */

@@ -17,7 +17,8 @@ final class Database implements AutoCloseable {
 
   Database() throws SQLException {
     System.setProperty("h2.bindAddress", "127.0.0.1");
-    connection = DriverManager.getConnection("jdbc:h2:" + name + ";INIT=RUNSCRIPT FROM 'schema.sql'");
+    connection =
+        DriverManager.getConnection("jdbc:h2:" + name + ";INIT=RUNSCRIPT FROM 'schema.sql'");
     server = Server.createTcpServer("-tcpPort", "0").start();
   }
 

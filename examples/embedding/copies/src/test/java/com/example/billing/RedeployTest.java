@@ -102,7 +102,8 @@ class RedeployTest {
     Disk disk = step == Step.PEERS_RETURN_EMPTY ? Disk.EMPTY : pick(random, Disk.values());
     List<Copy> group = pickCopies(step, random);
     List<String> hosts = group.stream().map(Copy::hostname).toList();
-    String name = "seed %d, %s %s to %s, SIG%s, disks %s".formatted(seed, step, hosts, build, stop, disk);
+    String name =
+        "seed %d, %s %s to %s, SIG%s, disks %s".formatted(seed, step, hosts, build, stop, disk);
     System.out.println(name);
 
     switch (step) {

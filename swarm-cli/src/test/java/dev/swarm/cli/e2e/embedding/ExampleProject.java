@@ -60,7 +60,9 @@ final class ExampleProject {
    * @param packages whether to build the shaded jar and the Spring Boot modules too
    */
   static ExampleProject build(Path directory, boolean packages) throws IOException {
-    return build(directory, packages ? List.of("-pl", "!copies", "package") : List.of("-pl", "cluster,worker", "test"));
+    return build(
+        directory,
+        packages ? List.of("-pl", "!copies", "package") : List.of("-pl", "cluster,worker", "test"));
   }
 
   /** Runs Maven with these goals and options. */
