@@ -2,6 +2,7 @@ package com.example.billing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -44,7 +45,8 @@ final class Copy {
           BillingApplication.class.getName());
   private int disks;
   private Build build;
-  private volatile Process process;
+  private Process process;
+  private boolean destroyed;
 
   Copy(String name, int port, Path directory, Map<String, String> settings) {
     this.name = name;
@@ -57,7 +59,8 @@ final class Copy {
     launcher.redirectErrorStream(true);
   }
 
-  void start(Build next, Disk disk) throws IOException {
+  synchronized void start(Build next, Disk disk) throws IOException {
+    assertFalse(destroyed, "the test was aborted");
     build = next;
     if (disk == Disk.EMPTY) {
       disks++;
@@ -107,7 +110,8 @@ final class Copy {
     }
   }
 
-  void destroy() {
+  synchronized void destroy() {
+    destroyed = true;
     if (process != null) {
       process.toHandle().destroyForcibly();
       process.onExit().join();
