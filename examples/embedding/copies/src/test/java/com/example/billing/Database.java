@@ -17,7 +17,8 @@ final class Database implements AutoCloseable {
 
   Database() throws SQLException {
     System.setProperty("h2.bindAddress", "127.0.0.1");
-    connection = DriverManager.getConnection("jdbc:h2:" + name + ";INIT=RUNSCRIPT FROM 'schema.sql'");
+    connection =
+        DriverManager.getConnection("jdbc:h2:" + name + ";INIT=RUNSCRIPT FROM 'schema.sql'");
     server = Server.createTcpServer("-tcpPort", "0").start();
   }
 
@@ -61,7 +62,10 @@ final class Database implements AutoCloseable {
   /** Returns the tasks in which build 1 received a payload of build 2. */
   List<String> unreadableTasks() throws SQLException {
     return query(
-        "SELECT CONCAT_WS(' ', shard, id, host) FROM tasks WHERE build = 1 AND payload LIKE '%EUR'");
+        """
+        SELECT CONCAT_WS(' ', shard, id, host) FROM tasks
+        WHERE oldest_build = 1 AND payload LIKE '%EUR'
+        """);
   }
 
   private List<String> query(String sql) throws SQLException {
