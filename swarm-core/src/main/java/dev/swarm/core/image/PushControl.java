@@ -1,10 +1,8 @@
 package dev.swarm.core.image;
 
 import com.google.protobuf.Timestamp;
-import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.control.service.PushedImageResolver;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.FeatureLevel;
@@ -12,10 +10,10 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.PushedImage;
-import dev.swarm.core.placement.Filters;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -96,19 +94,19 @@ public final class PushControl {
             .filter(NodeDescription::hasPlatform)
             .map(NodeDescription::getPlatform)
             .toList();
-    Platform wanted = PushedImageResolver.placementPlatform(image);
-    if (nodes.isEmpty() || nodes.stream().anyMatch(node -> Filters.matchesPlatform(node, wanted))) {
+    List<Platform> wanted = ImagePlatforms.of(image);
+    if (nodes.isEmpty() || nodes.stream().anyMatch(node -> ImagePlatforms.allow(wanted, node))) {
       return Checks.OK;
     }
-    List<String> offered = nodes.stream().map(PushControl::text).distinct().sorted().toList();
+    List<String> offered = nodes.stream().map(ImagePlatforms::name).distinct().sorted().toList();
     return Optional.of(
         Refuse.precondition(
             "cannot push image %s: it is for %s, but the nodes run %s; build it for their platform, with 'docker build --platform %s'"
-                .formatted(name, text(image), String.join(" and ", offered), offered.getFirst())));
-  }
-
-  private static String text(Platform platform) {
-    return platform.getOs() + "/" + Constraint.architecture(platform.getArchitecture());
+                .formatted(
+                    name,
+                    ImagePlatforms.name(image),
+                    String.join(" and ", offered),
+                    offered.getFirst())));
   }
 
   /** Makes {@code content} the name's newest version. A majority of the managers must have it. */
@@ -242,7 +240,7 @@ public final class PushControl {
     return PushedImageInfo.newBuilder()
         .setStack(image.stack())
         .setReference(image.reference())
-        .setPlatform(text(image.content().getPlatform()))
+        .setPlatform(ImagePlatforms.name(image.content().getPlatform()))
         .setSizeBytes(
             PushedImage.blobs(image.content()).distinct().mapToLong(ImageBlob::getSize).sum())
         .setPushedAt(Timestamp.newBuilder().setSeconds(image.meta().createdAt().getEpochSecond()))

@@ -25,6 +25,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.volume.VolumeEvents;
 import dev.swarm.core.volume.VolumeRule;
+import docker.swarmkit.v1.Platform;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -239,10 +240,15 @@ public final class SlotController implements Controller<SlotKey> {
 
   /** The parts of a service that decide whether a task may stay on its node. */
   private record EvictionCriteria(
-      List<Constraint> constraints, String runtime, String rescheduleAfter, boolean system) {
+      List<Constraint> constraints,
+      List<Platform> platforms,
+      String runtime,
+      String rescheduleAfter,
+      boolean system) {
     static EvictionCriteria of(Service service) {
       return new EvictionCriteria(
           service.template().policy().constraints(),
+          service.template().policy().platforms(),
           service.template().policy().runtime(),
           service.spec().getAnnotations().getLabelsOrDefault(RescheduleDelay.LABEL, ""),
           service.isSystem());

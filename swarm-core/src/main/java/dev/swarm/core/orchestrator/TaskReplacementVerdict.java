@@ -8,8 +8,10 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.PlacementRuleEnforcer;
+import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.ReplacementPolicy;
@@ -86,7 +88,12 @@ sealed interface TaskReplacementVerdict {
       Instant limit = DrainPolicy.waitsUntil(node);
       return down instanceof Held(Instant until) && until.isAfter(limit) ? new Held(limit) : down;
     }
-    TaskPolicy current = service.at(task.slot()).template().policy();
+    TaskTemplate today = service.at(task.slot()).template();
+    // An update moves replicas to a new image's platform at its own pace, but not a global task.
+    TaskPolicy current =
+        task.slot() instanceof Slot.Replica
+            ? ImagePlatforms.forTask(today.policy(), today.spec(), task.template().spec())
+            : today.policy();
     if (!Filters.select(node, current) && !new VolumeRule(snapshot).awaitsMove(task, node)) {
       Optional<String> unmet = Filters.unmet(node, current);
       return new Evicted(new Cause.ConstraintUnmet(node.id(), unmet.orElse("")));

@@ -8,7 +8,6 @@ import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
-import docker.swarmkit.v1.Platform;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -67,8 +66,8 @@ public final class Filters {
   }
 
   /**
-   * Whether {@code node} meets the placement constraints and supports the runtime in {@code
-   * policy}, even if it cannot take tasks right now.
+   * Whether {@code node} meets the placement constraints and supports the runtime and pushed image
+   * in {@code policy}, even if it cannot take tasks right now.
    */
   public static boolean select(Node node, TaskPolicy policy) {
     for (int i = 0; i < SELECTING.size(); i++) {
@@ -80,7 +79,7 @@ public final class Filters {
   }
 
   /**
-   * Returns the placement constraint or runtime requirement that {@code node} fails; empty if it
+   * Returns the placement constraint, runtime or platform that {@code node} fails; empty if it
    * meets them all.
    */
   public static Optional<String> unmet(Node node, TaskPolicy policy) {
@@ -88,11 +87,6 @@ public final class Filters {
         .filter(filter -> !filter.selects(node, policy))
         .map(filter -> filter.unmet(node, policy))
         .findFirst();
-  }
-
-  /** Whether a node's platform is the wanted one, whose empty fields match any value. */
-  public static boolean matchesPlatform(Platform node, Platform wanted) {
-    return PlatformFilter.matches(node, wanted);
   }
 
   /** Whether one of {@code nodes} could take a task of the service, ignoring its networks. */

@@ -60,6 +60,7 @@ public final class PlacementRuleChanges {
     TaskPolicy before = changed.before().get().template().policy();
     TaskPolicy after = changed.latest().template().policy();
     return !before.constraints().equals(after.constraints())
+        || !before.platforms().equals(after.platforms())
         || !before.runtime().equals(after.runtime());
   }
 

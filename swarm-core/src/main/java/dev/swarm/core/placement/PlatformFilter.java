@@ -1,11 +1,15 @@
 package dev.swarm.core.placement;
 
-import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.model.Node;
-import docker.swarmkit.v1.Platform;
+import dev.swarm.core.spec.ImagePlatforms;
+import dev.swarm.core.spec.TaskPolicy;
 
-/** Passes nodes whose OS and architecture match one of the platforms in the task's spec. */
-final class PlatformFilter implements Filter.OfNode {
+/**
+ * Passes nodes whose OS and architecture match one of the platforms in the task's spec. A pushed
+ * image has only one platform, so its global service skips the other nodes. With a registry's
+ * image, those nodes get a pending task, as in Docker.
+ */
+final class PlatformFilter implements Filter.Selecting {
   @Override
   public boolean concerns(Needs needs) {
     return !needs.policy().platforms().isEmpty();
@@ -13,15 +17,17 @@ final class PlatformFilter implements Filter.OfNode {
 
   @Override
   public boolean admits(Node node, Needs needs) {
-    Platform actual = node.description().getPlatform();
-    return needs.policy().platforms().stream().anyMatch(wanted -> matches(actual, wanted));
+    return ImagePlatforms.allow(needs.policy().platforms(), node.description().getPlatform());
   }
 
-  static boolean matches(Platform actual, Platform wanted) {
-    return (wanted.getOs().isEmpty() || wanted.getOs().equalsIgnoreCase(actual.getOs()))
-        && (wanted.getArchitecture().isEmpty()
-            || Constraint.architecture(wanted.getArchitecture())
-                .equals(Constraint.architecture(actual.getArchitecture())));
+  @Override
+  public boolean selects(Node node, TaskPolicy policy) {
+    return !ImagePlatforms.pushedImageExcludes(policy, node.description().getPlatform());
+  }
+
+  @Override
+  public String unmet(Node node, TaskPolicy policy) {
+    return "image platform " + ImagePlatforms.name(policy.platforms().getFirst());
   }
 
   @Override

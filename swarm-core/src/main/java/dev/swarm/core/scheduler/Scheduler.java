@@ -20,6 +20,7 @@ import dev.swarm.core.placement.Room;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.ReplacementPolicy;
@@ -177,14 +178,17 @@ public final class Scheduler {
   }
 
   /**
-   * Returns a pending task's scheduling requirements: resources from its own spec, and placement
-   * rules from the service's current spec.
+   * Returns a pending task's scheduling requirements: resources and image platforms from its own
+   * spec, and placement rules from the service's current spec.
    */
   static TaskPolicy policyOf(Service service, Task task) {
     TaskTemplate today = service.at(task.slot()).template();
     return task.template() == today
         ? today.policy()
-        : task.template().policy().withPlacementOf(today.policy());
+        : ImagePlatforms.forTask(
+            task.template().policy().withPlacementOf(today.policy()),
+            today.spec(),
+            task.template().spec());
   }
 
   private static void placePreset(

@@ -473,7 +473,10 @@ final class VolumeAffinity {
       return wait;
     }
     TaskSpec.Builder spec = service.spec().getTask().toBuilder();
-    spec.getPlacementBuilder().clearConstraints();
+    spec.getPlacementBuilder()
+        .clearConstraints()
+        .clearPlatforms()
+        .addAllPlatforms(needs.policy().platforms());
     TaskPolicy anywhere =
         needs
             .policy()

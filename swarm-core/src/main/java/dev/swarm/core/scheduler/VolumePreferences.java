@@ -48,7 +48,8 @@ final class VolumePreferences implements Predicate<Node> {
                 .nodes()
                 .find(id)
                 .filter(
-                    node -> node.isActive() && !node.isDown() && VolumeUsers.admits(service, node))
+                    node ->
+                        node.isActive() && !node.isDown() && VolumeUsers.canRunOn(service, node))
                 .isEmpty());
     companions
         .values()
@@ -57,7 +58,8 @@ final class VolumePreferences implements Predicate<Node> {
                 snapshot.nodes().stream()
                     .noneMatch(
                         node ->
-                            VolumeUsers.admits(service, node) && VolumeUsers.admits(other, node)));
+                            VolumeUsers.canRunOn(service, node)
+                                && VolumeUsers.canRunOn(other, node)));
   }
 
   private void add(Service service, Slot slot) {
@@ -101,7 +103,7 @@ final class VolumePreferences implements Predicate<Node> {
   public boolean test(Node node) {
     return withData.isEmpty()
         ? byHostPaths.test(node)
-            && companions.values().stream().allMatch(other -> VolumeUsers.admits(other, node))
+            && companions.values().stream().allMatch(other -> VolumeUsers.canRunOn(other, node))
         : withData.contains(node.id());
   }
 }

@@ -6,6 +6,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.spec.VolumeKind;
@@ -104,6 +105,13 @@ public final class VolumeUsers {
   /** Whether the service's constraints allow the node. */
   public static boolean admits(Service service, Node node) {
     return service.template().policy().constraints().stream().allMatch(one -> one.matches(node));
+  }
+
+  /** Whether the service's constraints and its image's platforms allow the node. */
+  public static boolean canRunOn(Service service, Node node) {
+    return admits(service, node)
+        && ImagePlatforms.allow(
+            service.template().policy().platforms(), node.description().getPlatform());
   }
 
   private void add(User user) {

@@ -55,7 +55,7 @@ public final class HostPathGroups {
           new VolumeRule(planned).needed(member).stream().findFirst().orElse(List.of());
       nodes =
           nodes.stream()
-              .filter(node -> VolumeUsers.admits(member, node))
+              .filter(node -> VolumeUsers.canRunOn(member, node))
               .filter(
                   node ->
                       limits.limits().stream()
@@ -110,7 +110,8 @@ public final class HostPathGroups {
     HostPathGroup group = find(snapshot, service);
     Set<NodeId> best =
         snapshot.nodes().stream()
-            .filter(node -> node.isActive() && !node.isDown() && VolumeUsers.admits(service, node))
+            .filter(
+                node -> node.isActive() && !node.isDown() && VolumeUsers.canRunOn(service, node))
             .map(Node::id)
             .collect(Collectors.toCollection(HashSet::new));
     if (group.getServicesCount() > 1) {

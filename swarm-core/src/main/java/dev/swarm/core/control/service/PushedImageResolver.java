@@ -8,12 +8,12 @@ import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
-import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;
 import java.util.Optional;
@@ -38,14 +38,7 @@ public final class PushedImageResolver {
     spec.getTaskBuilder()
         .getPlacementBuilder()
         .clearPlatforms()
-        .addPlatforms(placementPlatform(image.content().getPlatform()));
-  }
-
-  /** Nodes report 32-bit ARM under its variants' names, which placement cannot match. */
-  public static Platform placementPlatform(Platform image) {
-    return image.getArchitecture().equals("arm")
-        ? image.toBuilder().clearArchitecture().build()
-        : image;
+        .addAllPlatforms(ImagePlatforms.of(image.content().getPlatform()));
   }
 
   /** Whether the spec has any version of the pushed image. */

@@ -4,9 +4,11 @@ import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.LabelScope;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
@@ -37,6 +39,9 @@ public final class ServiceWarnings {
     MountWarnings.ofStartFirst(spec).ifPresent(warnings::add);
     HostAddressWarning.of(ToWire.service(service), nodes).ifPresent(warnings::add);
     PushedImageResolver.warning(state, spec).ifPresent(warnings::add);
+    if (service.mode().isGlobal()) {
+      warnings.addAll(skippedPlatforms(state, service));
+    }
     warnings.addAll(SchedulingWarnings.of(spec, nodes, state.servicesByName()::contains));
     warnings.addAll(PlacementRuleValidator.contradictedFollowers(spec.getAnnotations(), state));
     if (hostnameHidesVirtualIp(service)) {
@@ -45,6 +50,22 @@ public final class ServiceWarnings {
               .formatted(spec.getTask().getContainer().getHostname()));
     }
     return warnings;
+  }
+
+  private static List<String> skippedPlatforms(Snapshot state, Service service) {
+    return state.nodes().stream()
+        .filter(node -> VolumeUsers.admits(service, node))
+        .map(node -> node.description().getPlatform())
+        .filter(
+            platform -> ImagePlatforms.pushedImageExcludes(service.template().policy(), platform))
+        .map(ImagePlatforms::name)
+        .distinct()
+        .sorted()
+        .map(
+            platform ->
+                "global service %s gets no task on %s nodes, because its pushed image is for another platform: use one service per platform, or a registry's multi-platform image"
+                    .formatted(service.name(), platform))
+        .toList();
   }
 
   private static boolean hostnameHidesVirtualIp(Service service) {
