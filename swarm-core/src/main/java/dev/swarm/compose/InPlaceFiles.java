@@ -101,6 +101,11 @@ final class InPlaceFiles {
     return sources.keySet().stream().anyMatch(outer -> isIn(name, outer));
   }
 
+  /** Whether this deploy mounts a path of the node in place. */
+  boolean mounts(String path) {
+    return mounted.values().stream().anyMatch(source -> source.getPath().equals(path));
+  }
+
   private static boolean isIn(String name, String outer) {
     return (name + "/").startsWith(outer.endsWith("/") ? outer : outer + "/");
   }

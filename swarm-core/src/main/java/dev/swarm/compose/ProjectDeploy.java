@@ -367,9 +367,13 @@ public final class ProjectDeploy {
   public static Map<String, String> build(ComposeFile file, ProjectCluster cluster)
       throws IOException {
     StackNamespace stack = StackNamespace.named(file.projectName().orElseThrow());
-    return new ProjectTranslator(
-            file.contents().asStored(cluster.volumes(), cluster.nodes()), stack)
-        .build(cluster, cluster.nodes(), cluster.services());
+    ListVolumesResponse listing = cluster.volumes();
+    List<Node> nodes = cluster.nodes();
+    List<ServiceSpec> deployed = cluster.services();
+    ProjectTranslator translator =
+        new ProjectTranslator(file.contents().asStored(listing, nodes), stack);
+    return translator.build(
+        cluster, name -> translator.platformFor(name, nodes, listing, deployed, deployed));
   }
 
   /** Builds and pushes the images, sends the files, and returns the request to deploy. */
@@ -392,7 +396,7 @@ public final class ProjectDeploy {
   }
 
   void prepareImages() throws IOException {
-    Map<String, String> built = translator.build(cluster, nodes, deployed.values());
+    Map<String, String> built = translator.build(cluster, this::platformFor);
     built.keySet().retainAll(project.selection().all());
     for (Map.Entry<String, String> image : tags.localImages().entrySet()) {
       // An ejection needs the image here, even if its tasks run on other nodes.
@@ -405,6 +409,12 @@ public final class ProjectDeploy {
     built.putAll(tags.localImages());
     base = built.isEmpty() ? base : withImages(base, push(built));
     pull();
+  }
+
+  private String platformFor(String name) {
+    List<ServiceSpec> planned =
+        request.getSpec().getServicesList().stream().map(StackService::getSpec).toList();
+    return translator.platformFor(name, nodes, origin.listing(), deployed.values(), planned);
   }
 
   void storeDirectory() throws IOException {
@@ -426,9 +436,7 @@ public final class ProjectDeploy {
         name ->
             cluster.push(
                 translator.images().pushedName(name),
-                image
-                    .apply(name)
-                    .preferring(translator.platformFor(name, nodes, deployed.values()))));
+                image.apply(name).preferring(platformFor(name))));
   }
 
   /** Waits until a node has each service's image, and adds the image's volumes to the request. */

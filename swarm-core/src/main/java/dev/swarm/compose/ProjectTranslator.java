@@ -15,6 +15,7 @@ import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.template.Template;
 import dev.swarm.v1.Dependency;
+import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
@@ -128,24 +129,25 @@ final class ProjectTranslator {
   }
 
   /** Builds the images that come from the client, and returns their local names by service. */
-  Map<String, String> build(
-      ProjectCluster cluster, List<Node> nodes, Collection<ServiceSpec> deployed)
+  Map<String, String> build(ProjectCluster cluster, UnaryOperator<String> platformOf)
       throws IOException {
     Map<String, String> platforms = new LinkedHashMap<>();
-    images.services().forEach(name -> platforms.put(name, platformFor(name, nodes, deployed)));
+    images.services().forEach(name -> platforms.put(name, platformOf.apply(name)));
     return images.build(platforms, binds.local(), cluster);
   }
 
-  String platformFor(String name, List<Node> nodes, Collection<ServiceSpec> deployed) {
+  /** Chooses an image's platform. The mounts in {@code planned} show which data its tasks need. */
+  String platformFor(
+      String name,
+      List<Node> nodes,
+      ListVolumesResponse listing,
+      Collection<ServiceSpec> deployed,
+      Collection<ServiceSpec> planned) {
     ServiceSpec.Builder wanted = ServiceSpec.newBuilder();
     ComposeDeployConverter.convert(tree.child("services").child(name), wanted);
-    return ProjectPlatforms.of(
-            wanted.build(),
-            deployed.stream()
-                .filter(spec -> spec.getAnnotations().getName().equals(stack.scope(name)))
-                .findFirst()
-                .orElse(ServiceSpec.getDefaultInstance()),
-            nodes)
+    Set<String> nodesWithData =
+        ProjectPlatforms.nodesWithData(specOf(name, planned), listing, project.inPlace());
+    return ProjectPlatforms.of(wanted.build(), specOf(name, deployed), nodes, nodesWithData)
         .map(platform -> project.allServices().child(name).text("platform").orElse(platform))
         .orElseThrow(
             () ->
@@ -155,6 +157,13 @@ final class ProjectTranslator {
                     .error(
                         "no available node meets the service's platform and constraints; change"
                             + " them, or add a node"));
+  }
+
+  private ServiceSpec specOf(String name, Collection<ServiceSpec> specs) {
+    return specs.stream()
+        .filter(spec -> spec.getAnnotations().getName().equals(stack.scope(name)))
+        .findFirst()
+        .orElse(ServiceSpec.getDefaultInstance());
   }
 
   ProjectBinds binds() {
