@@ -2,6 +2,7 @@ package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.node.engineapi.http.HostFacts;
+import dev.swarm.core.constraint.Constraint;
 import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.SwarmVersion;
 import dev.swarm.worker.engine.Machine;
@@ -16,7 +17,7 @@ final class HostInfoReader {
         SwarmVersion.CURRENT,
         DaemonVersionAndHostInfo.API_MINOR_MIN,
         DaemonVersionAndHostInfo.API_MINOR_MAX,
-        arch.equals("x86_64") ? "amd64" : arch.equals("aarch64") ? "arm64" : arch,
+        Constraint.architecture(arch),
         () -> facts(hostname));
   }
 

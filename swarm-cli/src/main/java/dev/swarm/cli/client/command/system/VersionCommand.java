@@ -10,8 +10,10 @@ import dev.swarm.cli.config.Build;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.constraint.Constraint;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 
 /** Implements {@code swarm version}, which shows the versions of the client and the daemon. */
 public final class VersionCommand {
@@ -39,8 +41,8 @@ public final class VersionCommand {
         .put("Version", Build.VERSION)
         .put("ApiVersion", API)
         .put("JavaVersion", Runtime.version().toString())
-        .put("Os", System.getProperty("os.name"))
-        .put("Arch", System.getProperty("os.arch"))
+        .put("Os", operatingSystem(System.getProperty("os.name", "")))
+        .put("Arch", Constraint.architecture(System.getProperty("os.arch", "")))
         .put("GitCommit", Build.commit());
     String format = parsedFlags.text("format");
     if (format.isEmpty()) {
@@ -66,6 +68,12 @@ public final class VersionCommand {
       commandContext.print(InspectOutputFormatter.render(List.of(all), format));
     }
     return 0;
+  }
+
+  /** Translates Java's name of an operating system into Docker's. */
+  static String operatingSystem(String javaName) {
+    String name = javaName.toLowerCase(Locale.ROOT).split(" ", 2)[0];
+    return name.equals("mac") ? "darwin" : name;
   }
 
   private static String page(String head, JsonNode side) {
