@@ -17,11 +17,13 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Only the libraries are published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- As Debian names it; the runtime in the packages is that of the machine that builds. -->
+    <!-- As Debian names it. -->
     <package.architecture>${os.arch}</package.architecture>
     <!-- On other platforms the native libraries do not load, and the daemon uses the JDK's. -->
     <native.classifier>linux-x86_64</native.classifier>
-    <!-- "full" or "quick": see src/dist/Assemble.java. -->
+    <!-- Receives the distribution and the packages. -->
+    <distribution.output>${project.build.directory}</distribution.output>
+    <!-- See src/dist/Assemble.java. -->
     <distribution.mode>full</distribution.mode>
     <packages.phase>package</packages.phase>
     <e2e.forks>3</e2e.forks>
@@ -279,7 +281,7 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
-                  <directory>${project.build.directory}/swarm/lib</directory>
+                  <directory>${distribution.output}/swarm/lib</directory>
                 </fileset>
               </filesets>
             </configuration>
@@ -293,7 +295,7 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <outputDirectory>${project.build.directory}/swarm/lib/daemon</outputDirectory>
+              <outputDirectory>${distribution.output}/swarm/lib/daemon</outputDirectory>
             </configuration>
           </execution>
           <execution>
@@ -305,7 +307,7 @@
             </goals>
             <configuration>
               <classifier>client</classifier>
-              <outputDirectory>${project.build.directory}/swarm/lib/client</outputDirectory>
+              <outputDirectory>${distribution.output}/swarm/lib/client</outputDirectory>
               <includes>
                 <include>dev/swarm/cli/**</include>
               </includes>
@@ -327,7 +329,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/swarm/lib/client</outputDirectory>
+              <outputDirectory>${distribution.output}/swarm/lib/client</outputDirectory>
               <!-- ArchitectureTest lists the packages of swarm-core that work with only these. -->
               <includeArtifactIds>swarm-core,swarm-proto,protobuf-java,jackson-core,jackson-databind,jackson-annotations,snakeyaml-engine</includeArtifactIds>
               <includeScope>runtime</includeScope>
@@ -340,7 +342,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/swarm/lib/daemon</outputDirectory>
+              <outputDirectory>${distribution.output}/swarm/lib/daemon</outputDirectory>
               <includeScope>runtime</includeScope>
             </configuration>
           </execution>
@@ -374,12 +376,14 @@
             </goals>
             <configuration>
               <executable>java</executable>
+              <!-- The base of a relative path in arm64.jmods. -->
+              <workingDirectory>${session.executionRootDirectory}</workingDirectory>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseParallelGC</argument>
                 <argument>${project.basedir}/src/dist/Assemble.java</argument>
                 <argument>${project.basedir}/src/dist</argument>
-                <argument>${project.build.directory}/swarm</argument>
+                <argument>${distribution.output}/swarm</argument>
                 <argument>${project.build.outputTimestamp}</argument>
                 <argument>${project.version}</argument>
                 <argument>${distribution.mode}</argument>
@@ -425,7 +429,7 @@
               <finalName>swarm_${project.version}_${package.architecture}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
-              <outputDirectory>${project.build.directory}</outputDirectory>
+              <outputDirectory>${distribution.output}</outputDirectory>
               <descriptors>
                 <descriptor>${project.basedir}/src/dist/archive.xml</descriptor>
               </descriptors>
@@ -442,7 +446,7 @@
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
               <recompressZippedFiles>false</recompressZippedFiles>
-              <outputDirectory>${project.build.directory}</outputDirectory>
+              <outputDirectory>${distribution.output}</outputDirectory>
               <descriptors>
                 <descriptor>${project.basedir}/src/dist/client/archive.xml</descriptor>
               </descriptors>
@@ -462,14 +466,14 @@
             </goals>
             <configuration>
               <skip>${packages.skipped}</skip>
-              <deb>${project.build.directory}/swarm_${project.version}_${package.architecture}.deb</deb>
-              <controlDir>${project.basedir}/src/dist/deb/control</controlDir>
+              <deb>${distribution.output}/swarm_${project.version}_${package.architecture}.deb</deb>
+              <controlDir>${distribution.output}/deb-control</controlDir>
               <attach>false</attach>
               <verbose>false</verbose>
               <dataSet>
                 <data>
                   <type>directory</type>
-                  <src>${project.build.directory}/swarm</src>
+                  <src>${distribution.output}/swarm</src>
                   <excludes>share/**,bin/**,runtime/made-by,runtime/bin/**,runtime/lib/jspawnhelper</excludes>
                   <mapper>
                     <type>perm</type>
@@ -478,7 +482,7 @@
                 </data>
                 <data>
                   <type>directory</type>
-                  <src>${project.build.directory}/swarm</src>
+                  <src>${distribution.output}/swarm</src>
                   <includes>bin/**,runtime/bin/**,runtime/lib/jspawnhelper</includes>
                   <mapper>
                     <type>perm</type>
@@ -493,7 +497,7 @@
                 </data>
                 <data>
                   <type>directory</type>
-                  <src>${project.build.directory}/swarm/share</src>
+                  <src>${distribution.output}/swarm/share</src>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share</prefix>
@@ -580,7 +584,7 @@
           </properties>
           <systemPropertyVariables>
             <tests.full>${e2e.full}</tests.full>
-            <swarm.e2e.home>${project.build.directory}/swarm</swarm.e2e.home>
+            <swarm.e2e.home>${distribution.output}/swarm</swarm.e2e.home>
             <swarm.e2e.records>${project.build.directory}/e2e</swarm.e2e.records>
           </systemPropertyVariables>
         </configuration>
@@ -666,6 +670,25 @@
       <properties>
         <package.architecture>arm64</package.architecture>
         <native.classifier>linux-aarch_64</native.classifier>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Darm64.jmods=DIRECTORY: builds for arm64 on any machine, beside that machine's own
+           distribution. Must follow the profile "quick" to override it. -->
+      <id>cross-arm64</id>
+      <activation>
+        <property>
+          <name>arm64.jmods</name>
+        </property>
+      </activation>
+      <properties>
+        <package.architecture>arm64</package.architecture>
+        <native.classifier>linux-aarch_64</native.classifier>
+        <distribution.output>${project.build.directory}/arm64</distribution.output>
+        <distribution.mode>arm64=${arm64.jmods}</distribution.mode>
+        <packages.phase>package</packages.phase>
+        <!-- This module's tests load the native libraries and run the distribution. -->
+        <skipTests>true</skipTests>
       </properties>
     </profile>
   </profiles>

@@ -23,7 +23,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
 /**
@@ -31,9 +30,10 @@ import java.util.stream.Stream;
  * the launcher and the AOT caches. Runs on the toolchain's JDK: {@code java Assemble.java <source
  * folder> <distribution> <time of its files> <version> <mode>}.
  *
- * <p>The mode is {@code full} or {@code quick}. A quick distribution has only the launcher and a
- * link to this JDK: it runs only on the build machine, and starts more slowly without the AOT
- * caches.
+ * <p>The mode is {@code full}, {@code quick} or {@code arm64=<jmods folder>}. A quick distribution
+ * has only the launcher and a link to this JDK: it runs only on the build machine, and starts more
+ * slowly without the AOT caches. One from arm64 jmods has no AOT caches either, because only its
+ * own runtime can create them.
  */
 final class Assemble {
   /**
@@ -41,31 +41,6 @@ final class Assemble {
    * crash the JVM on a CPU with fewer features, such as one without AVX.
    */
   private static final String PORTABLE_CACHE = "-XX:-AOTAdapterCaching";
-
-  /**
-   * The JDK modules that the client, the daemon and their libraries use, including by reflection.
-   */
-  private static final String MODULES =
-      String.join(
-          ",",
-          "java.base",
-          "java.compiler",
-          "java.instrument",
-          "java.logging",
-          "java.management",
-          "java.naming",
-          "java.net.http",
-          "java.security.jgss",
-          "java.security.sasl",
-          "java.sql",
-          "java.xml",
-          "jdk.crypto.ec",
-          "jdk.jfr",
-          "jdk.management",
-          "jdk.naming.dns",
-          "jdk.net",
-          "jdk.unsupported",
-          "jdk.zipfs");
 
   /**
    * JVM options for fast client startup: no performance counters, no AOT cache relocation, JIT
@@ -147,12 +122,7 @@ final class Assemble {
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow");
 
-  /**
-   * Matches security providers beyond the five in {@code java.base}. The JVM searches the class
-   * path for a missing one, which loads 600 Bouncy Castle classes before the first handshake.
-   */
-  private static final String OTHER_PROVIDER = "security\\.provider\\.(?![1-5]=).*";
-
+  private static final String ARM64_MODE = "arm64=";
   private static final int SECONDS_MAX = 120;
   private static final String ENGINE = "engine.sock";
 
@@ -171,11 +141,16 @@ final class Assemble {
       return;
     }
     Instant time = Instant.parse(arguments[2]);
+    boolean cross = arguments[4].startsWith(ARM64_MODE);
+    RuntimeImage runtime =
+        cross
+            ? RuntimeImage.ofArm64(Path.of(arguments[4].substring(ARM64_MODE.length())))
+            : RuntimeImage.ofThisJdk();
     try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
       Future<Path> linked =
           beside.submit(
               () -> {
-                link(home.resolve("runtime"));
+                runtime.link(home.resolve("runtime"));
                 return home;
               });
       NativeLibraries.unpack(home);
@@ -183,19 +158,25 @@ final class Assemble {
       Jars.slim(home.resolve("lib/daemon"));
       linked.get();
     }
-    shorten(home.resolve("runtime/conf/security/java.security"));
+    DebianControl.write(source.resolve("deb/control"), home, home.resolveSibling("deb-control"));
     launcher(source.resolve("swarm"), home);
     units(source.resolve("systemd"), home.resolve("systemd"));
     Files.copy(
         source.resolve("needrestart.conf"),
         home.resolve("needrestart.conf"),
         StandardCopyOption.REPLACE_EXISTING);
-    Documents.write(manual(home), home.resolve("bin/swarm"), home.resolve("share"));
+    Documents.write(classPath(home, home.toString(), "client"), home.resolve("share"));
     Documents.changelog(
         source.resolve("deb/changelog"), arguments[3], time, home.resolve("share/doc/swarm"));
     Notices.write(source.resolve("licenses"), home);
     // An AOT cache requires unchanged file times, and packaging sets all files to this time.
     setTimes(home, time);
+    if (!cross) {
+      createAotCaches(home);
+    }
+  }
+
+  private static void createAotCaches(Path home) throws Exception {
     // The daemon's training leaves a core idle most of the time.
     try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
       Future<Path> read = beside.submit(() -> train(home, "read"));
@@ -208,14 +189,6 @@ final class Assemble {
     }
   }
 
-  private static List<String> manual(Path home) throws IOException {
-    return List.of(
-        home.resolve("runtime/bin/java").toString(),
-        "-cp",
-        classPath(home, home.toString(), "client"),
-        "dev.swarm.cli.client.command.Manual");
-  }
-
   private static void setTimes(Path folder, Instant time) throws IOException {
     try (Stream<Path> paths = Files.walk(folder)) {
       for (Path path : paths.filter(Files::isRegularFile).toList()) {
@@ -224,46 +197,7 @@ final class Assemble {
     }
   }
 
-  /** Builds the runtime with jlink, unless this JDK has already built it. */
-  private static void link(Path runtime) throws IOException {
-    Path mark = runtime.resolve("made-by");
-    String wanted = Runtime.version() + " " + System.getProperty("java.home") + " " + MODULES;
-    if (Files.exists(mark) && Files.readString(mark).equals(wanted)) {
-      return;
-    }
-    delete(runtime);
-    ToolProvider jlink =
-        ToolProvider.findFirst("jlink")
-            .orElseThrow(() -> new IllegalStateException("this JDK has no jlink"));
-    int code =
-        jlink.run(
-            System.out,
-            System.err,
-            "--add-modules",
-            MODULES,
-            "--strip-debug",
-            "--no-man-pages",
-            "--no-header-files",
-            "--compress=zip-6",
-            "--output",
-            runtime.toString());
-    if (code != 0) {
-      throw new IllegalStateException("jlink failed with " + code);
-    }
-
-    Files.writeString(mark, wanted);
-  }
-
-  /**
-   * Removes comments (90% of the file) and unused providers, because the file is read at startup.
-   */
-  private static void shorten(Path properties) throws IOException {
-    List<String> lines = Files.readAllLines(properties, StandardCharsets.ISO_8859_1);
-    lines.removeIf(line -> line.isBlank() || line.startsWith("#") || line.matches(OTHER_PROVIDER));
-    Files.write(properties, lines, StandardCharsets.ISO_8859_1);
-  }
-
-  private static void delete(Path folder) throws IOException {
+  static void delete(Path folder) throws IOException {
     if (Files.exists(folder)) {
       try (Stream<Path> paths = Files.walk(folder)) {
         for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {

@@ -31,12 +31,12 @@ final class Documents {
   /**
    * Writes the man pages and completion scripts.
    *
-   * @param manual the command that writes man pages into the folder given as its last argument
+   * @param classPath the client's class path
    * @param share the output folder, laid out like {@code /usr/share}
    */
-  static void write(List<String> manual, Path launcher, Path share) throws Exception {
+  static void write(String classPath, Path share) throws Exception {
     Path pages = Files.createDirectories(share.resolve("man/man1"));
-    run(Stream.concat(manual.stream(), Stream.of(pages.toString())).toList(), pages);
+    run(java(classPath, "dev.swarm.cli.client.command.Manual", pages.toString()), pages);
     List<Path> written;
     try (Stream<Path> files = Files.list(pages)) {
       written = files.filter(file -> file.toString().endsWith(".1")).toList();
@@ -48,8 +48,16 @@ final class Documents {
     for (Map.Entry<String, String> completion : COMPLETIONS.entrySet()) {
       Path script = share.resolve(completion.getValue());
       Files.createDirectories(script.getParent());
-      run(List.of(launcher.toString(), "completion", completion.getKey()), script);
+      run(java(classPath, "dev.swarm.cli.Main", "completion", completion.getKey()), script);
     }
+  }
+
+  /** Uses this JDK, because the distribution's runtime may be for another platform. */
+  private static List<String> java(String classPath, String... arguments) {
+    String java = System.getProperty("java.home") + "/bin/java";
+    return Stream.concat(
+            Stream.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath), Stream.of(arguments))
+        .toList();
   }
 
   /** Writes the changelog that Debian requires, listing only this version. */

@@ -11,7 +11,7 @@
   <fileSets>
     <fileSet>
       <!-- With the files' own modes. -->
-      <directory>${project.build.directory}/swarm</directory>
+      <directory>${distribution.output}/swarm</directory>
       <outputDirectory>.</outputDirectory>
       <excludes>
         <exclude>runtime/made-by</exclude>

@@ -10,7 +10,7 @@
   <baseDirectory>swarm-client-${project.version}</baseDirectory>
   <fileSets>
     <fileSet>
-      <directory>${project.build.directory}/swarm/lib/client</directory>
+      <directory>${distribution.output}/swarm/lib/client</directory>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
@@ -28,7 +28,7 @@
       <lineEnding>dos</lineEnding>
     </file>
     <file>
-      <source>${project.build.directory}/swarm/share/doc/swarm/THIRD-PARTY-NOTICES</source>
+      <source>${distribution.output}/swarm/share/doc/swarm/THIRD-PARTY-NOTICES</source>
       <fileMode>0644</fileMode>
     </file>
     <file>
