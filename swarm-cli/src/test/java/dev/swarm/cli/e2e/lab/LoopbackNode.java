@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
  */
 public final class LoopbackNode implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(90);
+  private static final Duration EMULATED_START_LIMIT = Duration.ofMinutes(5);
   private static final Duration SCRAPE_LIMIT = Duration.ofSeconds(10);
 
   private final String name;
@@ -33,6 +34,8 @@ public final class LoopbackNode implements AutoCloseable {
   private final int port;
   private final int metricsPort = FreePorts.port();
   private final ScenarioLog scenarioLog;
+  private final Path daemonProgram;
+  private final Duration startLimit;
   private Process process;
 
   /** Starts the daemon and waits until it responds. */
@@ -56,6 +59,26 @@ public final class LoopbackNode implements AutoCloseable {
       ScenarioLog scenarioLog,
       int port,
       Map<String, String> environment) {
+    this(name, directory, scenarioLog, port, environment, DaemonProcess.program(), START_LIMIT);
+  }
+
+  /** Starts the daemon with a launcher that uses QEMU. Commands still use the native client. */
+  public static LoopbackNode emulated(
+      String name, Path directory, ScenarioLog scenarioLog, Path launcher) {
+    return new LoopbackNode(
+        name, directory, scenarioLog, FreePorts.port(), Map.of(), launcher, EMULATED_START_LIMIT);
+  }
+
+  private LoopbackNode(
+      String name,
+      Path directory,
+      ScenarioLog scenarioLog,
+      int port,
+      Map<String, String> environment,
+      Path daemonProgram,
+      Duration startLimit) {
+    this.daemonProgram = daemonProgram;
+    this.startLimit = startLimit;
     this.name = name;
     this.port = port;
     this.directory = directory;
@@ -64,7 +87,7 @@ public final class LoopbackNode implements AutoCloseable {
   }
 
   private Process start(Map<String, String> environment) {
-    List<String> words = new ArrayList<>(List.of(DaemonProcess.program().toString(), "daemon"));
+    List<String> words = new ArrayList<>(List.of(daemonProgram.toString(), "daemon"));
     words.addAll(List.of("--data-dir", directory.resolve(name).toString(), "--host", url()));
     words.addAll(List.of("--hostname", name, "--engine", "none", "--runtime", "process"));
     words.addAll(List.of("--listen-addr", address(), "--metrics-addr", "" + metricsPort));
@@ -72,7 +95,7 @@ public final class LoopbackNode implements AutoCloseable {
       words.addAll(List.of("--process-user", "nobody"));
     }
     Process started = ExternalCommands.start(words, environment, scenarioLog.processLog(name));
-    Poller.await(name + " answers", START_LIMIT, () -> ask("version").isObject());
+    Poller.await(name + " answers", startLimit, () -> ask("version").isObject());
     return started;
   }
 
@@ -91,7 +114,7 @@ public final class LoopbackNode implements AutoCloseable {
     return new Endpoint.Unix(directory.resolve(name + ".sock"));
   }
 
-  private String url() {
+  public String url() {
     return "unix://" + directory.resolve(name + ".sock");
   }
 
