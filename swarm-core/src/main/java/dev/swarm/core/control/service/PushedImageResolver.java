@@ -14,6 +14,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;
 import java.util.Optional;
@@ -39,6 +40,16 @@ public final class PushedImageResolver {
         .getPlacementBuilder()
         .clearPlatforms()
         .addAllPlatforms(ImagePlatforms.of(image.content().getPlatform()));
+  }
+
+  /**
+   * @deprecated matches every node for a 32-bit ARM image; use {@link ImagePlatforms#of}
+   */
+  @Deprecated
+  public static Platform placementPlatform(Platform image) {
+    return image.getArchitecture().equals("arm")
+        ? image.toBuilder().clearArchitecture().build()
+        : image;
   }
 
   /** Whether the spec has any version of the pushed image. */
