@@ -22,7 +22,7 @@ public final class Arm64Build {
       tar -c --exclude=target --exclude=.git --exclude=node_modules . | tar -x -C "$0"
       tar -c ./*/target/classes | tar -x -C "$0"
       cd "$0"
-      mvn -B -q package -DskipTests "-Darm64.jmods=$1" '-P!release' \\
+      ./build exec mvn -B -q package -DskipTests "-Darm64.jmods=$1" '-P!release' \\
         -Dmaven.main.skip -Dprotobuf.skip -Dmaven.test.skip
       """;
 

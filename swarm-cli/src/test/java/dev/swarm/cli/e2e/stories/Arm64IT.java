@@ -111,10 +111,9 @@ final class Arm64IT {
               "--name=hello",
               "--runtime=process",
               "--constraint=node.platform.arch==arm64",
-              "--env=CPU={{.Node.Platform.Architecture}}",
               "sh",
               "-c",
-              "echo running on $CPU; exec sleep 1000")
+              "echo started; exec sleep 1000")
           .ok();
       Poller.await(
           "the task runs",
@@ -123,7 +122,7 @@ final class Arm64IT {
       Poller.await(
           "the task's log reaches the manager",
           LIMIT,
-          () -> amd.swarm("service", "logs", "hello").out().contains("running on aarch64"));
+          () -> amd.swarm("service", "logs", "hello").out().contains("@arm    | started"));
     }
   }
 
