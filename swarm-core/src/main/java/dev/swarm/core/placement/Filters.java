@@ -5,6 +5,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskPhrase;
+import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
@@ -67,8 +68,8 @@ public final class Filters {
   }
 
   /**
-   * Whether {@code node} meets the placement constraints and supports the runtime in {@code
-   * policy}, even if it cannot take tasks right now.
+   * Whether {@code node} meets the placement constraints and supports the runtime and pushed image
+   * in {@code policy}, even if it cannot take tasks right now.
    */
   public static boolean select(Node node, TaskPolicy policy) {
     for (int i = 0; i < SELECTING.size(); i++) {
@@ -80,7 +81,7 @@ public final class Filters {
   }
 
   /**
-   * Returns the placement constraint or runtime requirement that {@code node} fails; empty if it
+   * Returns the placement constraint, runtime or platform that {@code node} fails; empty if it
    * meets them all.
    */
   public static Optional<String> unmet(Node node, TaskPolicy policy) {
@@ -90,9 +91,12 @@ public final class Filters {
         .findFirst();
   }
 
-  /** Whether a node's platform is the wanted one, whose empty fields match any value. */
+  /**
+   * @deprecated use {@link ImagePlatforms#allow}
+   */
+  @Deprecated
   public static boolean matchesPlatform(Platform node, Platform wanted) {
-    return PlatformFilter.matches(node, wanted);
+    return ImagePlatforms.allow(List.of(wanted), node);
   }
 
   /** Whether one of {@code nodes} could take a task of the service, ignoring its networks. */

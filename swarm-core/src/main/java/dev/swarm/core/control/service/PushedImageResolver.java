@@ -8,6 +8,7 @@ import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -38,10 +39,13 @@ public final class PushedImageResolver {
     spec.getTaskBuilder()
         .getPlacementBuilder()
         .clearPlatforms()
-        .addPlatforms(placementPlatform(image.content().getPlatform()));
+        .addAllPlatforms(ImagePlatforms.of(image.content().getPlatform()));
   }
 
-  /** Nodes report 32-bit ARM under its variants' names, which placement cannot match. */
+  /**
+   * @deprecated matches every node for a 32-bit ARM image; use {@link ImagePlatforms#of}
+   */
+  @Deprecated
   public static Platform placementPlatform(Platform image) {
     return image.getArchitecture().equals("arm")
         ? image.toBuilder().clearArchitecture().build()
