@@ -69,7 +69,7 @@ class ArchitectureTest {
                   "text",
                   "user")),
           Map.entry("spec", Set.of("constraint", "docker", "net", "template", "text")),
-          Map.entry("rollout", Set.of("model", "schedule", "spec", "store", "volume")),
+          Map.entry("rollout", Set.of("constraint", "model", "schedule", "spec", "store", "volume")),
           Map.entry(
               "progress",
               Set.of(
@@ -202,10 +202,7 @@ class ArchitectureTest {
           Map.entry(
               "health",
               Set.of(
-                  "allocator",
-                  "proxy",
-                  "backup",
-                  "text",
+                  "allocator", "bootstrap", "rollout", "proxy", "backup", "text",
                   "codec",
                   "image",
                   "model",

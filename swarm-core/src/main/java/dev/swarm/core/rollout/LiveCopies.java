@@ -33,7 +33,7 @@ public final class LiveCopies {
             .toList();
     nodes =
         state.nodes().stream()
-            .filter(node -> !node.isDown() && !node.isOnBreak())
+            .filter(LiveCopies::isLive)
             .filter(
                 node ->
                     versionOf(node) != ApplicationVersion.NONE
@@ -48,9 +48,9 @@ public final class LiveCopies {
     }
   }
 
-  /** Whether a node that is not Down has such a version. */
+  /** Whether a live node has such a version. */
   public static boolean anyHas(Snapshot state, LongPredicate version) {
-    return state.nodes().stream().anyMatch(node -> !node.isDown() && version.test(versionOf(node)));
+    return state.nodes().stream().anyMatch(node -> isLive(node) && version.test(versionOf(node)));
   }
 
   public NavigableSet<Long> versions() {
@@ -86,6 +86,11 @@ public final class LiveCopies {
             version == ApplicationVersion.NONE ? "no version" : "version " + version,
             names.stream().limit(NAMED_MAX).collect(Collectors.joining(", ")),
             names.size() > NAMED_MAX ? " and %d more".formatted(names.size() - NAMED_MAX) : "");
+  }
+
+  /** A copy that has stopped may return with another version, or as another node. */
+  private static boolean isLive(Node node) {
+    return !node.isDown() && !node.isOnBreak();
   }
 
   private static long versionOf(Node node) {

@@ -28,10 +28,17 @@ import java.util.stream.Stream;
  */
 @PublicApi
 public final class Rollout {
+  /** What a declaration waits for. */
+  enum Deferral {
+    NONE,
+    OTHER_COPIES,
+    FEATURE_LEVEL
+  }
+
   private final RetryingManagerConnection retryingManagerConnection;
   private final Service service;
   private final List<String> warnings;
-  private final boolean deferred;
+  private final Deferral deferral;
 
   Rollout(RetryingManagerConnection retryingManagerConnection, Service service) {
     this(retryingManagerConnection, service, List.of());
@@ -39,18 +46,18 @@ public final class Rollout {
 
   Rollout(
       RetryingManagerConnection retryingManagerConnection, Service service, List<String> warnings) {
-    this(retryingManagerConnection, service, warnings, false);
+    this(retryingManagerConnection, service, warnings, Deferral.NONE);
   }
 
   Rollout(
       RetryingManagerConnection retryingManagerConnection,
       Service service,
       List<String> warnings,
-      boolean deferred) {
+      Deferral deferral) {
     this.retryingManagerConnection = retryingManagerConnection;
     this.service = service;
     this.warnings = List.copyOf(warnings);
-    this.deferred = deferred;
+    this.deferral = deferral;
   }
 
   /** Returns the service's ID. */
@@ -78,7 +85,7 @@ public final class Rollout {
    * this one has started. If the service does not exist meanwhile, its ID is empty.
    */
   public boolean isDeferred() {
-    return deferred;
+    return deferral != Deferral.NONE;
   }
 
   /**
@@ -99,7 +106,7 @@ public final class Rollout {
     if (ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is a job: use awaitCompletion");
     }
-    return deferred
+    return isDeferred()
         ? tasksIn(TaskState.RUNNING)
         : await(timeout, ServiceProgressRequest.Goal.RUNNING, "run");
   }
@@ -110,7 +117,8 @@ public final class Rollout {
    * @return the completed tasks
    * @throws WaitTimeoutException if the timeout expires; the message gives the state and the last
    *     error of each task that has not completed
-   * @throws RolloutFailedException if a task fails and the restart policy does not replace it
+   * @throws RolloutFailedException if a task fails and the restart policy does not replace it, or
+   *     the feature level defers the job
    * @throws NotFoundException if the service is removed
    * @throws IllegalStateException if the service is not a job
    */
@@ -119,7 +127,12 @@ public final class Rollout {
     if (!ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is not a job: use awaitRunning");
     }
-    return deferred
+    if (deferral == Deferral.FEATURE_LEVEL) {
+      throw failed(
+          "the job cannot run before all managers are upgraded: upgrade Swarm in one release, and"
+              + " add or change the job in the next");
+    }
+    return isDeferred()
         ? tasksIn(TaskState.COMPLETE)
         : await(timeout, ServiceProgressRequest.Goal.RUNNING, "complete");
   }
@@ -130,7 +143,7 @@ public final class Rollout {
    * @throws NotFoundException if the service was removed
    */
   public ServiceRollout.Outcome outcome() {
-    if (deferred) {
+    if (isDeferred()) {
       return ServiceRollout.Outcome.OPEN;
     }
     var request =

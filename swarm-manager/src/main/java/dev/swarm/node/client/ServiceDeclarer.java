@@ -1,11 +1,14 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.v1.ApplicationsGrpc;
 import dev.swarm.v1.DeclareServiceRequest;
 import dev.swarm.v1.DeclareServiceResponse;
 import dev.swarm.v1.VersionDeclaration;
 import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
 import java.util.Optional;
 
 /** Sends the declarations that the leader stores for each version of an application. */
@@ -30,33 +33,39 @@ final class ServiceDeclarer {
       return send(connection, request);
     }
     copy.get().sendLater(request);
-    var response =
-        DeclareServiceResponse.newBuilder()
-            .setDeferred(true)
-            .addWarnings(
-                "this declaration of service %s takes effect at feature level %d, once all managers are upgraded"
-                    .formatted(name, FeatureLevel.PROJECT_STATE));
-    new Services(connection).find(name).ifPresent(response::setService);
-    return rollout(connection, request, response.build());
+    return unsent(name, declaration.getSpec());
+  }
+
+  private Rollout unsent(String name, ServiceSpec declared) {
+    Services services = new Services(connection);
+    Optional<Service> stored = services.find(name);
+    if (stored.isPresent()
+        && ServiceMode.parse(declared).isJob()
+        && stored.get().getSpec().equals(services.resolveReferences(declared))) {
+      return new Rollout(connection, stored.get());
+    }
+    List<String> warnings =
+        List.of(
+            "this declaration of service %s takes effect at feature level %d, once all managers are upgraded"
+                .formatted(name, FeatureLevel.PROJECT_STATE));
+    connection.warn(warnings);
+    return new Rollout(
+        connection, stored.orElse(absent(declared)), warnings, Rollout.Deferral.FEATURE_LEVEL);
   }
 
   static Rollout send(RetryingManagerConnection connection, DeclareServiceRequest request) {
-    return rollout(
-        connection,
-        request,
+    DeclareServiceResponse response =
         connection.callService(
-            ApplicationsGrpc::newBlockingStub, stub -> stub.declareService(request)));
+            ApplicationsGrpc::newBlockingStub, stub -> stub.declareService(request));
+    connection.warn(response.getWarningsList());
+    return new Rollout(
+        connection,
+        response.hasService() ? response.getService() : absent(request.getDeclaration().getSpec()),
+        response.getWarningsList(),
+        response.getDeferred() ? Rollout.Deferral.OTHER_COPIES : Rollout.Deferral.NONE);
   }
 
-  private static Rollout rollout(
-      RetryingManagerConnection connection,
-      DeclareServiceRequest request,
-      DeclareServiceResponse response) {
-    connection.warn(response.getWarningsList());
-    Service service =
-        response.hasService()
-            ? response.getService()
-            : Service.newBuilder().setSpec(request.getDeclaration().getSpec()).build();
-    return new Rollout(connection, service, response.getWarningsList(), response.getDeferred());
+  private static Service absent(ServiceSpec declared) {
+    return Service.newBuilder().setSpec(declared).build();
   }
 }

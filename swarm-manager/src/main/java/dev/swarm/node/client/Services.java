@@ -384,7 +384,7 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   /** Fills in missing secret and config IDs, because managers require both the name and the ID. */
-  private ServiceSpec resolveReferences(ServiceSpec spec) {
+  ServiceSpec resolveReferences(ServiceSpec spec) {
     if (!TaskFiles.any(spec.getTask())) {
       return spec;
     }

@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -121,6 +122,17 @@ class ApplicationCopyTest {
     assertEquals(
         List.of("p1", "p1"), payloads(services.rollout("app").awaitRunning(ImageEngine.TIMEOUT)));
     assertEquals(Optional.empty(), services.find("removed"));
+  }
+
+  @Test
+  void waitForAChangedJobFailsBelowTheFeatureLevel() {
+    featureLevel = FeatureLevel.PROJECT_STATE - 1;
+    Services services = services(1);
+    services.create(service("migrate", "m0").job(1, 1));
+    assertFalse(services.apply(service("migrate", "m0").job(1, 1)).isDeferred());
+    Rollout changed = services.apply(service("migrate", "m1").job(1, 1));
+    assertThrows(RolloutFailedException.class, () -> changed.awaitCompletion(ImageEngine.TIMEOUT));
+    services.remove("migrate");
   }
 
   private Services services(int version) {

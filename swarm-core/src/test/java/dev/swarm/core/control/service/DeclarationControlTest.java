@@ -342,7 +342,11 @@ class DeclarationControlTest {
   void rollbackDoesNotWaitForThePromotionOfCanaries() {
     deploy(2, shards("p2"));
     edit(spec -> spec.getAnnotationsBuilder().putLabels("dev.swarm.update-canary", "1"));
-    startAll(1);
+    start("a", 1);
+    start("b", 1);
+    cluster.state(new NodeId("c"), Node.State.DISCONNECTED);
+    pass(2);
+    start("c", 1);
     assertRollsOut("p1");
   }
 
