@@ -11,6 +11,7 @@ import dev.swarm.host.tls.UserCredential;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -20,12 +21,21 @@ import java.util.stream.Stream;
  *
  * @param user the user's name, if the certificate came from a credential file; otherwise empty
  * @param userPort the managers' port for users, to which an {@code ssh://} host tunnels TLS
+ * @param logins the SSH logins by node ID
  */
 public record ClientContext(
-    List<String> hosts, Optional<ClientTls> tls, String user, int userPort) {
+    List<String> hosts,
+    Optional<ClientTls> tls,
+    String user,
+    int userPort,
+    Map<String, SshLogin> logins) {
   public static final int USER_PORT = 2376;
 
   private static final int CREDENTIAL_BYTES_MAX = 128 * 1024;
+
+  public ClientContext(List<String> hosts, Optional<ClientTls> tls, String user, int userPort) {
+    this(hosts, tls, user, userPort, Map.of());
+  }
 
   /** Reads a credential file from {@code swarm user create}. */
   public static ClientContext ofCredential(Path file) throws IOException {
@@ -45,7 +55,7 @@ public record ClientContext(
 
   /** Returns this context with {@code others} as its hosts, if there are any. */
   public ClientContext at(List<String> others) {
-    return others.isEmpty() ? this : new ClientContext(others, tls, user, userPort);
+    return others.isEmpty() ? this : new ClientContext(others, tls, user, userPort, logins);
   }
 
   /**
@@ -68,8 +78,20 @@ public record ClientContext(
     return all.size() == 1 ? all.getFirst() : new FailoverEndpoint(all);
   }
 
+  private Endpoint withIdentity(Endpoint endpoint) {
+    if (endpoint instanceof SshEndpoint ssh) {
+      for (SshLogin login : logins.values()) {
+        if (login.target().equals(ssh.target())) {
+          return new SshEndpoint(
+              ssh.executable(), ssh.target(), ssh.socket(), ssh.tunnel(), login.identity());
+        }
+      }
+    }
+    return endpoint;
+  }
+
   private Endpoint endpoint(String host, Consumer<List<String>> onHosts) {
-    Endpoint plain = Endpoint.parse(host);
+    Endpoint plain = withIdentity(Endpoint.parse(host));
     if (tls.isEmpty()) {
       return plain;
     }

@@ -123,7 +123,43 @@ public final class ContextStore {
       }
       tls = Optional.of(ClientTls.read(files));
     }
-    return new ClientContext(stored.hosts(), tls, stored.user(), stored.userPort());
+    return new ClientContext(stored.hosts(), tls, stored.user(), stored.userPort(), logins(name));
+  }
+
+  /** Returns a context's SSH logins by node ID. */
+  public Map<String, SshLogin> logins(String name) throws IOException {
+    return SshLoginFile.read(existing(name));
+  }
+
+  /**
+   * Returns the SSH logins of all contexts by node ID. Node IDs are unique across swarms, so a
+   * command finds its nodes however it has selected the daemon.
+   */
+  public Map<String, SshLogin> logins() throws IOException {
+    Map<String, SshLogin> all = new HashMap<>();
+    for (String name : names()) {
+      all.putAll(logins(name));
+    }
+    return all;
+  }
+
+  /** Changes a context's hosts and logins in place, so that an interruption cannot lose it. */
+  public void update(String name, ClientContext context) throws IOException {
+    Path directory = existing(name);
+    write(directory.resolve(SshLoginFile.NAME), SshLoginFile.format(context.logins()));
+    write(directory.resolve(DESCRIPTION), description(context));
+  }
+
+  private static String description(ClientContext context) {
+    ObjectNode json = Json.object();
+    json.set("Hosts", Json.strings(context.hosts()));
+    json.put("User", context.user()).put("TLS", context.tls().isPresent());
+    json.put("UserPort", context.userPort());
+    return Json.pretty(json) + "\n";
+  }
+
+  private static void write(Path file, String text) throws IOException {
+    DurableFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
@@ -134,19 +170,17 @@ public final class ContextStore {
     if (!replace && Files.exists(directory)) {
       throw new IOException("context " + name + " already exists: add --force to replace it");
     }
-    ObjectNode json = Json.object();
-    json.set("Hosts", Json.strings(context.hosts()));
-    json.put("User", context.user()).put("TLS", context.tls().isPresent());
-    json.put("UserPort", context.userPort());
     Map<String, String> files = new HashMap<>(context.tls().map(ClientTls::pems).orElse(Map.of()));
-    files.put(DESCRIPTION, Json.pretty(json) + "\n");
+    files.put(DESCRIPTION, description(context));
+    if (!context.logins().isEmpty()) {
+      files.put(SshLoginFile.NAME, SshLoginFile.format(context.logins()));
+    }
 
     DurableFiles.createDirectory(contexts());
     Path unfinished = Files.createTempDirectory(contexts(), ".");
     try {
       for (Map.Entry<String, String> file : files.entrySet()) {
-        byte[] content = file.getValue().getBytes(StandardCharsets.UTF_8);
-        DurableFiles.replace(unfinished.resolve(file.getKey()), content);
+        write(unfinished.resolve(file.getKey()), file.getValue());
       }
       if (replace) {
         delete(directory);

@@ -80,7 +80,7 @@ public record SshTarget(String user, String host, Optional<Integer> port) {
     return user.isEmpty() ? host : user + "@" + host;
   }
 
-  String url() {
+  public String url() {
     return "ssh://"
         + (user.isEmpty() ? "" : user + "@")
         + (host.contains(":") ? "[" + host + "]" : host)

@@ -11,15 +11,15 @@ import dev.swarm.core.doctor.ClockChecks;
 import dev.swarm.core.doctor.Finding;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.setup.Distribution;
+import dev.swarm.core.setup.HostPlatform;
 import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
 public final class HostInstaller {
   private final CommandContext context;
   private final SshSession session;
-  private final Platform platform;
+  private final HostPlatform platform;
 
-  private HostInstaller(CommandContext context, SshSession session, Platform platform) {
+  private HostInstaller(CommandContext context, SshSession session, HostPlatform platform) {
     this.context = context;
     this.session = session;
     this.platform = platform;
@@ -66,7 +66,14 @@ public final class HostInstaller {
   /** Reads the machine's description, and throws if its clock is wrong. */
   public static HostInstaller inspectHost(CommandContext context, SshSession session)
       throws IOException {
-    Platform platform = Platform.of(session.expectLine("machine"));
+    String machine = session.expectLine("machine");
+    HostPlatform platform =
+        HostPlatform.parse(machine)
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "cannot detect the platform of %s: unexpected uname output %s"
+                            .formatted(session.name(), TextSplitter.quoted(machine))));
     Duration ahead =
         Duration.ofSeconds(
             session.expectNumber("clock")
@@ -78,14 +85,18 @@ public final class HostInstaller {
     return new HostInstaller(context, session, platform);
   }
 
+  public HostPlatform platform() {
+    return platform;
+  }
+
   /** Copies Swarm to the machine. From here on, the script undoes its changes when it exits. */
   public void copy() throws IOException {
-    platform.requireLike(Platform.current());
-    Path home = home();
+    Archive archive =
+        Archives.read(List.of()).choose(session.name(), platform, Set.of(Distribution.Format.TAR));
     session.expectLine("checked");
     context.line("Copying Swarm to /opt/swarm on " + session.name() + " …");
     session.sendLine("install");
-    copy(session, home);
+    archive.sendTo(session);
     session.expectLine("installed");
   }
 
@@ -123,59 +134,5 @@ public final class HostInstaller {
                 + session.name()
                 + ". The machine does not run systemd, so the daemon will not"
                 + " start at boot.");
-  }
-
-  /** Sends the client's own installation directory to the machine as a tar archive. */
-  private static void copy(SshSession session, Path home) throws IOException {
-    // The files compress poorly, so a higher gzip level would cost more time than it saves.
-    String[] words = {
-      "tar", "-c", "-I", "gzip -1", "-f", "-", "--owner=0", "--group=0", "-C", home.toString(), "."
-    };
-    Process tar = new ProcessBuilder(words).redirectError(Redirect.INHERIT).start();
-    try (InputStream archive = tar.getInputStream()) {
-      session.send(archive);
-    } finally {
-      tar.destroy();
-    }
-  }
-
-  static Path home() throws IOException {
-    Path home = Path.of(System.getProperty("swarm.home", "")).toRealPath();
-    if (!Files.isExecutable(home.resolve("bin/swarm")) || !Files.exists(home.resolve("systemd"))) {
-      throw new IOException(
-          "cannot copy Swarm: this client is not running from a complete installation; install the"
-              + " package or the archive on this machine");
-    }
-    return home;
-  }
-
-  /**
-   * An operating system and CPU architecture. The new machine's must match the client's, whose
-   * binaries it receives.
-   */
-  private record Platform(String system, String processor) {
-    static Platform of(String text) throws IOException {
-      String[] words = text.split(" ", 3);
-      if (words.length < 3) {
-        throw new IOException(
-            "cannot detect the machine's platform: unexpected uname output "
-                + TextSplitter.quoted(text));
-      }
-      return new Platform(words[0], words[1]);
-    }
-
-    static Platform current() {
-      String processor = System.getProperty("os.arch", "");
-      return new Platform(
-          System.getProperty("os.name", ""), processor.equals("amd64") ? "x86_64" : processor);
-    }
-
-    void requireLike(Platform own) throws IOException {
-      if (!system.equals(own.system) || !processor.equals(own.processor)) {
-        throw new IOException(
-            "the machine runs %s on %s, but this Swarm build is for %s on %s: install the matching build on the machine"
-                .formatted(system, processor, own.system, own.processor));
-      }
-    }
   }
 }

@@ -80,7 +80,6 @@ public final class NodeAddCommand {
     var labels = Optional.of(JoinTokenCreateCommand.labels(parsedFlags));
     var token = new NewJoinToken("worker", "active", TOKEN_LIFE, Optional.of(1L), labels);
     String swarm = HostInstaller.swarmSettings(commandContext);
-    HostInstaller.home();
     commandContext.line("Checking " + target + " …");
     String script = HostInstaller.script(NodeAddCommand.class, SCRIPT);
     try (SshSession session =

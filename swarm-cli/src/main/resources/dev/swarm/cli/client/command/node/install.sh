@@ -51,13 +51,26 @@ undo() {
 # Pieces of a stream, each after a line with its length, up to one of none.
 receive() {
   while read -r size && [ "$size" -gt 0 ]; do
-    head -c "$size"
+    head -c "$size" || return 1
   done
+}
+
+# Stores the archive that the client sends in the file $1, and verifies its checksum.
+receive_archive() {
+  receive >"$1" || fail "cannot write $1: check the free space"
+  read -r checksum || exit 1
+  [ "$(sha256sum <"$1")" = "$checksum  -" ] || fail "the copy of the archive has a wrong checksum: repeat the command"
+}
+
+# Unpacks the .tar.gz file $1 in the existing directory $2.
+unpack_archive() {
+  why=$(tar -xzf "$1" --strip-components=1 --no-same-owner --no-same-permissions -C "$2" 2>&1) ||
+    fail "cannot unpack Swarm in $2: $why"
 }
 
 describe() {
   [ "$(id -u)" = 0 ] || fail "$(id -un) cannot install a service: use root or, over SSH, an account with passwordless sudo"
-  say "machine $(uname -s) $(uname -m) $(uname -r)"
+  say "machine $(uname -sm) $(getconf GNU_LIBC_VERSION)"
   say "clock $(date +%s)"
 }
 
@@ -77,7 +90,9 @@ install_swarm() {
   [ ! -d /run/docker/plugins ] || plugins=yes
   [ ! -d /run/netns ] || namespaces=yes
   mkdir /opt/swarm || fail "cannot create /opt/swarm"
-  receive | tar -xzf - -C /opt/swarm || fail "cannot unpack Swarm in /opt/swarm"
+  receive_archive /opt/swarm/archive
+  unpack_archive /opt/swarm/archive /opt/swarm
+  rm /opt/swarm/archive
   ln -s /opt/swarm/bin/swarm /usr/bin/swarm
   version=$(swarm --version 2>&1) || fail "'swarm --version' failed: $version"
   say "installed $version"
