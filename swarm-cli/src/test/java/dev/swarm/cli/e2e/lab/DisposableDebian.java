@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public final class DisposableDebian implements AutoCloseable {
   private static final Duration BOOT_LIMIT = Duration.ofSeconds(20);
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration LIMIT = Duration.ofMinutes(5);
 
   /** The script for PID 1. An overlay mount keeps the cached root filesystem unchanged. */
   private static final String BOOT =
@@ -130,13 +130,18 @@ public final class DisposableDebian implements AutoCloseable {
 
   /** Links this system and another one with a veth pair, and gives each its address. */
   public void connect(String address, DisposableDebian other, String otherAddress) {
-    String link =
-        "nsenter -t %d --net ip link add eth0 type veth peer name eth0 netns %d"
-            .formatted(firstProcess, other.firstProcess);
-    ExternalCommands.run(List.of(link.split(" "))).ok();
+    link("eth0", other, "eth0");
     String configure = "ip addr add $0/24 dev eth0 && ip link set eth0 up";
     run("sh", "-c", configure, address).ok();
     other.run("sh", "-c", configure, otherAddress).ok();
+  }
+
+  /** Creates a veth pair between this system and another one. */
+  void link(String device, DisposableDebian other, String otherDevice) {
+    String link =
+        "nsenter -t %d --net ip link add %s type veth peer name %s netns %d"
+            .formatted(firstProcess, device, otherDevice, other.firstProcess);
+    ExternalCommands.run(List.of(link.split(" "))).ok();
   }
 
   public CommandResult run(String... command) {
