@@ -10,9 +10,12 @@ import dev.swarm.host.TextFileReader;
 import dev.swarm.host.tls.UserCredential;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -30,6 +33,8 @@ public record ClientContext(
     int userPort,
     Map<String, SshLogin> logins) {
   public static final int USER_PORT = 2376;
+  public static final ClientContext EMPTY =
+      new ClientContext(List.of(), Optional.empty(), "", USER_PORT);
 
   private static final int CREDENTIAL_BYTES_MAX = 128 * 1024;
 
@@ -56,6 +61,25 @@ public record ClientContext(
   /** Returns this context with {@code others} as its hosts, if there are any. */
   public ClientContext at(List<String> others) {
     return others.isEmpty() ? this : new ClientContext(others, tls, user, userPort, logins);
+  }
+
+  /**
+   * Returns this context with a node's login, which replaces the node's earlier login and that of
+   * an earlier node on the host. A manager also becomes one of the hosts, unless the context has
+   * TLS.
+   */
+  public ClientContext withNode(String nodeId, SshLogin login, boolean manager) {
+    Map<String, SshLogin> newLogins = new HashMap<>(logins);
+    newLogins.values().removeIf(other -> other.target().equals(login.target()));
+    SshLogin moved = newLogins.put(nodeId, login);
+    Set<String> newHosts = new LinkedHashSet<>(hosts);
+    if (manager && tls.isEmpty()) {
+      if (moved != null) {
+        newHosts.remove(moved.target().url());
+      }
+      newHosts.add(login.target().url());
+    }
+    return new ClientContext(List.copyOf(newHosts), tls, user, userPort, newLogins);
   }
 
   /**

@@ -143,8 +143,22 @@ public final class ContextStore {
     return all;
   }
 
+  /** Stores a node's login. A manager's login creates the context if it does not exist. */
+  public void addNode(String name, String nodeId, SshLogin login, boolean manager)
+      throws IOException {
+    if (Files.exists(directory(name))) {
+      ClientContext stored = load(name);
+      ClientContext changed = stored.withNode(nodeId, login, manager);
+      if (!changed.equals(stored)) {
+        update(name, changed);
+      }
+    } else if (manager) {
+      save(name, ClientContext.EMPTY.withNode(nodeId, login, true), false);
+    }
+  }
+
   /** Changes a context's hosts and logins in place, so that an interruption cannot lose it. */
-  public void update(String name, ClientContext context) throws IOException {
+  private void update(String name, ClientContext context) throws IOException {
     Path directory = existing(name);
     write(directory.resolve(SshLoginFile.NAME), SshLoginFile.format(context.logins()));
     write(directory.resolve(DESCRIPTION), description(context));

@@ -50,6 +50,15 @@ public record Distribution(String name, Format format, String version, String cp
         .formatted(causes, wanted.suffix, host.cpu(), host.glibcMinor());
   }
 
+  /** Returns an error message unless this is one of a swarm's versions, or those are unknown. */
+  public Optional<String> versionMismatch(List<String> swarmVersions) {
+    return swarmVersions.isEmpty() || swarmVersions.contains(version)
+        ? Optional.empty()
+        : Optional.of(
+            "%s has version %s, but the swarm runs %s: use --archive with the swarm's version"
+                .formatted(name, version, String.join(" and ", swarmVersions)));
+  }
+
   private Optional<String> mismatch(HostPlatform host, Set<Format> formats) {
     if (!host.system().equals("Linux") || !cpu.equals(host.cpu())) {
       return Optional.of("is for " + cpu);

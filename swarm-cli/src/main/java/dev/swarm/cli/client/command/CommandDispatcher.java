@@ -234,7 +234,7 @@ public final class CommandDispatcher {
   }
 
   private Endpoint endpoint(Command command) throws IOException {
-    if (command.path().startsWith("context ")) {
+    if (command.path().startsWith("context ") || command.path().equals("setup")) {
       // These commands must be able to repair a broken context.
       return Endpoint.parse(local);
     }

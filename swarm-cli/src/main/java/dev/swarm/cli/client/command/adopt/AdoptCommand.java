@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
 import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.client.command.framework.LocalTerminal;
+import dev.swarm.cli.client.command.node.Archives;
 import dev.swarm.cli.client.command.node.SshFlags;
 import dev.swarm.cli.client.render.AdoptionCheckFormatter;
 import dev.swarm.cli.client.render.AdoptionStatusFormatter;
@@ -42,6 +43,10 @@ public final class AdoptCommand {
 
   private static final List<Flag> FLAGS =
       List.of(
+          Flag.list(
+              Archives.FLAG.name(),
+              "file",
+              "With --cluster: Swarm's .tar.gz or .deb file to install, one for each CPU type"),
           Flag.toggle(
               "check",
               "Only report what the adoption or --revert would do; exit with 2 if it is not"
@@ -148,7 +153,7 @@ public final class AdoptCommand {
     ClusterAdoption.SSH_FLAGS.forEach(flag -> allowed.add(flag.name()));
     String mode = Stream.of("status", "finish", "revert").filter(flags::on).findFirst().orElse("");
     switch (mode) {
-      case "" -> allowed.addAll(List.of("check", "key-file", "spare", "workers"));
+      case "" -> allowed.addAll(List.of("archive", "check", "key-file", "spare", "workers"));
       case "revert" -> allowed.add("key-file");
       default -> {}
     }

@@ -5,12 +5,14 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.InterruptHook;
+import dev.swarm.cli.client.command.node.Archives;
 import dev.swarm.cli.client.command.node.HostInstaller;
 import dev.swarm.cli.client.command.node.SshFlags;
 import dev.swarm.cli.client.command.node.SshOptions;
 import dev.swarm.cli.client.render.AdoptionCheckFormatter;
 import dev.swarm.cli.client.render.ClusterAdoptionFormatter;
 import dev.swarm.cli.client.render.RevertPreviewFormatter;
+import dev.swarm.cli.config.Build;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.SshTarget;
@@ -153,6 +155,7 @@ final class ClusterAdoption {
     record = ClusterSurvey.withoutConvertedWorkers(record, earlier, facts);
     List<String> problems =
         new ArrayList<>(earlier.isEmpty() ? ClusterSurvey.blockers(record, facts) : List.of());
+    chooseArchives(machines, record, facts);
     if (problems.isEmpty() && machines.failures(record, facts).isEmpty()) {
       examine(machines, record, earlier, facts);
     }
@@ -227,6 +230,20 @@ final class ClusterAdoption {
 
   private static boolean isKnown(Machine machine, Optional<ClusterRecord> earlier) {
     return earlier.flatMap(record -> record.machine(machine.id())).isPresent();
+  }
+
+  private void chooseArchives(ClusterMachines machines, ClusterRecord record, ClusterFacts facts)
+      throws IOException {
+    Archives archives = Archives.read(flags);
+    for (Machine machine : record.machines()) {
+      if (facts.host(machine).isPresent() && !machines.session(machine).isInstalled()) {
+        try {
+          machines.session(machine).chooseArchive(archives, Build.VERSION);
+        } catch (IOException e) {
+          machines.fail(machine.id(), Reason.of(e));
+        }
+      }
+    }
   }
 
   private static void examine(

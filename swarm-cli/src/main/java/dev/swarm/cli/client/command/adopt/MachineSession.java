@@ -2,6 +2,8 @@ package dev.swarm.cli.client.command.adopt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.node.Archive;
+import dev.swarm.cli.client.command.node.Archives;
 import dev.swarm.cli.client.command.node.HostInstaller;
 import dev.swarm.cli.client.command.node.SshOptions;
 import dev.swarm.cli.client.command.node.SshSession;
@@ -23,6 +25,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -36,6 +39,7 @@ final class MachineSession implements Closeable {
   private final long freeKib;
   private boolean installed;
   private boolean copied;
+  private Optional<Archive> archive = Optional.empty();
 
   private MachineSession(CommandContext context, SshSession session, String daemon, String bin)
       throws IOException {
@@ -140,9 +144,19 @@ final class MachineSession implements Closeable {
     return installed;
   }
 
+  /** Throws if no archive has the machine's platform and {@code version}. */
+  void chooseArchive(Archives archives, String version) throws IOException {
+    archive =
+        Optional.of(archives.choose(session.name(), installer.platform(), installer.formats()));
+    Optional<String> mismatch = archive.get().distribution().versionMismatch(List.of(version));
+    if (mismatch.isPresent()) {
+      throw new IOException(session.name() + ": " + mismatch.get());
+    }
+  }
+
   /**
-   * Runs {@code swarm doctor}, and first copies Swarm if the machine lacks it. Without {@link
-   * #keep}, the copy is deleted when the session ends.
+   * Runs {@code swarm doctor}, and first copies the chosen archive. Without {@link #keep}, the copy
+   * is deleted when the session ends.
    */
   void examine(String swarmSettings, boolean inDockerSwarm) throws IOException {
     if (freeKib < FREE_KIB_MIN) {
@@ -150,9 +164,9 @@ final class MachineSession implements Closeable {
           "%s: /opt or /var/lib has only %d MiB free: free 1 GiB"
               .formatted(session.name(), freeKib >> 10));
     }
-    if (!installed) {
+    if (archive.isPresent()) {
       session.sendLine("copy");
-      installer.copy();
+      installer.copy(archive.get());
       copied = true;
     }
     session.sendLine("examine");

@@ -115,15 +115,20 @@ public final class ContextCommands {
         "Set the current context; 'default' is the local daemon",
         List.of(),
         (context, _, names) -> {
-          store(context).use(names.getFirst());
+          select(context, names.getFirst());
           context.line(names.getFirst());
-          if (!selector(context).contextName().equals(names.getFirst())) {
-            context.warn(
-                "WARNING: SWARM_HOST, SWARM_CONTEXT or SWARM_CREDENTIAL overrides the current"
-                    + " context; unset the variable");
-          }
           return 0;
         });
+  }
+
+  /** Makes a context the current one, and warns if a variable overrides it. */
+  public static void select(CommandContext context, String name) throws IOException {
+    store(context).use(name);
+    if (!selector(context).contextName().equals(name)) {
+      context.warn(
+          "WARNING: SWARM_HOST, SWARM_CONTEXT or SWARM_CREDENTIAL overrides the current"
+              + " context; unset the variable");
+    }
   }
 
   public static Command ls() {

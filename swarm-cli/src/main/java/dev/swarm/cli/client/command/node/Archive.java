@@ -14,6 +14,7 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /** A distribution that the client can send to a host: a file, or the client's own installation. */
 public final class Archive {
@@ -73,23 +74,28 @@ public final class Archive {
    * one top directory. Several threads may call this method.
    */
   public void sendTo(SshSession session) throws IOException {
+    sendTo(session, _ -> {});
+  }
+
+  /** {@code progress} receives the number of bytes sent so far. */
+  void sendTo(SshSession session, LongConsumer progress) throws IOException {
     if (sha256.isEmpty()) {
-      packAndSend(session);
+      packAndSend(session, progress);
       return;
     }
     try (InputStream file = Files.newInputStream(path)) {
-      session.send(file);
+      session.send(file, progress);
     }
     session.sendLine(sha256.get());
   }
 
-  private void packAndSend(SshSession session) throws IOException {
+  private void packAndSend(SshSession session, LongConsumer progress) throws IOException {
     // The files compress poorly, so a higher gzip level would cost more time than it saves.
     String[] words = {"tar", "-c", "-I", "gzip -1", "-f", "-", "-C", path.toString(), "."};
     Process tar = new ProcessBuilder(words).redirectError(Redirect.INHERIT).start();
     MessageDigest digest = Sha256.start();
     try (InputStream packed = new DigestInputStream(tar.getInputStream(), digest)) {
-      session.send(packed);
+      session.send(packed, progress);
       if (tar.onExit().join().exitValue() != 0) {
         throw new IOException("cannot copy " + path + ": tar failed; use --archive");
       }

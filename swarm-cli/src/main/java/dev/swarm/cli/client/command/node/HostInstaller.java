@@ -18,21 +18,28 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Checks a machine and installs Swarm on it. Each method talks to one function of install.sh. */
 public final class HostInstaller {
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
   private final CommandContext context;
   private final SshSession session;
   private final HostPlatform platform;
+  private final boolean hasDpkg;
 
-  private HostInstaller(CommandContext context, SshSession session, HostPlatform platform) {
+  private HostInstaller(
+      CommandContext context, SshSession session, HostPlatform platform, boolean hasDpkg) {
     this.context = context;
     this.session = session;
     this.platform = platform;
+    this.hasDpkg = hasDpkg;
   }
 
   /** Returns the shell functions with which a session's script must begin. */
@@ -50,9 +57,13 @@ public final class HostInstaller {
     }
   }
 
+  static String managerAddress(CommandContext manager) throws IOException {
+    return HostPort.manager(JoinInstructionsPrinter.managers(manager).getFirst()).toString();
+  }
+
   /** Asks a manager for the argument of {@link #examine}. */
   public static String swarmSettings(CommandContext manager) throws IOException {
-    String address = JoinInstructionsPrinter.managers(manager).getFirst();
+    String address = managerAddress(manager);
     String dataPathPort =
         manager.swarmView().dataPathPort().filter(port -> port != 0).orElse(4789L).toString();
     String subnets =
@@ -60,7 +71,7 @@ public final class HostInstaller {
             .filter(Subnet::isIpv4)
             .map(Subnet::prefix)
             .collect(Collectors.joining(" "));
-    return HostPort.manager(address) + " " + dataPathPort + " " + subnets;
+    return address + " " + dataPathPort + " " + subnets;
   }
 
   /** Reads the machine's description, and throws if its clock is wrong. */
@@ -82,28 +93,49 @@ public final class HostInstaller {
     if (clock.status() == Finding.Status.FAILED) {
       throw new IOException(clock.text());
     }
-    return new HostInstaller(context, session, platform);
+    return new HostInstaller(context, session, platform, machine.endsWith("/dpkg"));
   }
 
   public HostPlatform platform() {
     return platform;
   }
 
+  /** Returns the formats that the machine can install. */
+  public Set<Distribution.Format> formats() {
+    return hasDpkg ? Set.of(Distribution.Format.values()) : Set.of(Distribution.Format.TAR);
+  }
+
   /** Copies Swarm to the machine. From here on, the script undoes its changes when it exits. */
-  public void copy() throws IOException {
-    Archive archive =
-        Archives.read(List.of()).choose(session.name(), platform, Set.of(Distribution.Format.TAR));
+  public void copy(Archive archive) throws IOException {
+    boolean isPackage = archive.distribution().format() == Distribution.Format.DEB;
     session.expectLine("checked");
-    context.line("Copying Swarm to /opt/swarm on " + session.name() + " …");
-    session.sendLine("install");
-    archive.sendTo(session);
+    context.line(
+        (isPackage ? "Installing Swarm's package on " : "Copying Swarm to /opt/swarm on ")
+            + session.name()
+            + " …");
+    session.sendLine(isPackage ? "install deb" : "install tar");
+    archive.sendTo(session, new CopyProgress());
     session.expectLine("installed");
+  }
+
+  private final class CopyProgress implements LongConsumer {
+    private Instant printed = context.clientEnvironment().clock().instant();
+
+    @Override
+    public void accept(long bytes) {
+      Instant now = context.clientEnvironment().clock().instant();
+      if (now.isAfter(printed.plus(PROGRESS_INTERVAL))) {
+        printed = now;
+        context.line("Sent " + (bytes >> 20) + " MiB to " + session.name() + " …");
+      }
+    }
   }
 
   /**
    * Throws if the machine's {@code swarm doctor} report has failures; otherwise prints its
    * warnings.
    *
+   * @param swarmSettings empty if the swarm does not exist yet
    * @param relevant selects the report's checks
    */
   public void examine(String swarmSettings, Predicate<JsonNode> relevant) throws IOException {

@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * Exchanges lines of text with a script that runs on another machine over SSH. The system's ssh
@@ -109,12 +110,15 @@ public final class SshSession implements Closeable {
    * Sends {@code content} to the remote script in chunks, each after a line with its length; length
    * 0 ends it.
    */
-  void send(InputStream content) throws IOException {
+  void send(InputStream content, LongConsumer progress) throws IOException {
+    long sent = 0;
     byte[] piece = new byte[PIECE_BYTES];
     int length = content.readNBytes(piece, 0, piece.length);
     while (length > 0) {
       sendLine(Integer.toString(length));
       write(piece, length);
+      sent += length;
+      progress.accept(sent);
       length = content.readNBytes(piece, 0, piece.length);
     }
     sendLine("0");

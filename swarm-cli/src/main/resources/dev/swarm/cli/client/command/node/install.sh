@@ -5,7 +5,9 @@ umask 022
 export LC_ALL=C PATH="/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # Answers alone reach the other side; what programs say is in them where it matters.
 exec 3>&1 >/dev/null 2>&1
+staging=/opt/.swarm-install
 touched=
+package=
 joined=
 daemon=
 plugins=
@@ -20,12 +22,14 @@ fail() {
 undo() {
   trap - EXIT
   trap '' HUP INT TERM PIPE
-  [ -n "$touched" ] || exit 1
+  [ -n "$touched$joined" ] || exit 1
   if [ -n "$joined" ] && [ "$(swarm info --format '{{.Swarm.ControlAvailable}}')" = true ]; then
     say "undone not rolled back because the machine is a manager: run 'swarm node demote' and 'swarm leave' first"
     exit 1
   fi
   [ -z "$joined" ] || swarm leave
+  [ -n "$touched" ] || exit 1
+  [ -z "$package" ] || run_package_tool dpkg "$package" swarm
   if [ -d /run/systemd/system ]; then
     systemctl disable --now swarm.service swarm.socket
     rm -f /etc/systemd/system/swarm.service /etc/systemd/system/swarm.socket
@@ -36,7 +40,7 @@ undo() {
     kill "$daemon"
     wait "$daemon"
   fi
-  rm -rf --one-file-system /opt/swarm /var/lib/swarm
+  rm -rf --one-file-system $staging /opt/swarm /var/lib/swarm
   rm -f /usr/bin/swarm /var/log/swarm.log /var/run/swarm.sock
   rm -rf /run/docker/plugins/swarm.sock /run/docker/plugins/swarm.endpoints /run/docker/plugins/swarm.nodes
   [ -n "$plugins" ] || rmdir /run/docker/plugins
@@ -70,37 +74,66 @@ unpack_archive() {
 
 describe() {
   [ "$(id -u)" = 0 ] || fail "$(id -un) cannot install a service: use root or, over SSH, an account with passwordless sudo"
-  say "machine $(uname -sm) $(getconf GNU_LIBC_VERSION)"
+  say "machine $(uname -sm) $(getconf GNU_LIBC_VERSION) $(command -v dpkg)"
   say "clock $(date +%s)"
+}
+
+# Runs apt-get or dpkg, and sets $why to its last lines. Waits for their locks, which a new machine's
+# automatic updates hold. Suspends needrestart, which could restart the engine.
+run_package_tool() {
+  for attempt in $(seq 300); do
+    output=$(DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 "$@" 2>&1 </dev/null 3>&- 9>&-) && return
+    why=$(printf '%s\n' "$output" | tail -n 5)
+    case $output in
+      *"Could not get lock"* | *"locked by "*) sleep 2 ;;
+      *) break ;;
+    esac
+  done
+  return 1
+}
+
+# Succeeds and sets $path if the machine has a file that undo would delete.
+installed_path() {
+  for path in /opt/swarm /usr/bin/swarm /var/lib/swarm /etc/systemd/system/swarm.service; do
+    [ -e "$path" ] && return
+  done
+  return 1
 }
 
 # $1 is the remedy if Swarm is already installed.
 install_swarm() {
-  for path in /opt/swarm /usr/bin/swarm /var/lib/swarm /etc/systemd/system/swarm.service; do
-    [ -e "$path" ] && fail "Swarm is already installed ($path): $1"
-  done
+  installed_path && fail "Swarm is already installed ($path): $1"
   command -v tar || fail "tar is missing: run 'apt install tar' on the machine"
   say "checked"
 
-  read -r word && [ "$word" = install ] || exit 1
+  read -r word format && [ "$word" = install ] || exit 1
   trap undo EXIT
   trap 'exit 1' HUP INT TERM
   trap '' PIPE
   touched=yes
   [ ! -d /run/docker/plugins ] || plugins=yes
   [ ! -d /run/netns ] || namespaces=yes
-  mkdir /opt/swarm || fail "cannot create /opt/swarm"
-  receive_archive /opt/swarm/archive
-  unpack_archive /opt/swarm/archive /opt/swarm
-  rm /opt/swarm/archive
-  ln -s /opt/swarm/bin/swarm /usr/bin/swarm
+  # A machine that loses power during the copy keeps only this directory.
+  rm -rf --one-file-system $staging
+  mkdir -p $staging/swarm || fail "cannot create $staging"
+  receive_archive $staging/archive
+  if [ "$format" = deb ]; then
+    # Undo must keep a configuration that was there before.
+    if [ -e /etc/swarm ]; then package=--remove; else package=--purge; fi
+    run_package_tool dpkg --force-confold --install $staging/archive || fail "cannot install the package: $why"
+  else
+    unpack_archive $staging/archive $staging/swarm
+    mv $staging/swarm /opt/swarm && ln -s /opt/swarm/bin/swarm /usr/bin/swarm
+  fi
+  rm -rf $staging
   version=$(swarm --version 2>&1) || fail "'swarm --version' failed: $version"
   say "installed $version"
 }
 
 examine() {
   read -r manager data_port subnets || exit 1
-  set -- --format json --manager "$manager" --data-path-port "$data_port"
+  set -- --format json
+  [ -z "$manager" ] || set -- "$@" --manager "$manager" --data-path-port "$data_port"
   for subnet in $subnets; do
     set -- "$@" --subnet "$subnet"
   done
@@ -112,8 +145,11 @@ examine() {
 start_daemon() {
   read -r word && [ "$word" = start ] || exit 1
   if [ -d /run/systemd/system ]; then
-    cp /opt/swarm/systemd/swarm.service /opt/swarm/systemd/swarm.socket /etc/systemd/system/
-    [ ! -d /etc/needrestart/conf.d ] || cp /opt/swarm/needrestart.conf /etc/needrestart/conf.d/swarm.conf
+    if ! systemctl cat swarm.service </dev/null; then
+      home=$(dirname "$(readlink -f "$(command -v swarm)")")/..
+      cp "$home/systemd/swarm.socket" "$home/systemd/swarm.service" /etc/systemd/system/
+      [ ! -d /etc/needrestart/conf.d ] || cp "$home/needrestart.conf" /etc/needrestart/conf.d/swarm.conf
+    fi
     systemctl daemon-reload
     why=$(systemctl enable --now swarm.socket swarm.service 2>&1) ||
       fail "systemd failed to start the service: $why"

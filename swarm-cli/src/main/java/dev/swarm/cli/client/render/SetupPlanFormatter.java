@@ -1,0 +1,53 @@
+package dev.swarm.cli.client.render;
+
+import dev.swarm.core.setup.SetupPlan;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Formats the plan of {@code swarm setup}. */
+public final class SetupPlanFormatter {
+  private SetupPlanFormatter() {}
+
+  public static String refusal(List<String> reasons) {
+    return "cannot set up the hosts; nothing was changed:\n- " + String.join("\n- ", reasons);
+  }
+
+  public static String render(String name, SetupPlan plan) {
+    StringBuilder text = new StringBuilder("\n");
+    text.append(
+        plan.pool()
+            .map(
+                pool ->
+                    "Create the swarm %s, with the address pool %s:\n"
+                        .formatted(name, pool.prefix()))
+            .orElse("Extend the existing swarm " + name + ":\n"));
+    for (SetupPlan.Step step : plan.steps()) {
+      text.append(
+          "  %s (%s): %s\n".formatted(step.host().name(), step.host().hostname(), changes(step)));
+    }
+    return text + "Firewalls must allow TCP 2377 and UDP 4789 between the nodes.\n\n";
+  }
+
+  private static String changes(SetupPlan.Step step) {
+    List<String> changes = new ArrayList<>();
+    if (!step.packages().isEmpty()) {
+      changes.add("apt install " + String.join(" ", step.packages()));
+    }
+    if (step.startsDaemon()) {
+      changes.add(
+          step.install()
+              .map(archive -> "install Swarm " + archive.version() + " for " + archive.cpu())
+              .orElse("start Swarm"));
+    }
+    String role = step.manager() ? "manager" : "worker";
+    String at = step.address().isEmpty() ? "" : " at " + step.address();
+    changes.add(
+        switch (step.action()) {
+          case INIT -> "become the first manager" + at;
+          case JOIN -> "join as a " + role + at;
+          case PROMOTE -> "promote to manager";
+          case NONE -> "already a " + role;
+        });
+    return String.join(", ", changes);
+  }
+}

@@ -1,0 +1,49 @@
+package dev.swarm.core.setup;
+
+import dev.swarm.core.net.Subnet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The changes that make hosts the nodes of one swarm. A plan with refusals has no steps.
+ *
+ * @param steps one for each host of the request, in its order
+ * @param pool the address pool, if the plan creates the swarm
+ */
+public record SetupPlan(
+    List<Step> steps, Optional<Subnet> pool, List<String> warnings, List<String> refusals) {
+  /** A change of a host's membership. */
+  public enum Action {
+    INIT,
+    JOIN,
+    PROMOTE,
+    NONE
+  }
+
+  /**
+   * The changes to one host.
+   *
+   * @param manager whether the host is a manager afterwards
+   * @param packages the Debian packages to install
+   * @param address the address to advertise; empty for the daemon's choice
+   */
+  public record Step(
+      HostFacts host,
+      Action action,
+      boolean manager,
+      List<String> packages,
+      Optional<Distribution> install,
+      String address) {
+    public boolean addsNode() {
+      return action == Action.INIT || action == Action.JOIN;
+    }
+
+    public boolean startsDaemon() {
+      return install.isPresent() || host.daemon().state() == HostFacts.State.UNUSED;
+    }
+  }
+
+  public boolean changesNothing() {
+    return steps.stream().allMatch(step -> step.action == Action.NONE);
+  }
+}

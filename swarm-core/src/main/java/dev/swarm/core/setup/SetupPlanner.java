@@ -1,0 +1,230 @@
+package dev.swarm.core.setup;
+
+import dev.swarm.core.net.Subnet;
+import dev.swarm.core.setup.SetupPlan.Action;
+import dev.swarm.core.setup.SetupPlan.Step;
+import dev.swarm.core.setup.SwarmFacts.Member;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Plans {@code swarm setup} and {@code swarm node add} from the hosts' current state, so that a
+ * repeated command does only what is left. A plan never removes or demotes a node, and creates a
+ * swarm only if every host is certain to be in none.
+ */
+public final class SetupPlanner {
+  private final SetupRequest request;
+  private final SwarmFacts swarm;
+  private final List<HostFacts> newHosts;
+  private final Map<HostFacts, String> addresses = new HashMap<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final List<String> refusals = new ArrayList<>();
+
+  private SetupPlanner(SetupRequest request, SwarmFacts swarm) {
+    this.request = request;
+    this.swarm = swarm;
+    newHosts = request.hosts().stream().filter(HostFacts::isFree).toList();
+  }
+
+  public static SetupPlan setup(SetupRequest request, SwarmFacts swarm) {
+    SetupPlanner planner = new SetupPlanner(request, swarm);
+    planner.checkHosts();
+    planner.refusals.addAll(planner.hostnameConflicts());
+    planner.chooseAddresses();
+    planner.checkManagerCount();
+    return planner.plan(swarm.exists() ? Optional.empty() : planner.choosePool());
+  }
+
+  /** Like {@code swarm join}, this accepts any hostname and leaves the address to the daemon. */
+  public static SetupPlan nodeAdd(SetupRequest request, SwarmFacts swarm) {
+    SetupPlanner planner = new SetupPlanner(request, swarm);
+    planner.checkHosts();
+    planner.warnings.addAll(planner.hostnameConflicts());
+    return planner.plan(Optional.empty());
+  }
+
+  private SetupPlan plan(Optional<Subnet> pool) {
+    List<Step> steps =
+        refusals.isEmpty() ? request.hosts().stream().map(this::step).toList() : List.of();
+    return new SetupPlan(steps, pool, List.copyOf(warnings), List.copyOf(refusals));
+  }
+
+  private Step step(HostFacts host) {
+    boolean manager = request.managers().contains(host);
+    if (member(host).isPresent()) {
+      Action action = manager && !isManager(host) ? Action.PROMOTE : Action.NONE;
+      return new Step(host, action, manager || isManager(host), List.of(), Optional.empty(), "");
+    }
+    boolean first = !swarm.exists() && host.equals(request.managers().getFirst());
+    return new Step(
+        host,
+        first ? Action.INIT : Action.JOIN,
+        manager,
+        host.software().missingPackages(),
+        request.archiveFor(host),
+        addresses.getOrDefault(host, ""));
+  }
+
+  private Optional<Member> member(HostFacts host) {
+    return swarm.member(host.daemon().nodeId());
+  }
+
+  private boolean isManager(HostFacts host) {
+    return member(host).filter(Member::isManager).isPresent();
+  }
+
+  private void checkHosts() {
+    Map<String, String> hostByNodeId = new HashMap<>();
+    for (HostFacts host : request.hosts()) {
+      Optional<Member> member = member(host);
+      if (member.isEmpty()) {
+        HostRefusals.of(host, request, swarm).forEach(reason -> refuse(host, reason));
+        host.engine().composeProjects().forEach(project -> warnOfProject(host, project));
+        continue;
+      }
+      String other = hostByNodeId.putIfAbsent(member.get().id(), host.name());
+      if (other != null) {
+        refuse(host, "the host has the node ID of " + other + ": reinstall the cloned machine");
+      }
+      checkMember(host, member.get());
+    }
+  }
+
+  private void warnOfProject(HostFacts host, String project) {
+    warn(
+        host,
+        "the Compose project "
+            + project
+            + " keeps running outside the swarm; to take it over, run 'swarm compose up --adopt'"
+            + " in its directory on the host");
+  }
+
+  private void checkMember(HostFacts host, Member member) {
+    if (!member.ready()) {
+      warn(host, "the node is not ready; see 'swarm health'");
+    }
+    if (member.isManager() && !request.managers().contains(host)) {
+      warn(host, "the node stays a manager; to change that, run 'swarm node demote'");
+    }
+  }
+
+  /** A node that is down does not count, because the host may be its replacement. */
+  private List<String> hostnameConflicts() {
+    Map<String, String> owners = new HashMap<>();
+    swarm.members().stream()
+        .filter(Member::ready)
+        .forEach(member -> owners.put(member.hostname(), "node " + member.id()));
+    List<String> conflicts = new ArrayList<>();
+    for (HostFacts host : newHosts) {
+      String owner = owners.putIfAbsent(host.hostname(), host.name());
+      if (owner != null) {
+        conflicts.add(
+            "%s: the hostname %s is also that of %s: run 'hostnamectl set-hostname NAME%s' on the host"
+                .formatted(
+                    host.name(),
+                    host.hostname(),
+                    owner,
+                    host.daemon().version().isEmpty() ? "" : " && systemctl restart swarm"));
+      }
+    }
+    return conflicts;
+  }
+
+  private void checkManagerCount() {
+    long added = request.managers().stream().filter(host -> !isManager(host)).count();
+    long count = swarm.managers().size() + added;
+    if (count == 0) {
+      refusals.add("a new swarm needs a manager: name a host without --worker");
+    } else if (added > 0 && count % 2 == 0) {
+      warnings.add(
+          "%d managers tolerate no more failures than %d; consider --worker for one host"
+              .formatted(count, count - 1));
+    }
+  }
+
+  private void chooseAddresses() {
+    if (newHosts.isEmpty()) {
+      return;
+    }
+    if (!request.interfaces().isEmpty()) {
+      newHosts.forEach(this::chooseNamedAddress);
+    } else if (swarm.exists()) {
+      for (HostFacts host : newHosts) {
+        NetworkSelector.towards(host.network(), swarm).ifPresent(ip -> addresses.put(host, ip));
+      }
+    } else {
+      chooseSharedNetwork();
+    }
+    if (!Stream.concat(
+            addresses.values().stream(), swarm.managers().stream().map(Member::managerIp))
+        .allMatch(HostNetwork::isPrivate)) {
+      warnings.add(
+          "the nodes use public addresses, and overlay traffic is not encrypted; open UDP 4789"
+              + " only between the nodes, and create networks with '--opt encrypted'");
+    }
+  }
+
+  private void chooseNamedAddress(HostFacts host) {
+    Optional<String> address = NetworkSelector.named(host.network(), request.interfaces());
+    if (address.isEmpty()) {
+      refuse(host, "no address matches --interface; the host has " + describeAddresses(host));
+    } else if (addresses.containsValue(address.get())) {
+      refuse(host, "another host also has " + address.get() + ": choose another --interface");
+    } else {
+      addresses.put(host, address.get());
+    }
+  }
+
+  private void chooseSharedNetwork() {
+    List<List<String>> candidates = NetworkSelector.candidates(networks());
+    if (candidates.size() == 1) {
+      for (int i = 0; i < newHosts.size(); i++) {
+        addresses.put(newHosts.get(i), candidates.getFirst().get(i));
+      }
+      return;
+    }
+    refusals.add(
+        "the hosts share %s: choose a network with --interface (%s)"
+            .formatted(
+                candidates.isEmpty() ? "no private network" : "several private networks",
+                newHosts.stream()
+                    .map(host -> host.name() + " has " + describeAddresses(host))
+                    .collect(Collectors.joining("; "))));
+  }
+
+  private static String describeAddresses(HostFacts host) {
+    List<HostNetwork.Entry> all = host.network().external();
+    return all.isEmpty()
+        ? "no address, or lacks iproute2"
+        : all.stream().map(own -> own.device() + " " + own.ip()).collect(Collectors.joining(", "));
+  }
+
+  private Optional<Subnet> choosePool() {
+    Optional<Subnet> pool = request.pool().or(() -> NetworkSelector.pool(networks()));
+    if (pool.isEmpty()) {
+      refusals.add("the hosts' routes leave no address pool free: add --default-addr-pool");
+    }
+    for (HostFacts host : newHosts) {
+      pool.filter(host.network()::overlaps)
+          .ifPresent(used -> warn(host, "the host has a route into the pool " + used.prefix()));
+    }
+    return pool;
+  }
+
+  private List<HostNetwork> networks() {
+    return newHosts.stream().map(HostFacts::network).toList();
+  }
+
+  private void refuse(HostFacts host, String reason) {
+    refusals.add(host.name() + ": " + reason);
+  }
+
+  private void warn(HostFacts host, String text) {
+    warnings.add(host.name() + ": " + text);
+  }
+}
