@@ -253,6 +253,7 @@ class ArchitectureTest {
                   "volume",
                   "wire")),
           Map.entry("doctor", Set.of("kernel", "net")),
+          Map.entry("upgrade", Set.of("constraint", "model", "spec", "text")),
           Map.entry(
               "maintenance",
               Set.of("drain", "health", "model", "plan", "spec", "store", "whatif", "wire")),
@@ -748,6 +749,7 @@ class ArchitectureTest {
                         "dev.swarm.core.spec",
                         "dev.swarm.core.template",
                         "dev.swarm.core.text",
+                        "dev.swarm.core.upgrade",
                         "dev.swarm.core.wire",
                         "dev.swarm.host.exec",
                         "dev.swarm.host.http",

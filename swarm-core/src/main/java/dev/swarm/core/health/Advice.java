@@ -6,6 +6,7 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.AdviceLabels;
 import dev.swarm.core.spec.ImagePrunePolicy;
 import dev.swarm.core.spec.ImagePrunePolicy.Setting;
+import dev.swarm.core.spec.UpgradePin;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.Problem;
@@ -75,6 +76,17 @@ public final class Advice {
                   + " than with one",
               "add a third (see 'swarm join-token manager') or demote one"));
     }
+    UpgradePin.of(spec.getAnnotations())
+        .filter(pin -> pin.level() == swarm.object().getFeatureLevelMax())
+        .ifPresent(
+            pin ->
+                advice.add(
+                    advice(
+                        ProblemKind.UPGRADE_UNFINISHED,
+                        "the upgrade from version %s is unfinished, so the feature level stays at %d"
+                            .formatted(pin.from(), pin.level()),
+                        "when you no longer need to return to that version, run 'swarm upgrade"
+                            + " --finish'")));
     advice.removeIf(one -> AdviceLabels.isDismissed(one.getKind(), spec.getAnnotations()));
     return advice;
   }

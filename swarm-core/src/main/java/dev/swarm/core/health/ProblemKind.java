@@ -63,6 +63,7 @@ public enum ProblemKind {
   NO_BACKUP("NoBackup", "swarm", Severity.INFO, 0),
   NO_ALERT_RECEIVER("NoAlertReceiver", "swarm", Severity.INFO, 0),
   LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0),
+  UPGRADE_UNFINISHED("UpgradeUnfinished", "swarm", Severity.INFO, 0),
   DECLARATION_NOT_APPLIED("DeclarationNotApplied", "service", Severity.WARNING, 60);
 
   private final String id;

@@ -6,7 +6,13 @@ import java.util.List;
 /** The labels of the swarm that dismiss the advice of {@code swarm health}. */
 public final class AdviceLabels {
   public static final List<String> KINDS =
-      List.of("NoBackup", "NoAlertReceiver", "LogsUnlimited", "ImagePruningOff", "TwoManagers");
+      List.of(
+          "NoBackup",
+          "NoAlertReceiver",
+          "LogsUnlimited",
+          "ImagePruningOff",
+          "TwoManagers",
+          "UpgradeUnfinished");
 
   static final String DISMISSED = "dev.swarm.dismissed-advice.";
 

@@ -33,6 +33,7 @@ public enum LabelScope {
               Stream.of(ContainerOption.values()).map(ContainerOption::deferredLabel),
               Stream.of(
                   StackLabel.FORMER_KEY,
+                  UpgradePin.LABEL,
                   "dev.swarm.backup.helper",
                   "dev.swarm.network.driver",
                   "dev.swarm.network.id",

@@ -94,6 +94,7 @@ import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.client.command.system.WhatIfCommand;
 import dev.swarm.cli.client.command.task.TaskInspectCommand;
 import dev.swarm.cli.client.command.task.TaskLsCommand;
+import dev.swarm.cli.client.command.upgrade.UpgradeCommand;
 import dev.swarm.cli.client.command.user.UserAccessCommands;
 import dev.swarm.cli.client.command.user.UserCommands;
 import dev.swarm.cli.client.command.user.UserCredentialCommands;
@@ -136,6 +137,7 @@ final class CommandCatalog {
           "backup disable",
           "restore",
           "update",
+          "upgrade",
           "rebalance",
           "ca",
           "unlock",
@@ -268,7 +270,8 @@ final class CommandCatalog {
   static final List<HelpSection> HELP_SECTIONS =
       List.of(
           new HelpSection(
-              "Cluster", List.of("init", "join", "join-token", "leave", "adopt", "update", "node")),
+              "Cluster",
+              List.of("init", "join", "join-token", "leave", "adopt", "update", "upgrade", "node")),
           new HelpSection(
               "Workloads",
               List.of(
@@ -333,6 +336,7 @@ final class CommandCatalog {
           case "volume restore" -> RepositoryBackupCommands.restoreVolume();
           case "restore" -> RestoreCommand.command();
           case "update" -> SwarmUpdateCommand.command();
+          case "upgrade" -> UpgradeCommand.command();
           case "ca" -> CaCommand.command();
           case "unlock" -> UnlockCommand.command();
           case "unlock-key" -> UnlockKeyCommand.command();

@@ -151,7 +151,7 @@ public final class SwarmUpdateCommand {
   }
 
   /** Applies {@code edit} to the cluster's spec, and retries after a version conflict. */
-  static void change(
+  public static void change(
       CommandContext commandContext,
       JsonNode swarm,
       JsonSpecEditor.Edit<ClusterSpec.Builder> edit,

@@ -1,0 +1,184 @@
+# Replaces this host's Swarm installation and restarts the daemon. Needs no client.
+#
+#   swap.sh swap      installs 'staged', and reinstalls 'previous' if the node does not return
+#   swap.sh revert    reinstalls 'previous'; also repairs a swap that a power failure interrupted
+#
+# host.sh has prepared this directory. Standard input has the unlock key, or an empty line. The last
+# line of output describes a failure.
+set -u
+umask 022
+trap '' HUP PIPE
+work=${0%/*}
+. "$work/settings"
+cd /
+key=
+[ -t 0 ] || read -r key
+
+ask() { timeout "$limit" "$program" --host "unix://$socket" "$@"; }
+uptime_seconds() { cut -d . -f 1 /proc/uptime; }
+is_alive() { [ -e "/proc/$1/exe" ]; }
+
+# Kills the daemon after $1 seconds. Tasks keep running.
+stop_daemon() {
+  if [ "$init" = systemd ]; then
+    timeout "$1" systemctl stop swarm.service ||
+      systemctl kill --kill-who=main --signal=KILL swarm.service
+  elif grep -qF dev.swarm.cli.Main "/proc/$pid/cmdline"; then
+    kill "$pid"
+    for _ in $(seq "$1"); do
+      is_alive "$pid" || return 0
+      sleep 1
+    done
+    kill -KILL "$pid"
+  fi
+}
+
+start_daemon() {
+  if [ "$init" = systemd ]; then
+    systemctl daemon-reload
+    # The engine may have started the daemon through swarm.socket while the files were incomplete.
+    timeout "$limit" systemctl restart swarm.service
+  else
+    env -i --default-signal setsid sh "$work/launch.sh" "$program" >>/var/log/swarm.log 2>&1 </dev/null 9>&- &
+    pid=$!
+    echo "pid=$pid" >>"$work/settings"
+  fi
+}
+
+daemon_log() {
+  if [ "$init" = systemd ]; then
+    journalctl --quiet --output=cat --lines=2 _SYSTEMD_UNIT=swarm.service
+  else
+    tail -n 2 /var/log/swarm.log
+  fi | cut -c 1-300 | tr '\n' ' '
+}
+
+# Replaces the copy $2 of the distribution's file $1, unless the administrator has edited it.
+refresh() {
+  [ ! -h "$2" ] && cmp -s "$replaced/$1" "$2" && ! cmp -s "$source/$1" "$2" || return 0
+  cp "$source/$1" "$2.new" && mv "$2.new" "$2"
+}
+
+# Installs the tree $1 in the directory $2, in place of the tree $3. Other files in $2 stay.
+install_tree() {
+  source=$1 replaced=$3
+  mkdir -p "$2" || return
+  for entry in $entries; do
+    rm -rf --one-file-system "${2:?}/$entry" || return
+    [ ! -e "$source/$entry" ] || cp -al "$source/$entry" "$2/" || cp -a "$source/$entry" "$2/" || return
+  done
+  if [ -n "$link" ]; then
+    ln -sfn "$2$link_suffix" "$link.new" && mv -T "$link.new" "$link" || return
+  fi
+  refresh systemd/swarm.service /etc/systemd/system/swarm.service &&
+    refresh systemd/swarm.socket /etc/systemd/system/swarm.socket &&
+    refresh needrestart.conf /etc/needrestart/conf.d/swarm.conf
+}
+
+# Unlike apt, dpkg runs no hooks that could restart the engine, but it does not wait for its lock.
+run_dpkg() {
+  for _ in $(seq 150); do
+    output=$(dpkg --force-confold "$@" 2>&1 9>&-) && return
+    case $output in
+      *"lock was locked"* | *"is locked"*) sleep 2 ;;
+      *) break ;;
+    esac
+  done
+  why="dpkg failed: $(echo "$output" | tail -n 6 | tr '\n' ' ')"
+  return 1
+}
+
+install_package() {
+  run_dpkg --unpack "$1" || return
+  before=$(systemctl show --value --property=InvocationID swarm.service)
+  # The package's script restarts the daemon, and would wait for longer than the managers do.
+  mkdir -p /run/systemd/system/swarm.service.d
+  printf '[Service]\nTimeoutSec=%s\n' "$limit" >/run/systemd/system/swarm.service.d/upgrade.conf
+  deadline=$(($(uptime_seconds) + limit))
+  run_dpkg --configure swarm
+  configured=$?
+  rm /run/systemd/system/swarm.service.d/upgrade.conf
+  systemctl daemon-reload
+  [ $configured = 0 ] || return
+  # A policy-rc.d script can forbid that restart.
+  [ "$before" != "$(systemctl show --value --property=InvocationID swarm.service)" ] || start_daemon
+  return 0
+}
+
+# A manager must reach the leader. A worker's status does not show its session, so the client checks
+# that too.
+has_returned() {
+  status=$(ask info --format '{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}} {{.Swarm.Error}}' 2>&1)
+  case $status in
+    "locked "*)
+      status="the manager is locked: run 'swarm unlock'"
+      printf '%s\n' "$key" | ask unlock
+      return 1
+      ;;
+    "active $node "*) ;;
+    *) return 1 ;;
+  esac
+  if [ "$role" = manager ]; then
+    status=$(ask node inspect "$node" --format '{{.Status.State}}' 2>&1) && [ "$status" = ready ]
+  else
+    status="it is not connected to a manager"
+    ss -Htnp state established | grep -qF "pid=$pid,"
+  fi
+}
+
+await_node() {
+  [ "$init" != systemd ] || pid=$(systemctl show --value --property=MainPID swarm.service)
+  while is_alive "$pid"; do
+    if has_returned; then
+      sleep 3
+      is_alive "$pid" && return
+    elif [ "$(uptime_seconds)" -ge "$deadline" ]; then
+      why="the node did not return within $limit s (--timeout): $(echo "$status" | tr '\n' ' ')"
+      return 1
+    fi
+    sleep 1
+  done
+  why="the daemon exited: $(daemon_log)"
+  return 1
+}
+
+# Takes the arguments of install_tree, and the seconds that the running daemon has to stop.
+activate() {
+  if [ "$layout" = package ]; then
+    install_package "$1.deb" || return
+  else
+    stop_daemon "$4"
+    if ! output=$(install_tree "$@" 2>&1); then
+      why="cannot install the files: $(echo "$output" | tail -n 1)"
+      return 1
+    fi
+    sync -f "$2" 9>&- &
+    deadline=$(($(uptime_seconds) + limit))
+    start_daemon
+  fi
+  await_node
+}
+
+revert() {
+  # The previous version is the last resort, so it gets more time.
+  limit=$((limit + 120))
+  activate "$work/previous" "$home" "$work/staged" 5 || return
+  [ -z "$new_directory" ] || rm -rf --one-file-system "$destination"
+}
+
+case $1 in
+  swap)
+    activate "$work/staged" "$destination" "$work/previous" 60 && exit
+    cause=$why
+    if revert; then
+      echo "$cause; the host runs its previous version again"
+    else
+      echo "$cause; the previous version failed too ($why): fix the cause, and run 'sh $0 revert' on the host"
+    fi
+    ;;
+  revert)
+    revert && exit
+    echo "the previous version failed ($why): fix the cause, and run 'sh $0 revert' on the host"
+    ;;
+esac
+exit 1

@@ -1,0 +1,222 @@
+package dev.swarm.core.upgrade;
+
+import dev.swarm.core.model.ProxyObject;
+import dev.swarm.core.spec.UpgradePin;
+import dev.swarm.core.upgrade.UpgradeFacts.Operations;
+import dev.swarm.core.upgrade.UpgradeFacts.Replicas;
+import docker.swarmkit.v1.Cluster;
+import docker.swarmkit.v1.NodeStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The order, the refusals and the pin of an upgrade. A client makes a new plan before each step, so
+ * an interrupted upgrade needs no stored progress.
+ *
+ * @param skipped the IDs of the nodes that the user has excluded
+ */
+public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
+  /** The earlier releases share one version number. */
+  private static final String OLDEST_SUPPORTED = "0.2.0";
+
+  /** Returns the nodes whose daemons an upgrade replaces, in order. */
+  public List<UpgradeNode> order() {
+    return facts.nodes().stream()
+        .filter(node -> exclusion(node).isEmpty())
+        .sorted(
+            Comparator.comparing(UpgradeNode::role)
+                .thenComparing(UpgradeNode::name)
+                .thenComparing(UpgradeNode::id))
+        .toList();
+  }
+
+  /** Returns the first node in the order whose ID is {@code pending}. */
+  public Optional<UpgradeNode> next(Set<String> pending) {
+    return order().stream().filter(node -> pending.contains(node.id())).findFirst();
+  }
+
+  /** Describes each node that is not in the {@link #order}. */
+  public List<String> exclusions() {
+    return facts.nodes().stream()
+        .flatMap(node -> exclusion(node).map(why -> "node " + node.name() + " " + why).stream())
+        .sorted()
+        .toList();
+  }
+
+  private Optional<String> exclusion(UpgradeNode node) {
+    if (skipped.contains(node.id())) {
+      return Optional.of("is named in --skip");
+    }
+    return switch (node.software()) {
+      case DOCKER_ENGINE -> Optional.of("runs Docker Engine's swarm mode");
+      case EMBEDDED -> Optional.of("is embedded in an application: upgrade that application");
+      case DAEMON ->
+          node.state() == NodeStatus.State.DOWN && !node.isManager()
+              ? Optional.of("is Down: repeat the upgrade when it is back")
+              : Optional.empty();
+    };
+  }
+
+  /** Returns why the version cannot be installed in this swarm. */
+  public Optional<String> refusal(String version) {
+    if (order().isEmpty()) {
+      return Optional.of("no Swarm daemon is left to upgrade: " + String.join("; ", exclusions()));
+    }
+    return order().stream()
+        .filter(node -> Versions.isOlder(node.version(), OLDEST_SUPPORTED))
+        .findFirst()
+        .map(
+            node ->
+                "node %s runs a version before %s: upgrade it by hand (see 'swarm node upgrade-order')"
+                    .formatted(node.name(), OLDEST_SUPPORTED))
+        .or(() -> refusalOfDowngrade(version));
+  }
+
+  private Optional<String> refusalOfDowngrade(String version) {
+    UpgradePin pin = pin();
+    if (Versions.isOlder(version, pin.from())) {
+      return Optional.of(
+          "version %s may be unable to read the swarm's data, which has feature level %d: install %s or later"
+              .formatted(version, pin.level(), pin.from()));
+    }
+    return Optional.empty();
+  }
+
+  /** Returns why no daemon may restart now. The cause may pass by itself. */
+  public Optional<String> obstacle(Operations operations) {
+    for (UpgradeNode node : facts.managers()) {
+      if (!facts.serving().contains(node.id()) && !skipped.contains(node.id())) {
+        return Optional.of(
+            "manager %s does not serve requests: start, unlock or demote it, or pass --skip for it"
+                .formatted(node.name()));
+      }
+    }
+    int managers = facts.managers().size();
+    int serving = facts.serving().size();
+    if (serving < managers
+        && serving - 1 <= managers / 2
+        && order().stream().anyMatch(UpgradeNode::isManager)) {
+      return Optional.of(
+          "only %d of %d managers serve requests, so a restart would lose the quorum: repair or demote the others"
+              .formatted(serving, managers));
+    }
+    return order().stream()
+        .filter(node -> !node.isReady())
+        .findFirst()
+        .map(node -> "node " + node.name() + " is not Ready: wait for it, or pass --skip for it")
+        .or(() -> running(operations));
+  }
+
+  private static Optional<String> running(Operations operations) {
+    if (operations.backup()) {
+      return Optional.of("a backup or restore is running: wait for it (see 'swarm backup ls')");
+    }
+    if (operations.maintenance()) {
+      return Optional.of(
+          "host maintenance is running: wait for it, or run 'swarm node maintain --abort'");
+    }
+    return operations.deployingStacks().stream()
+        .findFirst()
+        .map(
+            stack ->
+                "stack %s is being deployed: wait for it, or run 'swarm stack cancel %s'"
+                    .formatted(stack, stack));
+  }
+
+  /** Returns the side effects of the daemons' restarts. */
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    if (order().stream().anyMatch(UpgradeNode::isManager)) {
+      if (facts.managers().size() < 3) {
+        warnings.add(
+            "with fewer than three managers, the swarm accepts no changes while a manager"
+                + " restarts; tasks keep running");
+      }
+      if (facts.services().stream().map(Replicas::service).anyMatch(ProxyObject.SERVICE::equals)) {
+        warnings.add(
+            "the leader may replace the HTTPS proxy's tasks, and starts the new ones first");
+      }
+      if (isAutolocked()) {
+        warnings.add(
+            "autolock is on: the upgrade unlocks each manager, but you need the key if a host"
+                + " fails meanwhile ('swarm unlock-key' shows it)");
+      }
+    }
+    String fenced =
+        facts.services().stream()
+            .filter(Replicas::stopsOnDisconnect)
+            .map(Replicas::service)
+            .collect(Collectors.joining(", "));
+    if (!fenced.isEmpty()) {
+      warnings.add("the tasks of services with --on-disconnect may restart: " + fenced);
+    }
+    return warnings;
+  }
+
+  public boolean isAutolocked() {
+    return facts.swarm().getSpec().getEncryptionConfig().getAutoLockManagers();
+  }
+
+  /** Returns the record of the unfinished upgrade, if there is one. */
+  public Optional<UpgradePin> unfinished() {
+    return UpgradePin.of(facts.swarm().getSpec().getAnnotations());
+  }
+
+  /** Returns the pin that must be stored before a daemon is replaced. */
+  public UpgradePin pin() {
+    int level = facts.swarm().getFeatureLevel();
+    String from =
+        unfinished()
+            .filter(pin -> pin.level() == level)
+            .map(UpgradePin::from)
+            .or(
+                () ->
+                    facts.managers().stream()
+                        .filter(manager -> facts.serving().contains(manager.id()))
+                        .map(UpgradeNode::version)
+                        .min(Versions.ORDER))
+            .or(() -> facts.managers().stream().map(UpgradeNode::version).max(Versions.ORDER))
+            .orElse(OLDEST_SUPPORTED);
+    return new UpgradePin(from, level, usersLimit());
+  }
+
+  public boolean isPinned() {
+    Cluster swarm = facts.swarm();
+    return unfinished().equals(Optional.of(pin()))
+        && swarm.getFeatureLevelMax() == swarm.getFeatureLevel();
+  }
+
+  /**
+   * Returns the limit of the feature level that the user set before or during the upgrade, or 0.
+   */
+  public int usersLimit() {
+    int limit = facts.swarm().getFeatureLevelMax();
+    return unfinished()
+        .filter(pin -> pin.level() == limit)
+        .map(UpgradePin::formerLimit)
+        .orElse(limit);
+  }
+
+  /** Returns why the pin must stay. */
+  public Optional<String> refusalToFinish() {
+    List<UpgradeNode> nodes = order();
+    String newest = nodes.stream().map(UpgradeNode::version).max(Versions.ORDER).orElse("");
+    for (UpgradeNode node : nodes) {
+      if (!node.version().equals(newest)) {
+        return Optional.of(
+            "node %s runs version %s, but others run %s: repeat 'swarm upgrade', or pass --skip for it"
+                .formatted(node.name(), node.version(), newest));
+      }
+      // Its host may be about to restore the previous version.
+      if (!node.isReady() || (node.isManager() && !facts.serving().contains(node.id()))) {
+        return Optional.of(
+            "node %s is not Ready: wait for it, or pass --skip for it".formatted(node.name()));
+      }
+    }
+    return Optional.empty();
+  }
+}
