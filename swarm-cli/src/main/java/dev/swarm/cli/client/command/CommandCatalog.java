@@ -37,6 +37,7 @@ import dev.swarm.cli.client.command.node.NodeRmCommand;
 import dev.swarm.cli.client.command.node.NodeRoleCommands;
 import dev.swarm.cli.client.command.node.NodeUpdateCommand;
 import dev.swarm.cli.client.command.node.NodeUpgradeOrderCommand;
+import dev.swarm.cli.client.command.node.SetupCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigCreateCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigInspectCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
@@ -116,6 +117,7 @@ final class CommandCatalog {
   /** The client's command names, without aliases. Help pages list subcommands in this order. */
   static final List<String> PATHS =
       List.of(
+          "setup",
           "init",
           "join",
           "join-token",
@@ -271,7 +273,16 @@ final class CommandCatalog {
       List.of(
           new HelpSection(
               "Cluster",
-              List.of("init", "join", "join-token", "leave", "adopt", "update", "upgrade", "node")),
+              List.of(
+                  "setup",
+                  "init",
+                  "join",
+                  "join-token",
+                  "leave",
+                  "adopt",
+                  "update",
+                  "upgrade",
+                  "node")),
           new HelpSection(
               "Workloads",
               List.of(
@@ -308,6 +319,7 @@ final class CommandCatalog {
   static Optional<Command> find(String path) {
     return Optional.ofNullable(
         switch (path) {
+          case "setup" -> SetupCommand.command();
           case "init" -> InitCommand.command();
           case "join" -> JoinCommand.command();
           case "join-token" -> JoinTokenCommand.command();

@@ -56,8 +56,8 @@ final class SetupRunner implements Closeable {
     } catch (IOException | IllegalArgumentException e) {
       throw new IOException(
           ("context %1$s already exists, but its swarm does not answer: %2$s\n"
-               + "To create a new swarm, choose another name, or run 'swarm context rm --force"
-               + " %1$s'.")
+                  + "To create a new swarm, choose another name, or run 'swarm context rm --force"
+                  + " %1$s'.")
               .formatted(name, Reason.of(e)),
           e);
     }

@@ -1,0 +1,48 @@
+package dev.swarm.cli.context;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.swarm.cli.http.SshEndpoint;
+import dev.swarm.cli.http.SshTarget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ContextLoginsTest {
+  @TempDir Path home;
+
+  private ContextStore store() {
+    return new ContextStore(Map.of("HOME", home.toString()));
+  }
+
+  private static SshLogin login(String url) {
+    return SshLogin.of(SshTarget.parse(url), "/key");
+  }
+
+  @Test
+  void loginsLeaveTheDescriptionAsOlderClientsReadIt() throws IOException {
+    store().save("prod", ClientContext.EMPTY.at(List.of("ssh://a")), false);
+    Path file = store().directory("prod").resolve("context.json");
+    String description = Files.readString(file);
+    assertEquals(Map.of(), store().logins());
+
+    store().addNode("prod", "one", login("ssh://a"), true);
+    store().addNode("prod", "two", login("ssh://admin@[2001:db8::1]:2222"), false);
+    assertEquals(description, Files.readString(file));
+    assertEquals(login("ssh://admin@[2001:db8::1]:2222"), store().logins().get("two"));
+    assertEquals("/key", ((SshEndpoint) store().load("prod").endpoint()).identity());
+  }
+
+  @Test
+  void aMovedNodeAndAReinstalledHostReplaceTheirLogins() throws IOException {
+    store().addNode("prod", "one", login("ssh://a"), true);
+    store().addNode("prod", "one", login("ssh://b"), true);
+    store().addNode("prod", "two", login("ssh://b"), true);
+    assertEquals(List.of("ssh://b"), store().describe("prod").hosts());
+    assertEquals(Map.of("two", login("ssh://b")), store().logins());
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.setup;
+
+import org.jspecify.annotations.NullMarked;
