@@ -9,7 +9,6 @@ import java.util.Optional;
 public final class CommandExamples {
   private static final Map<String, String> ARGUMENTS =
       Map.ofEntries(
-          entry("setup", "prod ssh://root@192.0.2.1 --worker ssh://root@192.0.2.2"),
           entry("init", "--advertise-addr 192.0.2.1"),
           entry("join", "--token \"$TOKEN\" 192.0.2.1:2377"),
           entry("join-token", "worker"),
