@@ -9,6 +9,7 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.AdviceLabels;
 import dev.swarm.core.spec.ImagePrunePolicy.Setting;
+import dev.swarm.core.spec.UpgradePin;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
@@ -57,6 +58,17 @@ class AdviceTest {
     cluster.cluster(level, 5);
     assertEquals(kinds, kinds());
     assertEquals(HealthReport.Status.HEALTHY, Diagnoses.of(cluster).report().status());
+  }
+
+  @Test
+  void unfinishedUpgradeIsAdvisedWhileItsPinHolds() {
+    cluster.cluster(6, 5);
+    edit(swarm -> swarm.setFeatureLevelMax(6));
+    assertEquals("", kinds());
+    label(swarm -> swarm.putLabels(UpgradePin.LABEL, new UpgradePin("0.2.0", 6, 0).labelValue()));
+    assertEquals("UpgradeUnfinished", kinds());
+    edit(swarm -> swarm.setFeatureLevelMax(0));
+    assertEquals("", kinds());
   }
 
   @Test

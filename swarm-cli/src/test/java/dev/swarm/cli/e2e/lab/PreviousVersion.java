@@ -9,9 +9,9 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.time.Duration;
 import java.util.stream.Stream;
 
 /**
@@ -25,7 +25,10 @@ public final class PreviousVersion {
 
   /** Returns this build's file that ends in ".tar.gz" or ".deb". */
   public static Path current(String suffix) {
-    return DaemonProcess.program().resolve("../../..").normalize().resolve(name(SwarmVersion.CURRENT, suffix));
+    return DaemonProcess.program()
+        .resolve("../../..")
+        .normalize()
+        .resolve(name(SwarmVersion.CURRENT, suffix));
   }
 
   /** Returns the older version's file, which it may have to write in {@code scratch}. */
@@ -37,7 +40,10 @@ public final class PreviousVersion {
     Path tree = Files.createTempDirectory(scratch, "tree");
     Path file = scratch.resolve(name(NUMBER, suffix));
     if (suffix.equals(".deb")) {
-      run("dpkg-deb --raw-extract \"$0\" \"$1\"; rm -f \"$1/DEBIAN/md5sums\"", current(suffix), tree);
+      run(
+          "dpkg-deb --raw-extract \"$0\" \"$1\"; rm -f \"$1/DEBIAN/md5sums\"",
+          current(suffix),
+          tree);
       renumberInstallation(tree.resolve("usr/lib/swarm"));
       renumber(tree.resolve("DEBIAN/control"));
       run("chmod 755 \"$0\"; dpkg-deb -Zgzip -z1 --build \"$0\" \"$1\"", tree, file);
@@ -51,11 +57,19 @@ public final class PreviousVersion {
   }
 
   private static String name(String version, String suffix) {
-    return "swarm_" + version + "_" + System.getProperty("os.arch").replace("aarch64", "arm64") + suffix;
+    return "swarm_"
+        + version
+        + "_"
+        + System.getProperty("os.arch").replace("aarch64", "arm64")
+        + suffix;
   }
 
   private static void run(String script, Path from, Path to) {
-    ExternalCommands.run(List.of("sh", "-ec", script, from.toString(), to.toString()), Map.of(), Duration.ofMinutes(3)).ok();
+    ExternalCommands.run(
+            List.of("sh", "-ec", script, from.toString(), to.toString()),
+            Map.of(),
+            Duration.ofMinutes(3))
+        .ok();
   }
 
   private static void renumberInstallation(Path home) throws IOException {

@@ -4,30 +4,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.CommandResult;
-import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.DisposableDebian;
-import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.PreviousVersion;
+import dev.swarm.cli.e2e.lab.RentedMachines;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.worker.api.SwarmVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
-import dev.swarm.cli.e2e.lab.PreviousVersion;
-import dev.swarm.cli.e2e.lab.RentedMachines;
-import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.worker.api.SwarmVersion;
-import java.time.Duration;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code swarm upgrade} from the portable client, while a project serves requests. */
@@ -73,7 +70,8 @@ final class UpgradeCommandIT {
   private static final String BREAK =
       "sed -i '1a [ \"$*\" != daemon ] || { echo broken build; exit 1; }' ";
 
-  private final Path records = Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("upgrade-command");
+  private final Path records =
+      Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("upgrade-command");
   private final ScenarioLog log = ScenarioLog.of("upgrade-command", records);
 
   @TempDir Path scratch;
@@ -106,7 +104,16 @@ final class UpgradeCommandIT {
   @BeforeEach
   void boot() throws IOException {
     machines = RentedMachines.boot(log, 3);
-    Files.copy(PreviousVersion.file(".tar.gz", scratch), machines.laptop().file("/root/old.tar.gz"));
+    Files.copy(
+        PreviousVersion.file(".tar.gz", scratch), machines.laptop().file("/root/old.tar.gz"));
+  }
+
+  @AfterEach
+  void saveDaemonLogs() throws IOException {
+    for (int number = 1; machines != null && number <= 3; number++) {
+      String logs = "journalctl -u swarm; cat /var/log/swarm.log /run/swarm-upgrade.log";
+      Files.writeString(Files.createTempFile(records, "node" + number + "-", ".log"), machines.on(number, logs).out());
+    }
   }
 
   @Test
@@ -116,7 +123,12 @@ final class UpgradeCommandIT {
     String level = level();
 
     log.step("broken archives");
-    start("head -c 9M swarm.tar.gz >short.tar.gz; mkdir broken; cd broken; tar -xzf ../swarm.tar.gz; " + BREAK + "*/bin/swarm; tar -c -I 'gzip -1' -f ../broken.tar.gz *").awaitExit(0);
+    start(
+            "head -c 9M swarm.tar.gz >short.tar.gz; mkdir broken; cd broken; tar -xzf"
+                + " ../swarm.tar.gz; "
+                + BREAK
+                + "*/bin/swarm; tar -c -I 'gzip -1' -f ../broken.tar.gz *")
+        .awaitExit(0);
     assertContains("truncated", start(UPGRADE + "short.tar.gz").awaitExit(1));
     assertContains(RESTORED, start(UPGRADE + "broken.tar.gz").awaitExit(1));
     assertHealthyAt(OLD);
@@ -151,19 +163,32 @@ final class UpgradeCommandIT {
     installByHand();
     Client requests = deployAndSendRequests();
     String level = level();
-    machines.on(1, "swarm update --feature-level " + level + "; echo '# mine' >>/etc/swarm/daemon.yaml").ok();
+    machines
+        .on(1, "swarm update --feature-level " + level + "; echo '# mine' >>/etc/swarm/daemon.yaml")
+        .ok();
     String upgrade = UPGRADE + "swarm.tar.gz " + urls(2, 3);
 
     log.step("refusals");
     assertContains("with a .deb file", start(upgrade).awaitExit(1));
-    machines.on(2, "mkdir -p /opt/.swarm-upgrade; mount -t tmpfs -o size=9m tmpfs /opt/.swarm-upgrade").ok();
+    machines
+        .on(2, "mkdir -p /opt/.swarm-upgrade; mount -t tmpfs -o size=9m tmpfs /opt/.swarm-upgrade")
+        .ok();
     assertContains("MiB free", start(upgrade + " --skip node1").awaitExit(1));
-    machines.on(2, "umount /opt/.swarm-upgrade; mkdir -p /etc/swarm; echo 'typo: 1' >/etc/swarm/daemon.yaml").ok();
+    machines
+        .on(
+            2,
+            "umount /opt/.swarm-upgrade; mkdir -p /etc/swarm; echo 'typo: 1'"
+                + " >/etc/swarm/daemon.yaml")
+        .ok();
     assertContains("typo", start(upgrade + " --skip node1").awaitExit(1));
     machines.on(2, "rm /etc/swarm/daemon.yaml").ok();
 
     log.step("a broken package, and then an intact one");
-    start("dpkg-deb -R swarm.deb broken; " + BREAK + "broken/usr/lib/swarm/bin/swarm; dpkg-deb -Zgzip -z1 -b broken").awaitExit(0);
+    start(
+            "dpkg-deb -R swarm.deb broken; "
+                + BREAK
+                + "broken/usr/lib/swarm/bin/swarm; dpkg-deb -Zgzip -z1 -b broken")
+        .awaitExit(0);
     assertContains(RESTORED, start(upgrade + " --archive broken.deb").awaitExit(1));
     start(upgrade + " --archive swarm.deb").awaitExit(0);
     assertHealthyAt(NEW);
@@ -171,13 +196,18 @@ final class UpgradeCommandIT {
     assertEquals(containers, containers());
 
     log.step("the old version reads what the new version has written");
-    start("cd /shop; sed -i s/8080/8081/ compose.yaml; swarm compose -p later up -d --wait").awaitExit(0);
+    start("cd /shop; sed -i s/8080/8081/ compose.yaml; swarm compose -p later up -d --wait")
+        .awaitExit(0);
     containers = containers();
     start(UPGRADE + "old.tar.gz --archive old.deb " + urls(2, 3)).awaitExit(0);
     assertHealthyAt(OLD);
     assertEquals("row", machines.onLaptop("swarm exec later_db busybox cat /data/rows").line());
-    assertContains("Your own pin limits the feature level to " + level, start("swarm upgrade --finish").awaitExit(0));
-    machines.on(1, "grep mine /etc/swarm/daemon.yaml; dpkg -s swarm | grep 'Version: 1:" + OLD + "'").ok();
+    assertContains(
+        "Your own pin limits the feature level to " + level,
+        start("swarm upgrade --finish").awaitExit(0));
+    machines
+        .on(1, "grep mine /etc/swarm/daemon.yaml; dpkg -s swarm | grep 'Version: 1:" + OLD + "'")
+        .ok();
     machines.on(2, "grep mine /etc/systemd/system/swarm.service").ok();
     machines.on(3, "ls /opt/swarm/mine").ok();
     assertUndisturbed(requests);
@@ -190,26 +220,40 @@ final class UpgradeCommandIT {
     Files.copy(PreviousVersion.file(".deb", scratch), laptop.file("/root/old.deb"));
     Files.copy(laptop.file("/root/old.deb"), machines.machine(1).file("/old.deb"));
     Files.copy(laptop.file("/root/old.tar.gz"), machines.machine(2).file("/old.tar.gz"));
-    machines.on(1, """
-        rm -f /usr/sbin/policy-rc.d; dpkg -i /old.deb; rm /old.deb
-        swarm init --autolock --advertise-addr 10.0.0.1
-        """).ok();
-    machines.on(2, """
-        tar -xzf /old.tar.gz -C /opt; ln -s /opt/swarm-*/bin/swarm /usr/bin
-        cp /opt/swarm-*/systemd/* /etc/systemd/system; echo '# mine' >>/etc/systemd/system/swarm.service
-        systemctl enable --now swarm.socket swarm.service
-        """).ok();
+    machines
+        .on(
+            1,
+            """
+            rm -f /usr/sbin/policy-rc.d; dpkg -i /old.deb; rm /old.deb
+            swarm init --autolock --advertise-addr 10.0.0.1
+            """)
+        .ok();
+    machines
+        .on(
+            2,
+            """
+            tar -xzf /old.tar.gz -C /opt; ln -s /opt/swarm-*/bin/swarm /usr/bin
+            cp /opt/swarm-*/systemd/* /etc/systemd/system; echo '# mine' >>/etc/systemd/system/swarm.service
+            systemctl enable --now swarm.socket swarm.service
+            """)
+        .ok();
     String token = machines.on(1, "swarm join-token -q worker").line();
     machines.on(2, "swarm join --token " + token + " 10.0.0.1").ok();
-    machines.on(3, "rm -r /run/systemd/system").ok();
+    Files.copy(laptop.file("/root/old.tar.gz"), machines.machine(3).file("/old.tar.gz"));
+machines.on(3, """
+        rm -r /run/systemd/system; mkdir /opt/swarm; touch /opt/swarm/mine
+        tar -xzf /old.tar.gz --strip-components=1 -C /opt/swarm; ln -s /opt/swarm/bin/swarm /usr/bin
+        setsid swarm daemon >/var/log/swarm.log 2>&1 </dev/null &
+        """).ok();
+Poller.await("the daemon answers", LIMIT, () -> machines.on(3, "swarm version").succeeded());
+machines.on(3, "swarm join --token " + token + " 10.0.0.1").ok();
     start("swarm context create prod --host " + urls(1) + "; swarm context use prod").awaitExit(0);
-    start("swarm node add --archive old.tar.gz " + urls(3)).awaitExit(0);
-    machines.on(3, "touch /opt/swarm/mine").ok();
   }
 
   private Client deployAndSendRequests() throws IOException {
     start(PROJECT).awaitExit(0);
-    Poller.await("all nodes serve", LIMIT, () -> machines.onLaptop(REQUESTS).out().equals("ok\n".repeat(3)));
+    Poller.await(
+        "all nodes serve", LIMIT, () -> machines.onLaptop(REQUESTS).out().equals("ok\n".repeat(3)));
     containers = containers();
     assertEquals(4, containers.size(), containers::toString);
     return start("while sleep 0.2; do " + REQUESTS + " done");
@@ -224,13 +268,22 @@ final class UpgradeCommandIT {
   }
 
   private void assertHealthyAt(String version) {
-    Poller.await("the swarm is healthy", SwarmDriver.LIMIT, () -> machines.on(1, "swarm health").succeeded());
-    assertEquals((version + "\n").repeat(3), machines.on(1, "swarm node inspect -f {{.Description.Program}} node1 node2 node3").ok());
+    Poller.await(
+        "the swarm is healthy",
+        SwarmDriver.LIMIT,
+        () -> machines.on(1, "swarm health").succeeded());
+    assertEquals(
+        (version + "\n").repeat(3),
+        machines.on(1, "swarm node inspect -f {{.Description.Program}} node1 node2 node3").ok());
   }
 
   private List<String> containers() {
     String list = "docker ps -q | xargs -r docker inspect -f '{{.Name}} {{.State.StartedAt}}'";
-    return IntStream.of(1, 2, 3).boxed().flatMap(number -> machines.on(number, list).ok().lines()).sorted().toList();
+    return IntStream.of(1, 2, 3)
+        .boxed()
+        .flatMap(number -> machines.on(number, list).ok().lines())
+        .sorted()
+        .toList();
   }
 
   private String level() {
@@ -238,7 +291,10 @@ final class UpgradeCommandIT {
   }
 
   private void killWhen(Client client, String condition) {
-    Poller.await(condition, SwarmDriver.LIMIT, () -> IntStream.of(1, 2, 3).anyMatch(number -> machines.on(number, condition).succeeded()));
+    Poller.await(
+        condition,
+        SwarmDriver.LIMIT,
+        () -> IntStream.of(1, 2, 3).anyMatch(number -> machines.on(number, condition).succeeded()));
     client.kill();
   }
 

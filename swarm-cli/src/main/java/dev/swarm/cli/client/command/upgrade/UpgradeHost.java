@@ -1,12 +1,12 @@
 package dev.swarm.cli.client.command.upgrade;
 
-import dev.swarm.core.adopt.ShellWords;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.node.Archive;
 import dev.swarm.cli.client.command.node.Archives;
 import dev.swarm.cli.client.command.node.HostInstaller;
 import dev.swarm.cli.client.command.node.SshSession;
 import dev.swarm.cli.context.SshLogin;
+import dev.swarm.core.adopt.ShellWords;
 import dev.swarm.core.setup.Distribution.Format;
 import dev.swarm.core.setup.HostPlatform;
 import dev.swarm.core.text.Printable;
