@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -105,6 +106,14 @@ final class UpgradeCommandIT {
     machines = RentedMachines.boot(log, 3);
     Files.copy(
         PreviousVersion.file(".tar.gz", scratch), machines.laptop().file("/root/old.tar.gz"));
+  }
+
+  @AfterEach
+  void saveDaemonLogs() throws IOException {
+    for (int number = 1; machines != null && number <= 3; number++) {
+      String logs = "journalctl -u swarm; cat /var/log/swarm.log /run/swarm-upgrade.log";
+      Files.writeString(Files.createTempFile(records, "node" + number + "-", ".log"), machines.on(number, logs).out());
+    }
   }
 
   @Test
@@ -230,10 +239,15 @@ final class UpgradeCommandIT {
         .ok();
     String token = machines.on(1, "swarm join-token -q worker").line();
     machines.on(2, "swarm join --token " + token + " 10.0.0.1").ok();
-    machines.on(3, "rm -r /run/systemd/system").ok();
+    Files.copy(laptop.file("/root/old.tar.gz"), machines.machine(3).file("/old.tar.gz"));
+machines.on(3, """
+        rm -r /run/systemd/system; mkdir /opt/swarm; touch /opt/swarm/mine
+        tar -xzf /old.tar.gz --strip-components=1 -C /opt/swarm; ln -s /opt/swarm/bin/swarm /usr/bin
+        setsid swarm daemon >/var/log/swarm.log 2>&1 </dev/null &
+        """).ok();
+Poller.await("the daemon answers", LIMIT, () -> machines.on(3, "swarm version").succeeded());
+machines.on(3, "swarm join --token " + token + " 10.0.0.1").ok();
     start("swarm context create prod --host " + urls(1) + "; swarm context use prod").awaitExit(0);
-    start("swarm node add --archive old.tar.gz " + urls(3)).awaitExit(0);
-    machines.on(3, "touch /opt/swarm/mine").ok();
   }
 
   private Client deployAndSendRequests() throws IOException {
