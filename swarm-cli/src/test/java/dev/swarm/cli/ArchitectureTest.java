@@ -252,6 +252,7 @@ class ArchitectureTest {
                   "store",
                   "volume",
                   "wire")),
+          Map.entry("setup", Set.of("net")),
           Map.entry("doctor", Set.of("kernel", "net")),
           Map.entry("upgrade", Set.of("constraint", "model", "spec", "text")),
           Map.entry(
@@ -414,6 +415,7 @@ class ArchitectureTest {
           "dev.swarm.worker.engine.process.ProcessEngine", // waits for processes
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task
           "dev.swarm.cli.http.Relay", // blocks on TLS and ssh
+          "dev.swarm.cli.client.command.node.HostSessions", // blocks on ssh; the ID of a run
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock
           "dev.swarm.cli.client.command.framework.InterruptHook", // a shutdown hook
           "dev.swarm.cli.client.command.framework.LocalTerminal", // a shutdown hook
@@ -746,6 +748,7 @@ class ArchitectureTest {
                         "dev.swarm.core.plan",
                         "dev.swarm.core.port",
                         "dev.swarm.core.progress",
+                        "dev.swarm.core.setup",
                         "dev.swarm.core.spec",
                         "dev.swarm.core.template",
                         "dev.swarm.core.text",
@@ -760,6 +763,7 @@ class ArchitectureTest {
                         "dev.swarm.host.yaml"))
                 .or(type(DurableFiles.class))
                 .or(type(DurableFiles.Readers.class))
+                .or(type(dev.swarm.core.Sha256.class))
                 .or(type(TextFileReader.class))
                 .or(type(dev.swarm.host.tls.UserCredential.class)))
         .because("its class path has nothing else, and every command waits for what it loads")

@@ -31,6 +31,10 @@ final class HostSessions implements Closeable {
     void run(HostSession host, T item) throws IOException;
   }
 
+  static HostSession openOne(CommandContext context, SshLogin login) throws IOException {
+    return new HostSession(context, login, UUID.randomUUID());
+  }
+
   /** Logs in to one host at a time, so that prompts for host keys and passwords do not mix. */
   void open(CommandContext context, List<SshLogin> logins) throws IOException {
     UUID run = UUID.randomUUID();

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * Implements {@code swarm node add}, which runs a shell script over SSH to install Swarm on a
@@ -55,7 +54,7 @@ public final class NodeAddCommand {
     Map<String, String> labels = JoinTokenCreateCommand.labels(flags);
     String settings = HostInstaller.swarmSettings(context);
     Archives archives = Archives.read(flags);
-    try (HostSession host = new HostSession(context, login, UUID.randomUUID())) {
+    try (HostSession host = HostSessions.openOne(context, login)) {
       SetupRequest request = request(host.inspect(), flags, archives);
       SwarmFacts swarm = NodeEnrollment.readSwarm(context);
       SetupPlan plan = SetupPlanner.nodeAdd(request, swarm);
