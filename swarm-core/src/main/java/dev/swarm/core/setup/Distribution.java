@@ -46,7 +46,7 @@ public record Distribution(String name, Format format, String version, String cp
                 .map(each -> each.name + " " + each.mismatch(host, formats).orElse("matches"))
                 .collect(Collectors.joining("; "));
     Format wanted = formats.contains(Format.TAR) ? Format.TAR : Format.DEB;
-    return "no archive matches the host (%s): add --archive with a %s file for %s and glibc 2.%d"
+    return "no archive matches the host (%s): add --archive with a %s file for %s that runs with glibc 2.%d"
         .formatted(causes, wanted.suffix, host.cpu(), host.glibcMinor());
   }
 
