@@ -37,6 +37,7 @@ import dev.swarm.cli.client.command.node.NodeRmCommand;
 import dev.swarm.cli.client.command.node.NodeRoleCommands;
 import dev.swarm.cli.client.command.node.NodeUpdateCommand;
 import dev.swarm.cli.client.command.node.NodeUpgradeOrderCommand;
+import dev.swarm.cli.client.command.node.SetupCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigCreateCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigInspectCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
@@ -94,6 +95,7 @@ import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.client.command.system.WhatIfCommand;
 import dev.swarm.cli.client.command.task.TaskInspectCommand;
 import dev.swarm.cli.client.command.task.TaskLsCommand;
+import dev.swarm.cli.client.command.upgrade.UpgradeCommand;
 import dev.swarm.cli.client.command.user.UserAccessCommands;
 import dev.swarm.cli.client.command.user.UserCommands;
 import dev.swarm.cli.client.command.user.UserCredentialCommands;
@@ -115,6 +117,7 @@ final class CommandCatalog {
   /** The client's command names, without aliases. Help pages list subcommands in this order. */
   static final List<String> PATHS =
       List.of(
+          "setup",
           "init",
           "join",
           "join-token",
@@ -136,6 +139,7 @@ final class CommandCatalog {
           "backup disable",
           "restore",
           "update",
+          "upgrade",
           "rebalance",
           "ca",
           "unlock",
@@ -268,7 +272,17 @@ final class CommandCatalog {
   static final List<HelpSection> HELP_SECTIONS =
       List.of(
           new HelpSection(
-              "Cluster", List.of("init", "join", "join-token", "leave", "adopt", "update", "node")),
+              "Cluster",
+              List.of(
+                  "setup",
+                  "init",
+                  "join",
+                  "join-token",
+                  "leave",
+                  "adopt",
+                  "update",
+                  "upgrade",
+                  "node")),
           new HelpSection(
               "Workloads",
               List.of(
@@ -305,6 +319,7 @@ final class CommandCatalog {
   static Optional<Command> find(String path) {
     return Optional.ofNullable(
         switch (path) {
+          case "setup" -> SetupCommand.command();
           case "init" -> InitCommand.command();
           case "join" -> JoinCommand.command();
           case "join-token" -> JoinTokenCommand.command();
@@ -333,6 +348,7 @@ final class CommandCatalog {
           case "volume restore" -> RepositoryBackupCommands.restoreVolume();
           case "restore" -> RestoreCommand.command();
           case "update" -> SwarmUpdateCommand.command();
+          case "upgrade" -> UpgradeCommand.command();
           case "ca" -> CaCommand.command();
           case "unlock" -> UnlockCommand.command();
           case "unlock-key" -> UnlockKeyCommand.command();

@@ -11,28 +11,35 @@ import dev.swarm.core.doctor.ClockChecks;
 import dev.swarm.core.doctor.Finding;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.setup.Distribution;
+import dev.swarm.core.setup.HostPlatform;
 import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Checks a machine and installs Swarm on it. Each method talks to one function of install.sh. */
 public final class HostInstaller {
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
   private final CommandContext context;
   private final SshSession session;
-  private final Platform platform;
+  private final HostPlatform platform;
+  private final boolean hasDpkg;
 
-  private HostInstaller(CommandContext context, SshSession session, Platform platform) {
+  private HostInstaller(
+      CommandContext context, SshSession session, HostPlatform platform, boolean hasDpkg) {
     this.context = context;
     this.session = session;
     this.platform = platform;
+    this.hasDpkg = hasDpkg;
   }
 
   /** Returns the shell functions with which a session's script must begin. */
@@ -50,9 +57,13 @@ public final class HostInstaller {
     }
   }
 
+  static String managerAddress(CommandContext manager) throws IOException {
+    return HostPort.manager(JoinInstructionsPrinter.managers(manager).getFirst()).toString();
+  }
+
   /** Asks a manager for the argument of {@link #examine}. */
   public static String swarmSettings(CommandContext manager) throws IOException {
-    String address = JoinInstructionsPrinter.managers(manager).getFirst();
+    String address = managerAddress(manager);
     String dataPathPort =
         manager.swarmView().dataPathPort().filter(port -> port != 0).orElse(4789L).toString();
     String subnets =
@@ -60,13 +71,20 @@ public final class HostInstaller {
             .filter(Subnet::isIpv4)
             .map(Subnet::prefix)
             .collect(Collectors.joining(" "));
-    return HostPort.manager(address) + " " + dataPathPort + " " + subnets;
+    return address + " " + dataPathPort + " " + subnets;
   }
 
   /** Reads the machine's description, and throws if its clock is wrong. */
   public static HostInstaller inspectHost(CommandContext context, SshSession session)
       throws IOException {
-    Platform platform = Platform.of(session.expectLine("machine"));
+    String machine = session.expectLine("machine");
+    HostPlatform platform =
+        HostPlatform.parse(machine)
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "cannot detect the platform of %s: unexpected uname output %s"
+                            .formatted(session.name(), TextSplitter.quoted(machine))));
     Duration ahead =
         Duration.ofSeconds(
             session.expectNumber("clock")
@@ -75,24 +93,49 @@ public final class HostInstaller {
     if (clock.status() == Finding.Status.FAILED) {
       throw new IOException(clock.text());
     }
-    return new HostInstaller(context, session, platform);
+    return new HostInstaller(context, session, platform, machine.endsWith("/dpkg"));
+  }
+
+  public HostPlatform platform() {
+    return platform;
+  }
+
+  /** Returns the formats that the machine can install. */
+  public Set<Distribution.Format> formats() {
+    return hasDpkg ? Set.of(Distribution.Format.values()) : Set.of(Distribution.Format.TAR);
   }
 
   /** Copies Swarm to the machine. From here on, the script undoes its changes when it exits. */
-  public void copy() throws IOException {
-    platform.requireLike(Platform.current());
-    Path home = home();
+  public void copy(Archive archive) throws IOException {
+    boolean isPackage = archive.distribution().format() == Distribution.Format.DEB;
     session.expectLine("checked");
-    context.line("Copying Swarm to /opt/swarm on " + session.name() + " …");
-    session.sendLine("install");
-    copy(session, home);
+    context.line(
+        (isPackage ? "Installing Swarm's package on " : "Copying Swarm to /opt/swarm on ")
+            + session.name()
+            + " …");
+    session.sendLine(isPackage ? "install deb" : "install tar");
+    archive.sendTo(session, new CopyProgress());
     session.expectLine("installed");
+  }
+
+  private final class CopyProgress implements LongConsumer {
+    private Instant printed = context.clientEnvironment().clock().instant();
+
+    @Override
+    public void accept(long bytes) {
+      Instant now = context.clientEnvironment().clock().instant();
+      if (now.isAfter(printed.plus(PROGRESS_INTERVAL))) {
+        printed = now;
+        context.line("Sent " + (bytes >> 20) + " MiB to " + session.name() + " …");
+      }
+    }
   }
 
   /**
    * Throws if the machine's {@code swarm doctor} report has failures; otherwise prints its
    * warnings.
    *
+   * @param swarmSettings empty if the swarm does not exist yet
    * @param relevant selects the report's checks
    */
   public void examine(String swarmSettings, Predicate<JsonNode> relevant) throws IOException {
@@ -123,59 +166,5 @@ public final class HostInstaller {
                 + session.name()
                 + ". The machine does not run systemd, so the daemon will not"
                 + " start at boot.");
-  }
-
-  /** Sends the client's own installation directory to the machine as a tar archive. */
-  private static void copy(SshSession session, Path home) throws IOException {
-    // The files compress poorly, so a higher gzip level would cost more time than it saves.
-    String[] words = {
-      "tar", "-c", "-I", "gzip -1", "-f", "-", "--owner=0", "--group=0", "-C", home.toString(), "."
-    };
-    Process tar = new ProcessBuilder(words).redirectError(Redirect.INHERIT).start();
-    try (InputStream archive = tar.getInputStream()) {
-      session.send(archive);
-    } finally {
-      tar.destroy();
-    }
-  }
-
-  static Path home() throws IOException {
-    Path home = Path.of(System.getProperty("swarm.home", "")).toRealPath();
-    if (!Files.isExecutable(home.resolve("bin/swarm")) || !Files.exists(home.resolve("systemd"))) {
-      throw new IOException(
-          "cannot copy Swarm: this client is not running from a complete installation; install the"
-              + " package or the archive on this machine");
-    }
-    return home;
-  }
-
-  /**
-   * An operating system and CPU architecture. The new machine's must match the client's, whose
-   * binaries it receives.
-   */
-  private record Platform(String system, String processor) {
-    static Platform of(String text) throws IOException {
-      String[] words = text.split(" ", 3);
-      if (words.length < 3) {
-        throw new IOException(
-            "cannot detect the machine's platform: unexpected uname output "
-                + TextSplitter.quoted(text));
-      }
-      return new Platform(words[0], words[1]);
-    }
-
-    static Platform current() {
-      String processor = System.getProperty("os.arch", "");
-      return new Platform(
-          System.getProperty("os.name", ""), processor.equals("amd64") ? "x86_64" : processor);
-    }
-
-    void requireLike(Platform own) throws IOException {
-      if (!system.equals(own.system) || !processor.equals(own.processor)) {
-        throw new IOException(
-            "the machine runs %s on %s, but this Swarm build is for %s on %s: install the matching build on the machine"
-                .formatted(system, processor, own.system, own.processor));
-      }
-    }
   }
 }
