@@ -40,6 +40,7 @@ final class UpgradeCommandIT {
 
   private static final String PROJECT =
       """
+      swarm update --dispatcher-heartbeat 8s
       mkdir /shop; cd /shop
       cat >compose.yaml <<END
       services:
@@ -112,7 +113,9 @@ final class UpgradeCommandIT {
   void saveDaemonLogs() throws IOException {
     for (int number = 1; machines != null && number <= 3; number++) {
       String logs = "journalctl -u swarm; cat /var/log/swarm.log /run/swarm-upgrade.log";
-      Files.writeString(Files.createTempFile(records, "node" + number + "-", ".log"), machines.on(number, logs).out());
+      Files.writeString(
+          Files.createTempFile(records, "node" + number + "-", ".log"),
+          machines.on(number, logs).out());
     }
   }
 
@@ -240,13 +243,19 @@ final class UpgradeCommandIT {
     String token = machines.on(1, "swarm join-token -q worker").line();
     machines.on(2, "swarm join --token " + token + " 10.0.0.1").ok();
     Files.copy(laptop.file("/root/old.tar.gz"), machines.machine(3).file("/old.tar.gz"));
-machines.on(3, """
-        rm -r /run/systemd/system; mkdir /opt/swarm; touch /opt/swarm/mine
-        tar -xzf /old.tar.gz --strip-components=1 -C /opt/swarm; ln -s /opt/swarm/bin/swarm /usr/bin
-        setsid swarm daemon >/var/log/swarm.log 2>&1 </dev/null &
-        """).ok();
-Poller.await("the daemon answers", LIMIT, () -> machines.on(3, "swarm version").succeeded());
-machines.on(3, "swarm join --token " + token + " 10.0.0.1").ok();
+    machines
+        .on(
+            3,
+            """
+            mkdir -p /etc/docker; echo '{"exec-opts":["native.cgroupdriver=cgroupfs"]}' >/etc/docker/daemon.json
+            systemctl reset-failed; systemctl restart docker.service
+            rm -r /run/systemd/system; mkdir /opt/swarm; touch /opt/swarm/mine
+            tar -xzf /old.tar.gz --strip-components=1 -C /opt/swarm; ln -s /opt/swarm/bin/swarm /usr/bin
+            setsid swarm daemon >/var/log/swarm.log 2>&1 </dev/null &
+            """)
+        .ok();
+    Poller.await("the daemon answers", LIMIT, () -> machines.on(3, "swarm version").succeeded());
+    machines.on(3, "swarm join --token " + token + " 10.0.0.1").ok();
     start("swarm context create prod --host " + urls(1) + "; swarm context use prod").awaitExit(0);
   }
 

@@ -6,7 +6,6 @@ import dev.swarm.cli.client.command.node.Archives;
 import dev.swarm.cli.client.command.node.HostInstaller;
 import dev.swarm.cli.client.command.node.SshSession;
 import dev.swarm.cli.context.SshLogin;
-import dev.swarm.core.adopt.ShellWords;
 import dev.swarm.core.setup.Distribution.Format;
 import dev.swarm.core.setup.HostPlatform;
 import dev.swarm.core.text.Printable;
@@ -55,7 +54,7 @@ final class UpgradeHost implements Closeable {
         "\n",
         HostInstaller.functions(),
         HostInstaller.script(UpgradeHost.class, "installation.sh"),
-        "swap=" + ShellWords.quote(HostInstaller.script(UpgradeHost.class, "swap.sh")),
+        "swap='" + HostInstaller.script(UpgradeHost.class, "swap.sh").replace("'", "'\\''") + "'",
         HostInstaller.script(UpgradeHost.class, "host.sh"));
   }
 

@@ -11,6 +11,7 @@ trap '' HUP PIPE
 work=${0%/*}
 . "$work/settings"
 cd /
+dpkg_ran=
 key=
 [ -t 0 ] || read -r key
 
@@ -47,10 +48,10 @@ start_daemon() {
 
 daemon_log() {
   if [ "$init" = systemd ]; then
-    journalctl --quiet --output=cat --lines=2 _SYSTEMD_UNIT=swarm.service
+    journalctl --quiet --output=cat --lines=200 _SYSTEMD_UNIT=swarm.service
   else
-    tail -n 2 /var/log/swarm.log
-  fi | cut -c 1-300 | tr '\n' ' '
+    tail -n 200 /var/log/swarm.log
+  fi | grep -v '^[[:space:]]' | tail -n 2 | cut -c 1-300 | tr '\n' ' '
 }
 
 # Replaces the copy $2 of the distribution's file $1, unless the administrator has edited it.
@@ -78,10 +79,10 @@ install_tree() {
 # Unlike apt, dpkg runs no hooks that could restart the engine, but it does not wait for its lock.
 run_dpkg() {
   for _ in $(seq 150); do
-    output=$(dpkg --force-confold "$@" 2>&1 9>&-) && return
+    output=$(dpkg --force-confold "$@" 2>&1 9>&-) && dpkg_ran=yes && return
     case $output in
       *"lock was locked"* | *"is locked"*) sleep 2 ;;
-      *) break ;;
+      *) dpkg_ran=yes && break ;;
     esac
   done
   why="dpkg failed: $(echo "$output" | tail -n 6 | tr '\n' ' ')"
@@ -170,6 +171,10 @@ case $1 in
   swap)
     activate "$work/staged" "$destination" "$work/previous" 60 && exit
     cause=$why
+    if [ "$layout" = package ] && [ -z "$dpkg_ran" ]; then
+      echo "$cause; the host is unchanged"
+      exit 1
+    fi
     if revert; then
       echo "$cause; the host runs its previous version again"
     else
