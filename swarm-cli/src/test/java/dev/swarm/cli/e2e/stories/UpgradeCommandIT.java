@@ -46,13 +46,11 @@ final class UpgradeCommandIT {
       services:
         web:
           image: base
-          pull_policy: never
           command: [busybox, sh, -c, 'echo ok >/index.html; exec busybox httpd -f -h /']
           ports: ['8080:80']
           deploy: {replicas: 3}
         db:
           image: base
-          pull_policy: never
           command: [busybox, sh, -c, 'echo row >>/data/rows; exec busybox sleep 9999']
           volumes: ['data:/data']
       volumes: {data: {}}
