@@ -45,12 +45,12 @@ final class UpgradeCommandIT {
       cat >compose.yaml <<END
       services:
         web:
-          image: base
+          image: 127.0.0.1:5000/base
           command: [busybox, sh, -c, 'echo ok >/index.html; exec busybox httpd -f -h /']
           ports: ['8080:80']
           deploy: {replicas: 3}
         db:
-          image: base
+          image: 127.0.0.1:5000/base
           command: [busybox, sh, -c, 'echo row >>/data/rows; exec busybox sleep 9999']
           volumes: ['data:/data']
       volumes: {data: {}}
@@ -258,6 +258,9 @@ final class UpgradeCommandIT {
   }
 
   private Client deployAndSendRequests() throws IOException {
+    for (int number = 1; number <= 3; number++) {
+      machines.on(number, "docker tag base 127.0.0.1:5000/base").ok();
+    }
     start(PROJECT).awaitExit(0);
     Poller.await(
         "all nodes serve", LIMIT, () -> machines.onLaptop(REQUESTS).out().equals("ok\n".repeat(3)));
