@@ -40,18 +40,17 @@ final class UpgradeCommandIT {
 
   private static final String PROJECT =
       """
+      swarm update --dispatcher-heartbeat 8s
       mkdir /shop; cd /shop
       cat >compose.yaml <<END
       services:
         web:
-          image: base
-          pull_policy: never
+          image: 127.0.0.1:5000/base
           command: [busybox, sh, -c, 'echo ok >/index.html; exec busybox httpd -f -h /']
           ports: ['8080:80']
           deploy: {replicas: 3}
         db:
-          image: base
-          pull_policy: never
+          image: 127.0.0.1:5000/base
           command: [busybox, sh, -c, 'echo row >>/data/rows; exec busybox sleep 9999']
           volumes: ['data:/data']
       volumes: {data: {}}
@@ -112,7 +111,9 @@ final class UpgradeCommandIT {
   void saveDaemonLogs() throws IOException {
     for (int number = 1; machines != null && number <= 3; number++) {
       String logs = "journalctl -u swarm; cat /var/log/swarm.log /run/swarm-upgrade.log";
-      Files.writeString(Files.createTempFile(records, "node" + number + "-", ".log"), machines.on(number, logs).out());
+      Files.writeString(
+          Files.createTempFile(records, "node" + number + "-", ".log"),
+          machines.on(number, logs).out());
     }
   }
 
@@ -240,17 +241,26 @@ final class UpgradeCommandIT {
     String token = machines.on(1, "swarm join-token -q worker").line();
     machines.on(2, "swarm join --token " + token + " 10.0.0.1").ok();
     Files.copy(laptop.file("/root/old.tar.gz"), machines.machine(3).file("/old.tar.gz"));
-machines.on(3, """
-        rm -r /run/systemd/system; mkdir /opt/swarm; touch /opt/swarm/mine
-        tar -xzf /old.tar.gz --strip-components=1 -C /opt/swarm; ln -s /opt/swarm/bin/swarm /usr/bin
-        setsid swarm daemon >/var/log/swarm.log 2>&1 </dev/null &
-        """).ok();
-Poller.await("the daemon answers", LIMIT, () -> machines.on(3, "swarm version").succeeded());
-machines.on(3, "swarm join --token " + token + " 10.0.0.1").ok();
+    machines
+        .on(
+            3,
+            """
+            mkdir -p /etc/docker; echo '{"exec-opts":["native.cgroupdriver=cgroupfs"]}' >/etc/docker/daemon.json
+            systemctl reset-failed; systemctl restart docker.service
+            rm -r /run/systemd/system; mkdir /opt/swarm; touch /opt/swarm/mine
+            tar -xzf /old.tar.gz --strip-components=1 -C /opt/swarm; ln -s /opt/swarm/bin/swarm /usr/bin
+            setsid swarm daemon >/var/log/swarm.log 2>&1 </dev/null &
+            """)
+        .ok();
+    Poller.await("the daemon answers", LIMIT, () -> machines.on(3, "swarm version").succeeded());
+    machines.on(3, "swarm join --token " + token + " 10.0.0.1").ok();
     start("swarm context create prod --host " + urls(1) + "; swarm context use prod").awaitExit(0);
   }
 
   private Client deployAndSendRequests() throws IOException {
+    for (int number = 1; number <= 3; number++) {
+      machines.on(number, "docker tag base 127.0.0.1:5000/base").ok();
+    }
     start(PROJECT).awaitExit(0);
     Poller.await(
         "all nodes serve", LIMIT, () -> machines.onLaptop(REQUESTS).out().equals("ok\n".repeat(3)));
