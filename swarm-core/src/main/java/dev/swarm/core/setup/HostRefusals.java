@@ -12,7 +12,7 @@ final class HostRefusals {
     Optional<String> occupied = daemon(host, swarm).or(() -> engine(host));
     return occupied.isPresent()
         ? List.of(occupied.get())
-        : Stream.of(packages(host, request), installation(host, request, swarm))
+        : Stream.of(packages(host, request), missingArchive(host, request))
             .flatMap(Optional::stream)
             .toList();
   }
@@ -64,8 +64,16 @@ final class HostRefusals {
                 : ", and has no apt: install your distribution's equivalent packages"));
   }
 
-  private static Optional<String> installation(
-      HostFacts host, SetupRequest request, SwarmFacts swarm) {
+  private static Optional<String> missingArchive(HostFacts host, SetupRequest request) {
+    if (host.daemon().state() != HostFacts.State.ABSENT || request.archiveFor(host).isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Distribution.explainMismatch(
+            request.archives(), host.software().platform(), host.software().formats()));
+  }
+
+  static Optional<String> versionConflict(HostFacts host, SetupRequest request, SwarmFacts swarm) {
     List<String> versions = swarm.exists() ? swarm.versions() : initialVersion(request);
     if (host.daemon().state() != HostFacts.State.ABSENT) {
       String installed = host.daemon().version();
@@ -75,12 +83,7 @@ final class HostRefusals {
               "the host has Swarm %s, but the swarm needs %s: install that version on the host"
                   .formatted(installed, versions.getFirst()));
     }
-    Optional<Distribution> archive = request.archiveFor(host);
-    return archive.isPresent()
-        ? archive.get().versionMismatch(versions)
-        : Optional.of(
-            Distribution.explainMismatch(
-                request.archives(), host.software().platform(), host.software().formats()));
+    return request.archiveFor(host).flatMap(archive -> archive.versionMismatch(versions));
   }
 
   /** A new swarm has the archives' version if it installs one, and otherwise its first host's. */

@@ -35,16 +35,21 @@ public final class SetupPlanner {
     SetupPlanner planner = new SetupPlanner(request, swarm);
     planner.checkHosts();
     planner.refusals.addAll(planner.hostnameConflicts());
+    planner.refusals.addAll(planner.versionConflicts());
     planner.chooseAddresses();
     planner.checkManagerCount();
     return planner.plan(swarm.exists() ? Optional.empty() : planner.choosePool());
   }
 
-  /** Like {@code swarm join}, this accepts any hostname and leaves the address to the daemon. */
+  /**
+   * Like {@code swarm join}, this accepts any hostname and version, and leaves the address to the
+   * daemon.
+   */
   public static SetupPlan nodeAdd(SetupRequest request, SwarmFacts swarm) {
     SetupPlanner planner = new SetupPlanner(request, swarm);
     planner.checkHosts();
     planner.warnings.addAll(planner.hostnameConflicts());
+    planner.warnings.addAll(planner.versionConflicts());
     return planner.plan(Optional.empty());
   }
 
@@ -111,6 +116,15 @@ public final class SetupPlanner {
     if (member.isManager() && !request.managers().contains(host)) {
       warn(host, "the node stays a manager; to change that, run 'swarm node demote'");
     }
+  }
+
+  private List<String> versionConflicts() {
+    List<String> conflicts = new ArrayList<>();
+    for (HostFacts host : newHosts) {
+      HostRefusals.versionConflict(host, request, swarm)
+          .ifPresent(conflict -> conflicts.add(host.name() + ": " + conflict));
+    }
+    return conflicts;
   }
 
   /** A node that is down does not count, because the host may be its replacement. */

@@ -142,6 +142,9 @@ final class SetupPlannerTest {
     assertRefused("host2: the host has Swarm 0.2.0, but the swarm needs 0.3.0");
     join(one, State.MANAGER, "0.2.0");
     assertRefused("host3: a.tar.gz has version 0.3.0, but the swarm runs 0.2.0");
+    SetupPlan added = SetupPlanner.nodeAdd(request(), new SwarmFacts(members));
+    assertEquals(List.of(), added.refusals());
+    assertTrue(added.warnings().getFirst().contains("the swarm runs 0.2.0"));
     worker.daemon = two.daemon;
     assertFalse(plan().steps().getLast().startsDaemon());
   }
