@@ -35,7 +35,13 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) throws Exception {
-    int code = run(arguments);
+    int code = 1;
+    try {
+      code = run(arguments);
+    } catch (Exception | Error e) {
+      // The threads of a daemon that has partly started would keep the JVM alive.
+      e.printStackTrace(System.err);
+    }
     // System.exit would initialize a logger, which is slow. All output is already flushed.
     Runtime.getRuntime().halt(code);
   }

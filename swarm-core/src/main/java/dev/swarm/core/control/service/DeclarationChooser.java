@@ -39,14 +39,11 @@ record DeclarationChooser(DeclarationSet set, LiveCopies copies) {
 
   /**
    * Chooses for an embedded service that no live copy has declared or may run: an older
-   * declaration, or else its removal. A job that runs once stays, so that it does not run again.
+   * declaration, or else its removal.
    */
   Optional<VersionDeclaration> chooseIfUndeclared() {
     ServiceSpec spec = set.getApplied().getSpec();
-    if (set.getServiceId().isEmpty()
-        || !isTooNew()
-        || !EmbeddedService.isEmbedded(spec)
-        || runsOnce(spec)) {
+    if (set.getServiceId().isEmpty() || !isTooNew() || !EmbeddedService.isEmbedded(spec)) {
       return Optional.empty();
     }
     return Optional.of(

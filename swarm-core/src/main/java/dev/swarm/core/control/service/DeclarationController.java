@@ -2,6 +2,7 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.DeclaredService;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Controller;
@@ -10,12 +11,14 @@ import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.rollout.LiveCopies;
+import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
 import dev.swarm.v1.DeclarationSet;
+import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.VersionDeclaration;
 import java.time.Duration;
 import java.time.Instant;
@@ -93,7 +96,7 @@ public final class DeclarationController implements Controller<DeclarationContro
     }
     Optional<VersionDeclaration> wanted =
         choose(set, new LiveCopies(snapshot, set), now, plan)
-            .filter(chosen -> !repeatsOlderJob(chosen, set, snapshot));
+            .filter(chosen -> !undoesCompletedJob(chosen, set, snapshot, now));
     Command.Drawing activation = (draft, context) -> activate(set, wanted, draft, context);
     var trial = new Decision.Context(now, snapshot.index() + 1, () -> "planned");
     if (!activation.draw(snapshot, trial).isEmpty()) {
@@ -117,12 +120,15 @@ public final class DeclarationController implements Controller<DeclarationContro
     return chooser.chooseIfUndeclared();
   }
 
-  /** The newer copy may only be restarting, so an older migration runs only if it is requested. */
-  private static boolean repeatsOlderJob(
-      VersionDeclaration chosen, DeclarationSet set, Snapshot state) {
-    return chosen.getVersion() < set.getApplied().getVersion()
-        && DeclarationChooser.runsOnce(chosen.getSpec())
-        && state.tasksOf(new ServiceId(set.getServiceId())).completed() > 0;
+  /** The newer copy may only be restarting, and a migration should not run again unasked. */
+  private static boolean undoesCompletedJob(
+      VersionDeclaration chosen, DeclarationSet set, Snapshot state, Instant now) {
+    Service job = state.services().get(new ServiceId(set.getServiceId()));
+    return job != null
+        && chosen.getVersion() < set.getApplied().getVersion()
+        && DeclarationChooser.runsOnce(job.spec())
+        && new Rollouts(state, job, now).find(Rollouts.idOf(job)).getOutcome()
+            == ServiceRollout.Outcome.COMPLETED;
   }
 
   private static List<Change> activate(

@@ -57,6 +57,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeclarationControlTest {
   private static final List<String> COPIES = List.of("a", "b", "c");
@@ -255,6 +256,22 @@ class DeclarationControlTest {
     cluster.state(new NodeId("a"), Node.State.DOWN);
     pass(20);
     assertEquals(completed.job(), cluster.service(completed.id()).job());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void jobOfARolledBackVersionStaysOnlyIfItCompleted(boolean completed) {
+    start("a", 2);
+    declare(2, job("m2"));
+    pass(2);
+    if (completed) {
+      running("migrate").toList().forEach(task -> cluster.report(task.id(), TaskState.COMPLETE));
+    }
+    start("a", 1);
+    pass(11);
+    start("a", 3);
+    pass(2);
+    assertEquals(completed, cluster.snapshot().serviceNamed("migrate").isPresent());
   }
 
   @Test
@@ -493,7 +510,7 @@ class DeclarationControlTest {
       cluster.advanceTime(Duration.ofSeconds(1));
       cluster.settle();
       for (Task task : cluster.tasks()) {
-        if (task.isRunnable() && !task.node().isNone()) {
+        if (task.isRunnable() && task.occupiesNode()) {
           assertTrue(
               ApplicationVersion.requiredBy(task.template().spec())
                   <= ApplicationVersion.of(cluster.node(task.node()).description()),
