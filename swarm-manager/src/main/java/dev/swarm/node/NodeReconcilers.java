@@ -12,8 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Connects an application's reconcilers to its node's role, manager and health. */
 final class NodeReconcilers {
@@ -35,6 +33,7 @@ final class NodeReconcilers {
             node::role,
             () -> loop.isClosed() || node.phase() == NodePhase.CLOSED,
             role -> loop.setLeading(role == LocalRole.LEADER),
+            () -> false,
             loop::close);
     return loop;
   }
@@ -44,12 +43,8 @@ final class NodeReconcilers {
     return manager.isPresent() ? manager.get().confirmLeadership() : OptionalLong.empty();
   }
 
-  /** Adds the reconcilers' problems to the node's other problems. */
-  Supplier<List<NodeCondition>> withConditions(Supplier<List<NodeCondition>> others) {
-    return () ->
-        Stream.concat(
-                others.get().stream(), loops.stream().flatMap(loop -> loop.conditions().stream()))
-            .toList();
+  List<NodeCondition> conditions() {
+    return loops.stream().flatMap(loop -> loop.conditions().stream()).toList();
   }
 
   void close() {

@@ -107,6 +107,7 @@ public final class SwarmNode implements AutoCloseable {
   private final RepositoryStateReader repositories;
   private final AdoptionWorkflow adoption;
   private final SwarmClient client;
+  private final RoleListeners roleListeners;
   private final Optional<Bootstrap> bootstrap;
   private final Path dataDir;
   private final NodeReconcilers reconcilers = new NodeReconcilers(this);
@@ -115,8 +116,12 @@ public final class SwarmNode implements AutoCloseable {
   private SwarmNode(Builder builder) throws IOException {
     bootstrap = builder.bootstrap;
     dataDir = builder.dataDir;
-    builder.config.setConditions(reconcilers.withConditions(builder.conditions));
     long version = builder.config.version();
+    roleListeners = new RoleListeners(this, version != ApplicationVersion.NONE);
+    List<Supplier<List<NodeCondition>>> conditions =
+        List.of(builder.conditions, reconcilers::conditions, roleListeners::conditions);
+    builder.config.setConditions(
+        () -> conditions.stream().flatMap(each -> each.get().stream()).toList());
     Supplier<Channel> channel = this::clientChannel;
     client =
         SwarmClient.of(
@@ -235,10 +240,12 @@ public final class SwarmNode implements AutoCloseable {
   /**
    * Calls the listener on a thread of its own with the present role, and after each change until
    * the node is closed. A role that lasts under 0.1 s, or while the listener runs, may be skipped.
+   * On a node with a {@linkplain Builder#version version}, a call that throws is repeated every 5
+   * s, and is a health problem.
    */
   public Cancellable onRoleChange(Consumer<LocalRole> listener) {
     Arguments.notNull("listener", listener);
-    return RoleWatcher.start(this::role, () -> phase() == NodePhase.CLOSED, listener, () -> {});
+    return roleListeners.add(listener);
   }
 
   /**

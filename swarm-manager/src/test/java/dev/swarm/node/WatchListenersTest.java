@@ -106,6 +106,7 @@ class WatchListenersTest {
             () -> calls.get() % 2 == 0 ? LocalRole.LEADER : LocalRole.MANAGER,
             () -> calls.get() == FAILURES.size(),
             role -> misbehave(),
+            () -> false,
             ended::countDown);
     ended.await();
   }

@@ -109,6 +109,14 @@ final class NodeHealthRules {
               "the reconciler for %s keeps failing on %s".formatted(condition.detail(), who),
               "fix the cause, which the application's log on that node shows; the call is retried"
                   + " automatically");
+      case ROLE_LISTENER_FAILING ->
+          problems.add(
+              ProblemKind.ROLE_LISTENER_FAILING,
+              nodeReference,
+              "the application's role listener fails on %s, so its services may not be declared"
+                  .formatted(who),
+              "fix the cause, which the application's log on that node shows; the call is retried"
+                  + " automatically");
       case ADDRESS_GONE ->
           problems.add(
               ProblemKind.NODE_ADDRESS_GONE,

@@ -60,6 +60,7 @@ public enum ProblemKind {
   DOMAIN_CERTIFICATE_EXPIRING("DomainCertificateExpiring", "domain", Severity.WARNING, 300),
   PROXY_OUTDATED("ProxyOutdated", "service", Severity.WARNING, 60),
   RECONCILER_BLOCKED("ReconcilerBlocked", "node", Severity.WARNING, 300),
+  ROLE_LISTENER_FAILING("RoleListenerFailing", "node", Severity.WARNING, 60),
   RECONCILER_FAILING("ReconcilerFailing", "node", Severity.WARNING, 300),
   NO_BACKUP("NoBackup", "swarm", Severity.INFO, 0),
   NO_ALERT_RECEIVER("NoAlertReceiver", "swarm", Severity.INFO, 0),

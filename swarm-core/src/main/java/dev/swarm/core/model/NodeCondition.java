@@ -45,7 +45,9 @@ public record NodeCondition(Kind kind, String detail) {
     /** A call of an application's reconciler does not return. The detail names its objects. */
     RECONCILER_BLOCKED,
     /** An application's reconciler keeps throwing for a key. The detail names its objects. */
-    RECONCILER_FAILING;
+    RECONCILER_FAILING,
+    /** The last call of a versioned application's role listener threw. */
+    ROLE_LISTENER_FAILING;
 
     private final String pluginType =
         "Condition/" + name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -11,6 +11,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.rollout.LiveCopies;
 import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -23,6 +24,7 @@ import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Creates, updates or removes a service, so that one of its declarations is in effect. */
 final class DeclarationActivator {
@@ -75,7 +77,7 @@ final class DeclarationActivator {
 
   private Activation deploy(VersionDeclaration wanted) throws RejectedException {
     ServiceSpec spec = DeclaredReferences.withIds(state, specFor(wanted), service.isEmpty());
-    DeclarationSet.Builder next = set.toBuilder().setApplied(wanted).clearRemovedSpec();
+    DeclarationSet.Builder next = withoutSkipped(wanted).setApplied(wanted).clearRemovedSpec();
     if (service.isPresent()
         && spec.equals(service.get().spec())
         && !hasFailedUpdate(service.get())) {
@@ -97,6 +99,27 @@ final class DeclarationActivator {
       next.setFallback(set.getApplied());
     }
     return new Activation(next.setServiceId(id.value()).build(), changes, admitted.warnings());
+  }
+
+  /**
+   * Forgets the older declarations that are not in effect, such as those of a build that was rolled
+   * back. A rollback of {@code wanted} must not fall back to them.
+   */
+  private DeclarationSet.Builder withoutSkipped(VersionDeclaration wanted) {
+    Set<Long> live = new LiveCopies(state, set).versions();
+    DeclarationSet.Builder kept = set.toBuilder().clearDeclarations();
+    for (VersionDeclaration each : set.getDeclarationsList()) {
+      boolean wasInEffect =
+          service.isPresent()
+              ? each.getVersion() <= set.getApplied().getVersion()
+              : !each.hasSpec();
+      if (wasInEffect
+          || each.getVersion() >= wanted.getVersion()
+          || live.contains(each.getVersion())) {
+        kept.addDeclarations(each);
+      }
+    }
+    return kept;
   }
 
   private Activation remove(Service old) throws RejectedException {

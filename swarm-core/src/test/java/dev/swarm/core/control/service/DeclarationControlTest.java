@@ -275,6 +275,19 @@ class DeclarationControlTest {
   }
 
   @Test
+  void rollbackDoesNotFallBackToAVersionThatWasItselfRolledBack() {
+    for (int version : new int[] {2, 4}) {
+      deploy(version, shards("p" + version));
+      declare(version, named("extra", shards("p" + version)));
+      startAll(version - 1);
+      assertRollsOut("p1");
+      assertEquals(Optional.empty(), cluster.snapshot().serviceNamed("extra"));
+      startAll(version + 1); // declares neither service
+      pass(20);
+    }
+  }
+
+  @Test
   void rejectedDeclarationIsStoredAndRetried() {
     ServiceSpec.Builder second = shards("p2");
     addSecret(second, "");

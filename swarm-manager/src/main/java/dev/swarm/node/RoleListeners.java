@@ -1,0 +1,50 @@
+package dev.swarm.node;
+
+import dev.swarm.core.model.NodeCondition;
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.worker.api.NodePhase;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Runs an application's role listeners. A versioned application declares its services there, so a
+ * failed call would silently skip a release: it is repeated, and is a health problem meanwhile.
+ */
+final class RoleListeners {
+  private final SwarmNode node;
+  private final boolean versioned;
+  private final Set<Object> failing = ConcurrentHashMap.newKeySet();
+
+  RoleListeners(SwarmNode node, boolean versioned) {
+    this.node = node;
+    this.versioned = versioned;
+  }
+
+  Cancellable add(Consumer<LocalRole> listener) {
+    Object key = new Object();
+    Consumer<LocalRole> recording =
+        role -> {
+          try {
+            listener.accept(role);
+            failing.remove(key);
+          } catch (Throwable e) {
+            failing.add(key);
+            throw e;
+          }
+        };
+    return RoleWatcher.start(
+        node::role,
+        () -> node.phase() == NodePhase.CLOSED,
+        versioned ? recording : listener,
+        () -> failing.contains(key),
+        () -> failing.remove(key));
+  }
+
+  List<NodeCondition> conditions() {
+    return failing.isEmpty()
+        ? List.of()
+        : List.of(new NodeCondition(NodeCondition.Kind.ROLE_LISTENER_FAILING, ""));
+  }
+}
