@@ -46,6 +46,6 @@ abstract class MarkedVolumeScenario extends VolumeScenario {
   void restore() {
     Cluster old = cluster.snapshot().cluster().orElseThrow();
     cluster.apply(
-        new Change.PutCluster(old.withObject(old.object().toBuilder().setGeneration(1).build())));
+        new Change.PutCluster(old.withObject(old.object().toBuilder().setGeneration(2).build())));
   }
 }
