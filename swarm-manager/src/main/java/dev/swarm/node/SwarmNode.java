@@ -122,10 +122,6 @@ public final class SwarmNode implements AutoCloseable {
         List.of(builder.conditions, reconcilers::conditions, roleListeners::conditions);
     builder.config.setConditions(
         () -> conditions.stream().flatMap(each -> each.get().stream()).toList());
-    Supplier<Channel> channel = this::clientChannel;
-    client =
-        SwarmClient.of(
-            version == ApplicationVersion.NONE ? channel : new ApplicationCopy(version, channel));
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
     var settings =
@@ -133,6 +129,10 @@ public final class SwarmNode implements AutoCloseable {
             builder.measures, builder.certificateValidity, clock, random);
     lifecycle = new NodeLifecycle(builder.config, settings.factory(UnaryOperator.identity()));
     readiness = new NodeReadiness(lifecycle, bootstrap.isPresent(), () -> bootstrapper);
+    Supplier<Channel> channel = this::clientChannel;
+    client =
+        SwarmClient.of(
+            version == ApplicationVersion.NONE ? channel : new ApplicationCopy(version, channel));
     backupCodec = new BackupCodec(clock, random);
     EngineHost engine = EngineHost.of(builder.docker, NodeThreads::start);
     repositories =

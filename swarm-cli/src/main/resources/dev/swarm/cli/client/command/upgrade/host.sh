@@ -159,7 +159,7 @@ prepare() {
 run_swap() {
   scope="systemd-run --scope --quiet"
   [ $init = systemd ] && $scope true || scope=
-  printf '%s\n' "$2" | setsid -w $scope sh $work/swap.sh "$1" >/run/swarm-upgrade.log 2>&1 3>&- ||
+  printf '%s\n' "$2" | setsid -w $scope sh $work/swap.sh "$1" --read-key >/run/swarm-upgrade.log 2>&1 3>&- ||
     fail "$(tail -n 1 /run/swarm-upgrade.log)"
   say "done"
 }

@@ -47,6 +47,8 @@ find_layout() {
     /usr/lib/swarm)
       layout=package
       state=$(dpkg-query --show --showformat '${Status}' swarm)
+      [ "${state##* }" = installed ] || [ ! -e $work/swap.sh ] ||
+        fail "an upgrade left the package swarm with the status '$state': run 'sh $work/swap.sh revert' on the host"
       [ "$state" = "install ok installed" ] && [ $init = systemd ] ||
         fail "the package swarm has the status '$state': release its hold or run 'dpkg --configure -a', or $by_hand"
       ;;

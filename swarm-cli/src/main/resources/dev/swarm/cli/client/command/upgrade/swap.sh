@@ -3,8 +3,8 @@
 #   swap.sh swap      installs 'staged', and reinstalls 'previous' if the node does not return
 #   swap.sh revert    reinstalls 'previous'; also repairs a swap that a power failure interrupted
 #
-# host.sh has prepared this directory. Standard input has the unlock key, or an empty line. The last
-# line of output describes a failure.
+# host.sh has prepared this directory. With --read-key, standard input has the unlock key, or an
+# empty line. The last line of output describes a failure.
 set -u
 umask 022
 trap '' HUP PIPE
@@ -13,7 +13,8 @@ work=${0%/*}
 cd /
 dpkg_ran=
 key=
-[ -t 0 ] || read -r key
+by_hand=yes
+[ "${2:-}" != --read-key ] || { by_hand= && read -r key; }
 
 ask() { timeout "$limit" "$program" --host "unix://$socket" "$@"; }
 uptime_seconds() { cut -d . -f 1 /proc/uptime; }
@@ -113,6 +114,7 @@ has_returned() {
   case $status in
     "locked "*)
       status="the manager is locked: run 'swarm unlock'"
+      [ -z "$by_hand" ] || { echo "$status" && return; }
       printf '%s\n' "$key" | ask unlock
       return 1
       ;;
