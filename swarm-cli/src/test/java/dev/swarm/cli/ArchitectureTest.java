@@ -69,7 +69,8 @@ class ArchitectureTest {
                   "text",
                   "user")),
           Map.entry("spec", Set.of("constraint", "docker", "net", "template", "text")),
-          Map.entry("rollout", Set.of("constraint", "model", "schedule", "spec", "store", "volume")),
+          Map.entry(
+              "rollout", Set.of("constraint", "model", "schedule", "spec", "store", "volume")),
           Map.entry(
               "progress",
               Set.of(
@@ -174,6 +175,7 @@ class ArchitectureTest {
                   "allocator",
                   "bootstrap",
                   "codec",
+                  "control",
                   "deploy",
                   "image",
                   "model",
@@ -202,7 +204,12 @@ class ArchitectureTest {
           Map.entry(
               "health",
               Set.of(
-                  "allocator", "bootstrap", "rollout", "proxy", "backup", "text",
+                  "allocator",
+                  "bootstrap",
+                  "rollout",
+                  "proxy",
+                  "backup",
+                  "text",
                   "codec",
                   "image",
                   "model",

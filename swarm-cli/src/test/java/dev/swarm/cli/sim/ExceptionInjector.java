@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.control.service.DeclarationController.DeclaredKey;
 import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.image.PushedImageCollector;
 import dev.swarm.core.loop.Rules;
@@ -109,6 +110,12 @@ final class ExceptionInjector {
         }
         if (keys.equals(Optional.of(CanaryKey.class))) {
           delta.services().forEach(changed -> wake.accept(new CanaryKey(changed.latest().id())));
+        }
+        // Nor does an application declare them.
+        if (keys.equals(Optional.of(DeclaredKey.class))) {
+          delta
+              .services()
+              .forEach(changed -> wake.accept(new DeclaredKey(changed.latest().name())));
         }
         // Nor do they use a pushed image.
         if (keys.equals(Optional.of(PushedImageCollector.AllImages.class))) {

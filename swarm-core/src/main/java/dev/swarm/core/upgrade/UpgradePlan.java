@@ -201,6 +201,17 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
         .orElse(limit);
   }
 
+  /** Returns the names of the managers whose older versions may keep the feature level low. */
+  public List<String> olderManagers() {
+    String newest =
+        facts.managers().stream().map(UpgradeNode::version).max(Versions.ORDER).orElse("");
+    return facts.managers().stream()
+        .filter(manager -> !manager.version().equals(newest))
+        .map(UpgradeNode::name)
+        .sorted()
+        .toList();
+  }
+
   /** Returns why the pin must stay. */
   public Optional<String> refusalToFinish() {
     List<UpgradeNode> nodes = order();

@@ -183,6 +183,13 @@ class UpgradePlanTest {
     assertReason("m1 is not Ready", plan().refusalToFinish());
   }
 
+  @Test
+  void skippedManagerOfTheOldVersionIsNamed() {
+    managers(2);
+    install("m1", "0.3.0");
+    assertEquals(List.of("m2"), plan("m2").olderManagers());
+  }
+
   private Optional<String> regression(UpgradePlan before) {
     return UpgradeHealth.regression(before.facts(), plan().facts(), "m1", "0.3.0");
   }

@@ -139,6 +139,7 @@ final class UpgradeCommandIT {
     start(upgrade).awaitOutput("Checking").kill();
     killWhen(start(upgrade).awaitOutput("Staging"), "ls /opt/.swarm-upgrade/upload.*");
     killWhen(start(upgrade).awaitOutput("Restarting"), "! systemctl is-active swarm");
+    assertCompletedSwapIsNotRevertedByHand();
     start(upgrade).awaitOutput(" runs " + NEW + ".").kill();
     assertContains("but others run " + NEW, start("swarm upgrade --finish").awaitExit(1));
 
@@ -298,6 +299,15 @@ final class UpgradeCommandIT {
 
   private String level() {
     return machines.on(1, "swarm info -f {{.Swarm.Cluster.FeatureLevel}}").line();
+  }
+
+  private void assertCompletedSwapIsNotRevertedByHand() {
+    String refusal =
+        "cd /opt/.swarm-upgrade; test -e returned; sh $PWD/swap.sh revert | grep 'revert --force'";
+    Poller.await(
+        "the refusal of a revert",
+        LIMIT,
+        () -> IntStream.of(1, 2, 3).anyMatch(number -> machines.on(number, refusal).succeeded()));
   }
 
   private void killWhen(Client client, String condition) {

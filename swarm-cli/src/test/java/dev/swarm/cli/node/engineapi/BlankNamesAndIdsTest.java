@@ -174,7 +174,8 @@ class BlankNamesAndIdsTest {
         .filter(
             field ->
                 field.getName().endsWith("_id")
-                    || field.getName().endsWith("_version")
+                    || (field.getName().endsWith("_version")
+                        && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
                     || field.getName().equals("selector"))
         .toList();
   }

@@ -136,6 +136,12 @@ public final class UpgradeCommand {
       plan.exclusions().forEach(exclusion -> context.warn("Not checked: " + exclusion));
       new UpgradeApi(context).unpin(plan.usersLimit());
       context.line("The upgrade is finished.");
+      for (String manager : plan.olderManagers()) {
+        context.warn(
+            "WARNING: the new features stay off until manager "
+                + manager
+                + " is upgraded or demoted");
+      }
     }
     if (plan.usersLimit() != 0) {
       context.line(

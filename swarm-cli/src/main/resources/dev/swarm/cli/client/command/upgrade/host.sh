@@ -26,7 +26,7 @@ inspect() {
 }
 
 # Keeps only the record of the last archive.
-clean() { rm -rf $work/swap.sh $work/settings $work/launch.sh $work/staged* $work/previous*; }
+clean() { rm -rf $work/swap.sh $work/returned $work/settings $work/launch.sh $work/staged* $work/previous*; }
 
 is_installed() { [ "$version" = "$reported" ] && [ "$build" = "$(fingerprint "$home")" ]; }
 
@@ -120,7 +120,7 @@ save_package() {
 }
 
 save_previous() {
-  rm -rf $work/swap.sh $work/previous* && mkdir $work/previous || return
+  rm -rf $work/swap.sh $work/returned $work/previous* && mkdir $work/previous || return
   if [ $layout = package ]; then
     save_package
     return

@@ -15,7 +15,7 @@ find_node() {
     node=$(timeout 60 "$program" --host "unix://$socket" info --format '{{.Swarm.NodeID}}') &&
       [ -n "$node" ] && return
   done
-  [ ! -e $work/swap.sh ] ||
+  [ ! -e $work/swap.sh ] || [ -e $work/returned ] ||
     fail "the Swarm daemon does not respond: start or unlock it, or run 'sh $work/swap.sh revert' on the host to undo its last upgrade"
   fail "found no Swarm daemon that is in a swarm: start or unlock it; if an application embeds the node, pass --skip for it"
 }

@@ -3,6 +3,9 @@
 #   swap.sh swap      installs 'staged', and reinstalls 'previous' if the node does not return
 #   swap.sh revert    reinstalls 'previous'; also repairs a swap that a power failure interrupted
 #
+# The file 'returned' marks a completed swap. The feature level may have risen since, so a revert by
+# hand then needs --force.
+#
 # host.sh has prepared this directory. With --read-key, standard input has the unlock key, or an
 # empty line. The last line of output describes a failure.
 set -u
@@ -142,6 +145,7 @@ await_node() {
     sleep 1
   done
   why="the daemon exited: $(daemon_log)"
+  [ "$(uptime_seconds)" -lt "$deadline" ] || why="the daemon did not start within $limit s (--timeout)"
   return 1
 }
 
@@ -171,7 +175,7 @@ revert() {
 
 case $1 in
   swap)
-    activate "$work/staged" "$destination" "$work/previous" 60 && exit
+    activate "$work/staged" "$destination" "$work/previous" 60 && { touch "$work/returned"; exit 0; }
     cause=$why
     if [ "$layout" = package ] && [ -z "$dpkg_ran" ]; then
       echo "$cause; the host is unchanged"
@@ -184,8 +188,14 @@ case $1 in
     fi
     ;;
   revert)
+    if [ -e "$work/returned" ] && [ -z "${2:-}" ]; then
+      echo "this host completed its upgrade, and the previous version cannot start after 'swarm upgrade --finish':" \
+        "if the upgrade is not finished, run 'sh $0 revert --force'"
+      exit 1
+    fi
+    rm -f "$work/returned"
     revert && exit
-    echo "the previous version failed ($why): fix the cause, and run 'sh $0 revert' on the host"
+    echo "the previous version failed ($why): fix the cause, and run 'sh $0 revert' on the host; 'sh $0 swap' installs the new version"
     ;;
 esac
 exit 1
