@@ -134,6 +134,17 @@ final class UpgradeCommandIT {
     assertContains(RESTORED, start(UPGRADE + "broken.tar.gz").awaitExit(1));
     assertHealthyAt(OLD);
 
+    log.step("a daemon exits after its node has returned");
+    machines.on(1, "echo mine >/opt/swarm/bin/backup.sh").ok();
+    Client watching = start(UPGRADE + "swarm.tar.gz").awaitOutput(" runs " + NEW + ".");
+    for (int number = 1; number <= 3; number++) {
+      machines
+          .on(number, "cd /opt/.swarm-upgrade; [ ! -e returned ] || systemctl restart swarm")
+          .ok();
+    }
+    assertContains("the new daemon exited on node", watching.awaitExit(1));
+    assertHealthyAt(OLD);
+
     log.step("the client is killed in each phase");
     String upgrade = UPGRADE + "swarm.tar.gz";
     start(upgrade).awaitOutput("Checking").kill();
@@ -152,6 +163,7 @@ final class UpgradeCommandIT {
     assertEquals(level, level());
 
     log.step("finish");
+    assertEquals("mine", machines.on(1, "cat /opt/swarm/bin/backup.sh").line());
     assertContains("swarm upgrade --finish", machines.on(1, "swarm health").ok());
     start("swarm upgrade --finish").awaitExit(0);
     Poller.await("the newest level", LIMIT, () -> level().equals("" + FeatureLevel.known()));

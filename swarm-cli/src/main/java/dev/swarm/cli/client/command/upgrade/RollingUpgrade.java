@@ -13,12 +13,14 @@ import dev.swarm.core.upgrade.UpgradeNode;
 import dev.swarm.core.upgrade.UpgradePlan;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Stages a version on all hosts, and then swaps one host at a time, as {@link UpgradePlan} says.
@@ -26,6 +28,7 @@ import java.util.Set;
 final class RollingUpgrade {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration OBSTACLE_WAIT = Duration.ofMinutes(1);
+  private static final Duration FINAL_WATCH = Duration.ofSeconds(30);
 
   private final CommandContext context;
   private final UpgradeApi api;
@@ -33,6 +36,10 @@ final class RollingUpgrade {
   private final Set<String> skipped;
   private final String version;
   private final Duration timeout;
+
+  /** The nodes that this run has swapped, each with its unlock key or an empty string. */
+  private final Map<UpgradeNode, String> swapped = new LinkedHashMap<>();
+
   private String announcedObstacle = "";
 
   RollingUpgrade(
@@ -61,6 +68,13 @@ final class RollingUpgrade {
       upgrade(next.get());
       pending.remove(next.get().id());
       plan = plan();
+    }
+    if (!swapped.isEmpty()) {
+      context.line("Watching the new daemons for " + FINAL_WATCH.toSeconds() + " s …");
+      restoreIfAny(deadline(FINAL_WATCH).poll(this::exited, nodes -> !nodes.isEmpty()));
+    }
+    for (UpgradeNode node : swapped.keySet()) {
+      hosts.of(node).clean();
     }
     summarize(plan, pending);
   }
@@ -114,8 +128,51 @@ final class RollingUpgrade {
               .formatted(node.name(), Reason.of(e), plan.pin().from()),
           e);
     }
-    host.clean();
+    swapped.put(node, unlockKey);
     context.line("Node " + node.name() + " runs " + version + ".");
+  }
+
+  private List<UpgradeNode> exited() throws IOException {
+    List<UpgradeNode> exited = new ArrayList<>();
+    for (UpgradeNode node : swapped.keySet()) {
+      if (hosts.of(node).hasExited()) {
+        exited.add(node);
+      }
+    }
+    return exited;
+  }
+
+  /** Undoes all swaps of this run, because a build that crashes late would crash everywhere. */
+  private void restoreIfAny(List<UpgradeNode> exited) throws IOException {
+    if (exited.isEmpty()) {
+      return;
+    }
+    String cause =
+        "the upgrade stopped, because the new daemon exited on node " + exited.getFirst().name();
+    if (wasFinished()) {
+      throw new IOException(
+          cause + "; another client has finished the upgrade, so the hosts keep " + version);
+    }
+    List<String> report = new ArrayList<>(List.of(cause + "; see its log"));
+    for (UpgradeNode node :
+        Stream.concat(exited.stream(), swapped.keySet().stream()).distinct().toList()) {
+      context.line("Restoring the previous version on " + node.name() + " …");
+      try {
+        hosts.of(node).revert(swapped.getOrDefault(node, ""));
+        report.add("Node " + node.name() + " runs its previous version again.");
+      } catch (IOException e) {
+        report.add(Reason.of(e));
+      }
+    }
+    throw new IOException(String.join("\n", report));
+  }
+
+  private boolean wasFinished() {
+    try {
+      return !plan().isPinned();
+    } catch (IOException e) {
+      return false; // the managers may be what has exited
+    }
   }
 
   private UpgradePlan plan() throws IOException {
@@ -131,6 +188,7 @@ final class RollingUpgrade {
   private record Check(UpgradePlan plan, Optional<String> obstacle) {}
 
   private Check check() throws IOException {
+    restoreIfAny(exited());
     Operations operations = api.operations();
     UpgradePlan plan = plan();
     Optional<String> obstacle = plan.obstacle(operations);

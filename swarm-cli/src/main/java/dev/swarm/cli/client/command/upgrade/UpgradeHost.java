@@ -109,6 +109,12 @@ final class UpgradeHost implements Closeable {
     session.expectLine("prepared");
   }
 
+  /** Whether the daemon that the swap started has exited, even if systemd has started another. */
+  boolean hasExited() throws IOException {
+    session.sendLine("check");
+    return session.expectLine("exited").equals("yes");
+  }
+
   /** Restarts the daemon with the staged version. The host undoes a failed swap by itself. */
   void swap(String unlockKey) throws IOException {
     session.sendLine("swap " + unlockKey);

@@ -164,6 +164,14 @@ run_swap() {
   say "done"
 }
 
+check() {
+  if read -r started <$work/returned && [ ! -e "/proc/$started/exe" ]; then
+    say "exited yes"
+  else
+    say "exited no"
+  fi
+}
+
 describe
 for tool in cmp find flock ps setsid sha256sum ss tar timeout; do
   command -v $tool || fail "the command $tool is missing: install it"
@@ -185,6 +193,7 @@ while read -r request first second third; do
     stage) stage </dev/null ;;
     prepare) prepare "$first" "$second" </dev/null ;;
     swap | revert) run_swap "$request" "$first" </dev/null ;;
+    check) check </dev/null ;;
     clean) clean && say cleaned || fail "cannot delete the files in $work" ;;
     *) exit 1 ;;
   esac

@@ -17,7 +17,7 @@ find_node() {
   done
   [ ! -e $work/swap.sh ] || [ -e $work/returned ] ||
     fail "the Swarm daemon does not respond: start or unlock it, or run 'sh $work/swap.sh revert' on the host to undo its last upgrade"
-  fail "found no Swarm daemon that is in a swarm: start or unlock it; if an application embeds the node, pass --skip for it"
+  fail "found no Swarm daemon that is in a swarm: start or unlock it, or install a working version by hand; if an application embeds the node, pass --skip for it"
 }
 
 # Sets init and pid.

@@ -3,8 +3,8 @@
 #   swap.sh swap      installs 'staged', and reinstalls 'previous' if the node does not return
 #   swap.sh revert    reinstalls 'previous'; also repairs a swap that a power failure interrupted
 #
-# The file 'returned' marks a completed swap. The feature level may have risen since, so a revert by
-# hand then needs --force.
+# The file 'returned' marks a completed swap, and has the new daemon's process ID. The feature level
+# may have risen since, so a revert by hand then needs --force.
 #
 # host.sh has prepared this directory. With --read-key, standard input has the unlock key, or an
 # empty line. The last line of output describes a failure.
@@ -64,11 +64,12 @@ refresh() {
   cp "$source/$1" "$2.new" && mv "$2.new" "$2"
 }
 
-# Installs the tree $1 in the directory $2, in place of the tree $3. Other files in $2 stay.
+# Installs the tree $1 in the directory $2, in place of the tree $3. Other files in $2 and $2/bin stay.
 install_tree() {
   source=$1 replaced=$3
-  mkdir -p "$2" || return
+  mkdir -p "$2/bin" && cp -a --remove-destination "$source/bin/." "$2/bin/" || return
   for entry in $entries; do
+    [ "$entry" != bin ] || continue
     rm -rf --one-file-system "${2:?}/$entry" || return
     [ ! -e "$source/$entry" ] || cp -al "$source/$entry" "$2/" || cp -a "$source/$entry" "$2/" || return
   done
@@ -175,7 +176,7 @@ revert() {
 
 case $1 in
   swap)
-    activate "$work/staged" "$destination" "$work/previous" 60 && { touch "$work/returned"; exit 0; }
+    activate "$work/staged" "$destination" "$work/previous" 60 && { echo "$pid" >"$work/returned"; exit 0; }
     cause=$why
     if [ "$layout" = package ] && [ -z "$dpkg_ran" ]; then
       echo "$cause; the host is unchanged"
