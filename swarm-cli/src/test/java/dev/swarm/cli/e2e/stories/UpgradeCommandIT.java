@@ -139,7 +139,9 @@ final class UpgradeCommandIT {
     Client watching = start(UPGRADE + "swarm.tar.gz").awaitOutput(" runs " + NEW + ".");
     for (int number = 1; number <= 3; number++) {
       machines
-          .on(number, "cd /opt/.swarm-upgrade; [ ! -e returned ] || systemctl restart swarm")
+          .on(
+              number,
+              "cd /opt/.swarm-upgrade; [ ! -e returned ] || systemctl --no-block restart swarm")
           .ok();
     }
     assertContains("the new daemon exited on node", watching.awaitExit(1));

@@ -124,7 +124,7 @@ final class RollingUpgrade {
       }
     } catch (IOException e) {
       throw new IOException(
-          "the upgrade stopped at node %s: %s\nRepeat the command to continue, or pass the archive of %s to return to it."
+          "the upgrade stopped at node %s: %s\nUnless another client is upgrading, repeat the command to continue, or pass the archive of %s to return to it."
               .formatted(node.name(), Reason.of(e), plan.pin().from()),
           e);
     }

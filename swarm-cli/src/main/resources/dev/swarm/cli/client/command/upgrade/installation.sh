@@ -25,6 +25,8 @@ find_process() {
   if [ -d /run/systemd/system ]; then
     init=systemd
     pid=$(unit_property MainPID)
+    [ "$(unit_property SubState)" != auto-restart ] ||
+      fail "the daemon keeps exiting: install a working version by hand"
   else
     init=none
     pid=$(ss -Hxlp src "$socket" | sed -n 's/.*pid=\([0-9]*\),.*/\1/p')
