@@ -20,9 +20,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,8 +85,7 @@ final class BackupCodec {
       RestoredCluster restored = RestoredCluster.of(kept, new RandomIds(random), random, now);
       // Lets the generation's second pass, so that even an immediate next restore gets a higher
       // one.
-      Thread.sleep(
-          Duration.between(now, now.truncatedTo(ChronoUnit.SECONDS).plus(Generations.RESOLUTION)));
+      Thread.sleep(Generations.untilNext(restored.state(), now));
       return restored;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

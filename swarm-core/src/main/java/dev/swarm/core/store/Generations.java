@@ -4,6 +4,7 @@ import static dev.swarm.core.store.OrchestrationPause.GENERATION_BITS;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /**
  * Numbers a swarm's restores from backup. A backup knows nothing of later restores, so the clock
@@ -69,6 +70,16 @@ public final class Generations {
     long second = Math.max(least, Duration.between(ORIGIN, now).toSeconds());
     int generation = Math.clamp(second, 1, Integer.MAX_VALUE);
     return new Start(generation, second << VERSION_BITS);
+  }
+
+  /**
+   * Returns how long it takes until another restore gets a higher generation than {@code restored}.
+   * A swarm that is restored within its first second has taken the following second.
+   */
+  public static Duration untilNext(Snapshot restored, Instant now) {
+    Instant next = now.truncatedTo(ChronoUnit.SECONDS).plus(RESOLUTION);
+    boolean taken = ORIGIN.plusSeconds(stored(restored)).equals(next);
+    return Duration.between(now, taken ? next.plus(RESOLUTION) : next);
   }
 
   /** An older manager can join a pinned swarm, and reads the generation only from the index. */

@@ -14,7 +14,10 @@ class NewSwarmVersionsTest {
   private static final Instant NOW = Instant.parse("2027-01-01T00:00:00.500Z");
 
   private static Snapshot createdAt(Instant now) {
-    Generations.Start start = Generations.first(now);
+    return startedWith(Generations.first(now), now);
+  }
+
+  private static Snapshot startedWith(Generations.Start start, Instant now) {
     var object = docker.swarmkit.v1.Cluster.newBuilder().setGeneration(start.generation()).build();
     return Snapshot.EMPTY
         .apply(
@@ -41,6 +44,14 @@ class NewSwarmVersionsTest {
 
     assertTrue(restored > createdAt(NOW).index());
     assertTrue(createdAt(NOW.plusSeconds(1)).index() > restored);
+  }
+
+  @Test
+  void secondRestoreWithinTheFirstSecondsGetsAHigherGeneration() {
+    Snapshot backup = createdAt(NOW);
+    Generations.Start first = Generations.after(backup, NOW);
+    Instant later = NOW.plus(Generations.untilNext(startedWith(first, NOW), NOW));
+    assertTrue(Generations.after(backup, later).generation() > first.generation());
   }
 
   @Test
