@@ -123,17 +123,6 @@ final class UpgradeCommandIT {
     Client requests = deployAndSendRequests();
     String level = level();
 
-    log.step("broken archives");
-    start(
-            "head -c 9M swarm.tar.gz >short.tar.gz; mkdir broken; cd broken; tar -xzf"
-                + " ../swarm.tar.gz; "
-                + BREAK
-                + "*/bin/swarm; tar -c -I 'gzip -1' -f ../broken.tar.gz *")
-        .awaitExit(0);
-    assertContains("truncated", start(UPGRADE + "short.tar.gz").awaitExit(1));
-    assertContains(RESTORED, start(UPGRADE + "broken.tar.gz").awaitExit(1));
-    assertHealthyAt(OLD);
-
     log.step("a daemon exits after its node has returned");
     machines.on(1, "echo mine >/opt/swarm/bin/backup.sh").ok();
     Client watching = start(UPGRADE + "swarm.tar.gz").awaitOutput(" runs " + NEW + ".");
@@ -145,6 +134,17 @@ final class UpgradeCommandIT {
           .ok();
     }
     assertContains("the new daemon exited on node", watching.awaitExit(1));
+    assertHealthyAt(OLD);
+
+    log.step("broken archives");
+    start(
+            "head -c 9M swarm.tar.gz >short.tar.gz; mkdir broken; cd broken; tar -xzf"
+                + " ../swarm.tar.gz; "
+                + BREAK
+                + "*/bin/swarm; tar -c -I 'gzip -1' -f ../broken.tar.gz *")
+        .awaitExit(0);
+    assertContains("truncated", start(UPGRADE + "short.tar.gz").awaitExit(1));
+    assertContains(RESTORED, start(UPGRADE + "broken.tar.gz").awaitExit(1));
     assertHealthyAt(OLD);
 
     log.step("the client is killed in each phase");
