@@ -13,8 +13,7 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.access.SocketReadsService;
-import dev.swarm.manager.alert.AlertSender;
-import dev.swarm.manager.alert.AlertsService;
+import dev.swarm.manager.alert.AlertFeature;
 import dev.swarm.manager.api.ApplicationsService;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
@@ -27,40 +26,34 @@ import dev.swarm.manager.api.TaskMovesService;
 import dev.swarm.manager.api.UpdatesService;
 import dev.swarm.manager.api.WatchService;
 import dev.swarm.manager.api.WhatIfService;
-import dev.swarm.manager.backup.BackupRunner;
-import dev.swarm.manager.backup.BackupsService;
-import dev.swarm.manager.backup.RecoveryService;
+import dev.swarm.manager.backup.BackupFeature;
 import dev.swarm.manager.ca.InvitationsService;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.exec.ExecBroker;
 import dev.swarm.manager.exec.ExecService;
 import dev.swarm.manager.exec.StopTimeouts;
 import dev.swarm.manager.health.Checkup;
-import dev.swarm.manager.image.ClusterImages;
-import dev.swarm.manager.image.ImageStorage;
+import dev.swarm.manager.image.ImageFeature;
 import dev.swarm.manager.image.ImageVolumeFinder;
 import dev.swarm.manager.image.ImagesService;
 import dev.swarm.manager.image.OutdatedImages;
 import dev.swarm.manager.image.PushedImagesService;
 import dev.swarm.manager.loop.ControlLoop;
+import dev.swarm.manager.loop.FeatureContext;
 import dev.swarm.manager.maintenance.LeaderMaintenanceFacts;
 import dev.swarm.manager.maintenance.MaintenanceService;
 import dev.swarm.manager.members.LogVoters;
 import dev.swarm.manager.metrics.Measured;
-import dev.swarm.manager.proxy.ProxyHost;
-import dev.swarm.manager.proxy.ProxyService;
+import dev.swarm.manager.proxy.ProxyFeature;
 import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.manager.servicelogs.LogsService;
 import dev.swarm.manager.stats.StatsService;
 import dev.swarm.manager.user.UsersService;
 import dev.swarm.manager.volume.HostPathAgents;
-import dev.swarm.manager.volume.MoveRunner;
-import dev.swarm.manager.volume.TransferBroker;
-import dev.swarm.manager.volume.VolumesService;
+import dev.swarm.manager.volume.VolumeFeature;
 import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.PushedImagesGrpc;
 import dev.swarm.v1.VolumesGrpc;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -71,7 +64,7 @@ import java.util.function.Predicate;
 
 /** Registers the gRPC services for API clients, each with the roles that may call its methods. */
 record ApiServices(
-    ControlLoop control,
+    FeatureContext context,
     ControlSettings settings,
     Dispatcher dispatcher,
     ManagerRaftLog log,
@@ -80,23 +73,20 @@ record ApiServices(
     WatchService watch,
     LogBroker broker,
     ExecBroker execs,
-    TransferBroker transfers,
-    MoveRunner volumeMoves,
-    RecoveryService recovery,
-    BackupRunner backups,
-    ProxyHost proxy,
+    VolumeFeature volumes,
+    BackupFeature backups,
+    ProxyFeature proxy,
     Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when,
-    ClusterImages images,
-    ImageStorage pushedImages,
+    ImageFeature images,
     Checkup checkup,
-    AlertSender webhooks,
+    AlertFeature alerts,
     ClusterSecrets secrets,
-    Clock clock,
-    IdSource ids,
-    SecureRandom random,
-    ExecutorService blocking,
     ExecutorService portCalls) {
   List<GrpcService> all() {
+    ControlLoop control = context.control();
+    Clock clock = context.clock();
+    IdSource ids = context.ids();
+    ExecutorService blocking = context.blocking();
     WhatIfService whatIf = new WhatIfService(control, voters::status, clock, portCalls);
     List<GrpcService> services = new ArrayList<>();
     Collections.addAll(
@@ -131,10 +121,7 @@ record ApiServices(
             // The broker audits each session.
             .allow(DEPLOYER, "Run")
             .allowAudited(DEPLOYER, "SetStopTimeout"),
-        GrpcService.of(
-                new VolumesService(control, transfers, volumeMoves, ids, clock, blocking),
-                MANAGER,
-                OF_NODES)
+        GrpcService.of(volumes.newService(), MANAGER, OF_NODES)
             .except(VolumesGrpc.getAttachVolumeMethod(), NODE)
             .allow(VIEWER, "ListVolumes", "GetVolumeMove")
             .allowAudited(ADMIN, "RemoveVolume", "ResolveVolume", "MoveVolume", "CancelVolumeMove")
@@ -146,13 +133,13 @@ record ApiServices(
                 OF_PEOPLE)
             .allow(VIEWER, "GetStats"),
         GrpcService.of(
-                new ImagesService(dispatcher.requests(), control::snapshot, images),
+                new ImagesService(dispatcher.requests(), control::snapshot, images.onNodes()),
                 MANAGER,
                 OF_PEOPLE)
             .allow(VIEWER, "ListImages")
             .allow(DEPLOYER, "ResolveImage")
             .allowAudited(ADMIN, "PruneImages"),
-        GrpcService.of(new PushedImagesService(pushedImages, control), MANAGER, OF_NODES)
+        GrpcService.of(new PushedImagesService(images.storage(), control), MANAGER, OF_NODES)
             .except(PushedImagesGrpc.getGetBlobMethod(), NODE)
             .allow(VIEWER, "ListPushedImages")
             .allow(DEPLOYER, "WriteLayer")
@@ -172,17 +159,15 @@ record ApiServices(
             // A client polls AdvanceMaintenance throughout a run.
             .allow(ADMIN, "AdvanceMaintenance")
             .allowAudited(ADMIN, "StartMaintenance", "ResumeMaintenance", "AbortMaintenance"),
-        GrpcService.of(recovery, MANAGER, OF_NODES)
+        GrpcService.of(backups.recovery(), MANAGER, OF_NODES)
             .allow(ADMIN, "ReadIndex", "RecordBackup", "DescribeRestore")
             .allowAudited(ADMIN, "FinishRestore", "ReadmitNode"),
-        GrpcService.of(
-                new AlertsService(control, checkup::diagnose, webhooks, clock), MANAGER, OF_NODES)
+        GrpcService.of(alerts.newService(), MANAGER, OF_NODES)
             .allow(VIEWER, "ListProblems")
             .allow(ADMIN, "ListReceivers")
             .allowAudited(
                 ADMIN, "AddReceiver", "RemoveReceiver", "TestReceiver", "SilenceReceivers"),
-        GrpcService.of(
-                new BackupsService(control, backups::withProgress, ids, random), MANAGER, OF_PEOPLE)
+        GrpcService.of(backups.newService(), MANAGER, OF_PEOPLE)
             .allow(VIEWER, "GetBackups", "GetBackupOperation")
             .allowAudited(
                 ADMIN,
@@ -191,7 +176,7 @@ record ApiServices(
                 "RunBackup",
                 "RestoreVolume",
                 "ContinueRestore"),
-        GrpcService.of(new ProxyService(control, proxy, clock), MANAGER, OF_PEOPLE)
+        GrpcService.of(proxy.newService(), MANAGER, OF_PEOPLE)
             .allow(VIEWER, "GetProxy")
             .allowAudited(ADMIN, "EnableProxy", "UpdateProxy", "DisableProxy", "UpdateDomain"),
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES)
@@ -207,7 +192,7 @@ record ApiServices(
                     control,
                     whatIf,
                     new OutdatedImages(dispatcher.requests(), blocking)::warnings,
-                    new ImageVolumeFinder(dispatcher.requests(), pushedImages, blocking)::addTo,
+                    new ImageVolumeFinder(dispatcher.requests(), images.storage(), blocking)::addTo,
                     HostPathAgents.of(dispatcher.requests())::ask,
                     clock,
                     ids,
@@ -218,7 +203,7 @@ record ApiServices(
             // A plan shows whether a value equals a secret's, so guessing must leave a trace.
             .allowAudited(DEPLOYER, "Deploy", "PlanDeploy", "CancelDeploy", "UpdateProject"),
         GrpcService.of(
-                new DrainService(control, whatIf, volumeMoves::withProgress, clock, portCalls),
+                new DrainService(control, whatIf, volumes.moves()::withProgress, clock, portCalls),
                 MANAGER,
                 OF_PEOPLE)
             .allow(VIEWER, "GetDrainStatus")
@@ -238,7 +223,7 @@ record ApiServices(
             .allowAudited(ADMIN, "Rebalance"));
     services.add(
         GrpcService.of(
-                new UsersService(control, log.log()::peers, clock, random, blocking),
+                new UsersService(control, log.log()::peers, clock, context.random(), blocking),
                 MANAGER,
                 OF_NODES)
             .allow(VIEWER, "GetCaller")

@@ -1,12 +1,5 @@
 package dev.swarm.manager;
 
-import static dev.swarm.core.access.Role.ADMIN;
-import static dev.swarm.core.wire.Bounds.OF_NODES;
-import static dev.swarm.manager.tls.Access.ANYONE;
-import static dev.swarm.manager.tls.Access.LOG_MEMBER;
-import static dev.swarm.manager.tls.Access.MANAGER;
-import static dev.swarm.manager.tls.Access.NODE;
-
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.control.cluster.ClusterSecrets;
@@ -15,7 +8,6 @@ import dev.swarm.core.control.node.NodeAdmission;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.loop.Controllers;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.orchestrator.ScheduleController;
 import dev.swarm.core.pki.IdentityHolder;
@@ -31,82 +23,47 @@ import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.host.grpc.GrpcProviders;
-import dev.swarm.manager.alert.AlertMonitor;
-import dev.swarm.manager.alert.AlertSender;
-import dev.swarm.manager.alert.QuorumAlertStore;
-import dev.swarm.manager.alert.WebhookSender;
+import dev.swarm.manager.alert.AlertFeature;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.HealthService;
-import dev.swarm.manager.api.Replies;
-import dev.swarm.manager.api.ResourceService;
 import dev.swarm.manager.api.WatchService;
-import dev.swarm.manager.backup.BackupRunner;
-import dev.swarm.manager.backup.ManagerBackupHost;
-import dev.swarm.manager.backup.RecoveryService;
-import dev.swarm.manager.ca.CaService;
-import dev.swarm.manager.ca.CertificateIssuer;
-import dev.swarm.manager.ca.Cfssl;
+import dev.swarm.manager.backup.BackupFeature;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.ca.ClusterKeys;
-import dev.swarm.manager.ca.NodeCaService;
 import dev.swarm.manager.ca.RootKeeper;
-import dev.swarm.manager.ca.TokenGuesses;
-import dev.swarm.manager.dispatcher.AgentRequestsService;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.dispatcher.DispatcherService;
-import dev.swarm.manager.dispatcher.NodeUpdatesService;
 import dev.swarm.manager.edge.DirectCalls;
 import dev.swarm.manager.edge.Edge;
 import dev.swarm.manager.edge.NodeAddresses;
 import dev.swarm.manager.edge.RemoteLog;
 import dev.swarm.manager.exec.ExecBroker;
-import dev.swarm.manager.health.Checkup;
-import dev.swarm.manager.health.ClusterCheckupService;
-import dev.swarm.manager.health.ManagerCheckupService;
-import dev.swarm.manager.health.OwnCheckup;
-import dev.swarm.manager.image.ClusterImages;
-import dev.swarm.manager.image.ImagePruner;
-import dev.swarm.manager.image.ImageReplicasService;
-import dev.swarm.manager.image.ImageStorage;
+import dev.swarm.manager.health.HealthFeature;
+import dev.swarm.manager.image.ImageFeature;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.loop.Faults;
+import dev.swarm.manager.loop.FeatureContext;
 import dev.swarm.manager.loop.HostTimeZones;
 import dev.swarm.manager.members.LeaderChannel;
 import dev.swarm.manager.members.LeaderGate;
-import dev.swarm.manager.members.LevelFile;
-import dev.swarm.manager.members.LevelKeeper;
 import dev.swarm.manager.members.LogVoters;
-import dev.swarm.manager.members.ManagersService;
-import dev.swarm.manager.members.RoleKeeper;
+import dev.swarm.manager.members.MembershipFeature;
 import dev.swarm.manager.members.UnlockKeySync;
 import dev.swarm.manager.metrics.Failovers;
 import dev.swarm.manager.metrics.Measured;
 import dev.swarm.manager.metrics.Measures;
-import dev.swarm.manager.proxy.NetworkProxyHost;
-import dev.swarm.manager.proxy.ProxyHost;
-import dev.swarm.manager.proxy.ProxyRunner;
+import dev.swarm.manager.proxy.ProxyFeature;
 import dev.swarm.manager.raft.RatisLog;
 import dev.swarm.manager.servicelogs.LogBroker;
-import dev.swarm.manager.servicelogs.LogBrokerService;
 import dev.swarm.manager.tls.Authority;
-import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.CallerAddress;
 import dev.swarm.manager.tls.LocalCallers;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
 import dev.swarm.manager.tls.UserAuthenticator;
-import dev.swarm.manager.volume.HostPathAgents;
-import dev.swarm.manager.volume.HostPathProbe;
-import dev.swarm.manager.volume.LastWriteProbe;
-import dev.swarm.manager.volume.MoveRunner;
-import dev.swarm.manager.volume.TransferBroker;
-import dev.swarm.v1.ManagerCheckupGrpc;
+import dev.swarm.manager.volume.VolumeFeature;
 import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.RecoveryGrpc;
-import dev.swarm.v1.TellFeatureLevelRequest;
-import docker.swarmkit.v1.CAGrpc;
-import docker.swarmkit.v1.LogBrokerGrpc;
-import docker.swarmkit.v1.NodeCAGrpc;
 import docker.swarmkit.v1.NodeSpec;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -119,7 +76,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -161,7 +117,6 @@ public final class Manager implements AutoCloseable {
   private static final String CLOSED = "the manager has been shut down";
   private static final int HANDOVER_SECONDS_MAX = 3;
   private static final int READ_SECONDS_MAX = 10;
-  private static final int ASK_SECONDS_MAX = 5;
   private static final Duration LAST_WRITE_WITHIN = Duration.ofSeconds(10);
 
   private final ManagerOptions options;
@@ -181,21 +136,16 @@ public final class Manager implements AutoCloseable {
   private final Dispatcher dispatcher;
   private final LogBroker broker;
   private final ExecBroker execs;
-  private final TransferBroker transfers;
-  private final MoveRunner volumeMoves;
-  private final RecoveryService recovery;
-  private final BackupRunner backups;
-  private final ProxyHost proxyHost;
-  private final ProxyRunner proxy;
-  private final ClusterImages images;
-  private final ImagePruner imagePruner;
-  private final ImageStorage pushedImages;
+  private final VolumeFeature volumes;
+  private final BackupFeature backups;
+  private final ProxyFeature proxy;
+  private final ImageFeature images;
   private final StateConditionNotifier stateConditionNotifier;
   private final LeaderChannel leader;
   private final LeaderGate gate;
   private final LeadershipHandler leadershipHandler;
   private final LeadershipConfirmer confirmer;
-  private final RoleKeeper roles;
+  private final MembershipFeature membership;
   private final UnlockKeySync keySync;
   private final WatchService watch;
   private final UserAuthenticator users;
@@ -203,9 +153,8 @@ public final class Manager implements AutoCloseable {
   private final CompletableFuture<Void> entered = new CompletableFuture<>();
   private final HealthService health = new HealthService();
   private final Measured measured;
-  private final OwnCheckup ownCheckup;
-  private final Checkup checkup;
-  private final AlertSender webhooks;
+  private final HealthFeature checkups;
+  private final AlertFeature alerts;
   private final Set<LocalAgentLink> links = ConcurrentHashMap.newKeySet();
   private final Set<CompletableFuture<Void>> keyWaiters = ConcurrentHashMap.newKeySet();
   private final Object closing = new Object();
@@ -269,33 +218,27 @@ public final class Manager implements AutoCloseable {
             this::stopAfterFatalError);
     control.listen(leadershipHandler);
     confirmer = new LeadershipConfirmer(log.log()::leadership, control, clock);
-    pushedImages =
-        new ImageStorage(
-            new ImageStorage.Host(
-                options.directory().map(directory -> directory.resolve("images")),
-                self,
-                log.log(),
-                log::dialBulk,
-                control,
-                this::upToDate,
-                memberEvents,
-                blocking,
-                clock,
-                ids));
-    control.listen(pushedImages);
-    roles =
-        new RoleKeeper(
+
+    FeatureContext context =
+        new FeatureContext(
+            new NodeId(self),
+            options.directory(),
             log.log(),
             control,
             memberEvents,
-            self,
+            logEvents,
+            blocking,
+            clock,
+            ids,
+            random);
+    images = new ImageFeature(context, dispatcher.requests(), log::dialBulk, this::upToDate);
+    membership =
+        new MembershipFeature(
+            context,
+            log::dial,
+            log.levelFile(),
             dispatcher::managersChanged,
-            pushedImages::requireCopiedFrom);
-    control.listen(roles);
-    control.listen(
-        new LevelKeeper(
-            log.log(), control, memberEvents, self, FeatureLevel.known(), this::featureLevelOf));
-    log.levelFile().ifPresent(file -> control.listen(new LevelFile(file, memberEvents)));
+            images.storage()::requireCopiedFrom);
     keySync =
         new UnlockKeySync(
             memberEvents, options.unlock(), key -> log.reencrypt(key, options.sealing()));
@@ -303,34 +246,10 @@ public final class Manager implements AutoCloseable {
     control.listen(new RootKeeper(control, memberEvents, secrets));
     stateConditionNotifier = new StateConditionNotifier(control::snapshot, blocking);
     control.listen(stateConditionNotifier);
-    transfers = new TransferBroker(logEvents, ids, control, dispatcher.requests());
-    control.listen(transfers);
-    volumeMoves = new MoveRunner(control, transfers, stateConditionNotifier::when, clock, blocking);
-    control.listen(volumeMoves);
-    control.listen(new LastWriteProbe(control, transfers));
-    control.listen(new HostPathProbe(control, HostPathAgents.of(dispatcher.requests()), logEvents));
-    images = new ClusterImages(control, dispatcher.requests(), clock, blocking);
-    recovery = new RecoveryService(control, log.log(), dispatcher::returned, clock);
-    backups =
-        new BackupRunner(
-            control,
-            new ManagerBackupHost(
-                new NodeId(self),
-                dispatcher.requests(),
-                pushedImages,
-                recovery,
-                options.directory().map(directory -> directory.resolve("backup")),
-                clock,
-                random,
-                blocking),
-            logEvents,
-            clock);
-    control.listen(backups);
-    proxyHost = new NetworkProxyHost(options.advertise().host(), random, clock, blocking);
-    proxy = new ProxyRunner(control, proxyHost, logEvents, clock);
-    control.listen(proxy);
-    imagePruner = new ImagePruner(images, control::snapshot, memberEvents, blocking);
-    control.listen(imagePruner);
+    volumes = new VolumeFeature(context, dispatcher.requests(), stateConditionNotifier::when);
+    backups = new BackupFeature(context, dispatcher, images.storage());
+    proxy = new ProxyFeature(context, options.advertise().host());
+    images.startPruning();
     watch = new WatchService(blocking);
     control.listen(watch);
     users =
@@ -347,30 +266,11 @@ public final class Manager implements AutoCloseable {
     localName = "swarm-" + ids.next();
     GrpcProviders.registerMissing();
     localChannel = InProcessChannelBuilder.forName(localName).build();
-    ownCheckup = new OwnCheckup(log.log(), localChannel, options.directory(), clock, blocking);
-    checkup =
-        new Checkup(
-            log.log(),
-            control::snapshot,
-            self,
-            ownCheckup,
-            pushedImages::copies,
-            log::dial,
-            localChannel,
-            clock,
-            blocking);
-    webhooks = new WebhookSender(control::snapshot, new NodeId(self), blocking, clock);
-    control.listen(
-        new AlertMonitor(
-            control,
-            log.log(),
-            checkup::diagnose,
-            webhooks,
-            new QuorumAlertStore(options.directory()),
-            memberEvents,
-            clock));
+    checkups = new HealthFeature(context, images.storage()::copies, log::dial, localChannel);
+    alerts = new AlertFeature(context, checkups.cluster()::diagnose);
+
     try {
-      GrpcServers servers = serve();
+      GrpcServers servers = serve(services(context));
       grpcServers = servers;
       log.log().start(measured.machine(control.stateMachine()));
       acceptConnectionsWhenUseful(servers);
@@ -442,88 +342,36 @@ public final class Manager implements AutoCloseable {
   }
 
   /** Registers every gRPC service that this manager serves. */
-  private List<GrpcService> services() {
-    CertificateIssuer issuer =
-        new CertificateIssuer(
-            control,
-            ids,
-            clock,
-            random,
-            options.certificateValidity(),
-            new Cfssl(options.identity()),
-            blocking);
-    List<GrpcService> services = new ArrayList<>();
-    Collections.addAll(
-        services,
-        // For joining nodes and agents.
-        GrpcService.of(new CaService(issuer), MANAGER, OF_NODES)
-            .except(CAGrpc.getGetRootCACertificateMethod(), ANYONE)
-            .allowAudited(ADMIN, "GetUnlockKey")
-            .nonBlocking(List.of(CAGrpc.getGetRootCACertificateMethod())),
-        GrpcService.of(new NodeCaService(issuer, new TokenGuesses(clock)), ANYONE, OF_NODES)
-            .nonBlocking(List.of(NodeCAGrpc.getNodeCertificateStatusMethod())),
-        GrpcService.of(new DispatcherService(dispatcher), NODE, OF_NODES).nonBlocking(),
-        GrpcService.of(new NodeUpdatesService(dispatcher), NODE, OF_NODES).nonBlocking(),
-        GrpcService.of(new AgentRequestsService(dispatcher.requests()), NODE, OF_NODES)
-            .nonBlocking(),
-        GrpcService.of(
-                new LogBrokerService(broker, Caller::currentNode, Replies::status), NODE, OF_NODES)
-            .nonBlocking(List.of(LogBrokerGrpc.getListenSubscriptionsMethod())),
-        GrpcService.of(new ResourceService(control, Caller::currentNode), NODE, OF_NODES),
-        // For other managers. Health checks must work without a leader.
-        GrpcService.of(health, LOG_MEMBER, OF_NODES).onAnyManager(),
-        GrpcService.of(new ImageReplicasService(pushedImages), LOG_MEMBER, OF_NODES).onAnyManager(),
-        GrpcService.of(
-                new ManagerCheckupService(ownCheckup, () -> control.snapshot().index()),
-                LOG_MEMBER,
-                OF_NODES)
-            .onAnyManager(),
-        GrpcService.of(
-            new ClusterCheckupService(
-                log.log(), dispatcher.heard()::all, dispatcher::silences, this::setAside),
-            MANAGER,
-            OF_NODES));
-    services.addAll(
+  private List<GrpcService> services(FeatureContext context) {
+    NodeServices nodes = new NodeServices(context, dispatcher, log);
+    List<GrpcService> services = new ArrayList<>(nodes.forAgents(options, broker));
+    services.addAll(nodes.forManagers(health, images.storage(), checkups.own()));
+    ApiServices api =
         new ApiServices(
-                control,
-                controlSettings(),
-                dispatcher,
-                log,
-                voters,
-                measured,
-                watch,
-                broker,
-                execs,
-                transfers,
-                volumeMoves,
-                recovery,
-                backups,
-                proxyHost,
-                stateConditionNotifier::when,
-                images,
-                pushedImages,
-                checkup,
-                webhooks,
-                secrets,
-                clock,
-                ids,
-                random,
-                blocking,
-                portCalls)
-            .all());
-    if (log.isShared()) {
-      services.add(
-          GrpcService.of(
-              new ManagersService(control, log.log(), log::keys, log::dial, blocking, roles::enter),
-              MANAGER,
-              OF_NODES));
-    }
-    log.service().map(GrpcService::raft).ifPresent(services::add);
+            context,
+            controlSettings(),
+            dispatcher,
+            log,
+            voters,
+            measured,
+            watch,
+            broker,
+            execs,
+            volumes,
+            backups,
+            proxy,
+            stateConditionNotifier::when,
+            images,
+            checkups.cluster(),
+            alerts,
+            secrets,
+            portCalls);
+    services.addAll(api.all());
+    services.addAll(nodes.forRaft(membership.roles()));
     return services;
   }
 
-  private GrpcServers serve() throws IOException {
-    List<GrpcService> services = services();
+  private GrpcServers serve(List<GrpcService> services) throws IOException {
     Authority authority =
         new Authority(
                 options.identity().current().clusterId(),
@@ -651,7 +499,7 @@ public final class Manager implements AutoCloseable {
   /** Records for the health report whether a node that asked this peer is in another swarm. */
   @PublicApi.Excluded
   public void recordBootstrapQuestion(String machine, String host, boolean foreign) {
-    ownCheckup.foreignNodes().record(machine, host, foreign);
+    checkups.own().foreignNodes().record(machine, host, foreign);
   }
 
   /** Returns the Raft voters, whose reachability only the leader knows. */
@@ -718,33 +566,19 @@ public final class Manager implements AutoCloseable {
     String host = options.advertise().host();
     LocalAgentLink link =
         new LocalAgentLink(
-            id, host, dispatcher, broker, execs, transfers, pushedImages, links::remove);
+            id,
+            host,
+            dispatcher,
+            broker,
+            execs,
+            volumes.transfers(),
+            images.storage(),
+            links::remove);
     links.add(link);
     if (closed) {
       link.close(CLOSED);
     }
     return link;
-  }
-
-  /** Asks another manager for the newest Raft log data format version that it can read. */
-  private CompletionStage<Integer> featureLevelOf(Peer peer) {
-    try {
-      return CompletableFuture.supplyAsync(() -> askFeatureLevel(peer), blocking);
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(closedException());
-    }
-  }
-
-  private int askFeatureLevel(Peer peer) {
-    ManagedChannel channel = log.dial(peer);
-    try {
-      return ManagerCheckupGrpc.newBlockingStub(channel)
-          .withDeadlineAfter(ASK_SECONDS_MAX, TimeUnit.SECONDS)
-          .tellFeatureLevel(TellFeatureLevelRequest.getDefaultInstance())
-          .getKnown();
-    } finally {
-      channel.shutdownNow();
-    }
   }
 
   private CompletionStage<Void> caughtUp() {
@@ -754,7 +588,7 @@ public final class Manager implements AutoCloseable {
 
   private void joinRaftGroup() {
     try {
-      log.joinRaftGroup(roles::enter);
+      log.joinRaftGroup(membership.roles()::enter);
       entered.complete(null);
     } catch (IOException e) {
       // The manager was closed while joining, so there is no caller to notify.
@@ -785,22 +619,22 @@ public final class Manager implements AutoCloseable {
    * 5 s if a manager does not respond.
    */
   public CompletionStage<HealthReport> health() {
-    return checkup.report();
+    return checkups.cluster().report();
   }
 
   /** Returns the latest result of {@link #health}, if any. */
   public Optional<HealthReport> lastHealth() {
-    return checkup.last();
+    return checkups.cluster().last();
   }
 
   /** Like {@link #health}, with each problem's kind, object, severity, start time and remedy. */
   public CompletionStage<Diagnosis> diagnose() {
-    return checkup.diagnose();
+    return checkups.cluster().diagnose();
   }
 
   /** Returns the latest result of {@link #diagnose} or {@link #health}, if any. */
   public Optional<Diagnosis> lastDiagnosis() {
-    return checkup.lastDiagnosis();
+    return checkups.cluster().lastDiagnosis();
   }
 
   /**
@@ -935,12 +769,11 @@ public final class Manager implements AutoCloseable {
     closed = true;
     execs.close();
     transferLeadership();
-    volumeMoves.leading(false);
-    backups.leading(false);
-    proxy.leading(false);
-    imagePruner.leading(false);
-    pushedImages.close();
-    transfers.close();
+    volumes.stopMoves();
+    backups.close();
+    proxy.close();
+    images.close();
+    volumes.close();
     leadershipHandler.close();
     links.forEach(link -> link.close(CLOSED));
     dispatcher.close();
@@ -969,7 +802,7 @@ public final class Manager implements AutoCloseable {
     keyWaiters.forEach(waiter -> waiter.completeExceptionally(closedException()));
     control.close(closedException());
     stateConditionNotifier.close();
-    checkup.close(closedException());
+    checkups.close(closedException());
     leadershipHandler.ready().completeExceptionally(closedException());
     entered.completeExceptionally(closedException());
     ended.complete(null);

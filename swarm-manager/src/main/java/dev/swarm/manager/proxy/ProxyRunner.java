@@ -175,23 +175,22 @@ public final class ProxyRunner implements CommitListener {
     requests
         .submit(CertificateOrders.started(domain))
         .thenApply(ProxyCatalog::plan)
-        .thenCompose(
-            plan ->
-                probed
-                    ? askCa(plan, domain, true)
-                    : host.probe(plan, domain).thenCompose(works -> askCa(plan, domain, works)))
-        .thenCompose(
-            result ->
-                leads
-                    ? requests.submit(result)
-                    : CompletableFuture.completedStage(requests.snapshot()))
-        .whenComplete(
-            (done, unrecorded) ->
-                events.execute(
-                    () -> {
-                      orders.remove(domain);
-                      wake();
-                    }));
+        .thenCompose(plan -> probed ? askCa(plan, domain, true) : probeAndAskCa(plan, domain))
+        .thenCompose(this::recordIfLeading)
+        .whenComplete((done, unrecorded) -> events.execute(() -> orderEnded(domain)));
+  }
+
+  private CompletionStage<Snapshot> recordIfLeading(Decision<Snapshot> result) {
+    return leads ? requests.submit(result) : CompletableFuture.completedStage(requests.snapshot());
+  }
+
+  private void orderEnded(String domain) {
+    orders.remove(domain);
+    wake();
+  }
+
+  private CompletionStage<Decision<Snapshot>> probeAndAskCa(ProxyPlan plan, String domain) {
+    return host.probe(plan, domain).thenCompose(works -> askCa(plan, domain, works));
   }
 
   private CompletionStage<Decision<Snapshot>> askCa(

@@ -1,0 +1,105 @@
+package dev.swarm.manager;
+
+import static dev.swarm.core.access.Role.ADMIN;
+import static dev.swarm.core.wire.Bounds.OF_NODES;
+import static dev.swarm.manager.tls.Access.ANYONE;
+import static dev.swarm.manager.tls.Access.LOG_MEMBER;
+import static dev.swarm.manager.tls.Access.MANAGER;
+import static dev.swarm.manager.tls.Access.NODE;
+
+import dev.swarm.core.port.Clock;
+import dev.swarm.manager.api.HealthService;
+import dev.swarm.manager.api.Replies;
+import dev.swarm.manager.api.ResourceService;
+import dev.swarm.manager.ca.CaService;
+import dev.swarm.manager.ca.CertificateIssuer;
+import dev.swarm.manager.ca.Cfssl;
+import dev.swarm.manager.ca.NodeCaService;
+import dev.swarm.manager.ca.TokenGuesses;
+import dev.swarm.manager.dispatcher.AgentRequestsService;
+import dev.swarm.manager.dispatcher.Dispatcher;
+import dev.swarm.manager.dispatcher.DispatcherService;
+import dev.swarm.manager.dispatcher.NodeUpdatesService;
+import dev.swarm.manager.health.ClusterCheckupService;
+import dev.swarm.manager.health.ManagerCheckupService;
+import dev.swarm.manager.health.OwnCheckup;
+import dev.swarm.manager.image.ImageReplicasService;
+import dev.swarm.manager.image.ImageStorage;
+import dev.swarm.manager.loop.ControlLoop;
+import dev.swarm.manager.loop.FeatureContext;
+import dev.swarm.manager.members.ManagersService;
+import dev.swarm.manager.members.RoleKeeper;
+import dev.swarm.manager.servicelogs.LogBroker;
+import dev.swarm.manager.servicelogs.LogBrokerService;
+import dev.swarm.manager.tls.Caller;
+import docker.swarmkit.v1.CAGrpc;
+import docker.swarmkit.v1.LogBrokerGrpc;
+import docker.swarmkit.v1.NodeCAGrpc;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Registers the gRPC services that other nodes call, each with the nodes that may call it. */
+record NodeServices(FeatureContext context, Dispatcher dispatcher, ManagerRaftLog log) {
+
+  /** Returns the services for joining nodes and agents. */
+  List<GrpcService> forAgents(ManagerOptions options, LogBroker broker) {
+    ControlLoop control = context.control();
+    Clock clock = context.clock();
+    CertificateIssuer issuer =
+        new CertificateIssuer(
+            control,
+            context.ids(),
+            clock,
+            context.random(),
+            options.certificateValidity(),
+            new Cfssl(options.identity()),
+            context.blocking());
+    return List.of(
+        GrpcService.of(new CaService(issuer), MANAGER, OF_NODES)
+            .except(CAGrpc.getGetRootCACertificateMethod(), ANYONE)
+            .allowAudited(ADMIN, "GetUnlockKey")
+            .nonBlocking(List.of(CAGrpc.getGetRootCACertificateMethod())),
+        GrpcService.of(new NodeCaService(issuer, new TokenGuesses(clock)), ANYONE, OF_NODES)
+            .nonBlocking(List.of(NodeCAGrpc.getNodeCertificateStatusMethod())),
+        GrpcService.of(new DispatcherService(dispatcher), NODE, OF_NODES).nonBlocking(),
+        GrpcService.of(new NodeUpdatesService(dispatcher), NODE, OF_NODES).nonBlocking(),
+        GrpcService.of(new AgentRequestsService(dispatcher.requests()), NODE, OF_NODES)
+            .nonBlocking(),
+        GrpcService.of(
+                new LogBrokerService(broker, Caller::currentNode, Replies::status), NODE, OF_NODES)
+            .nonBlocking(List.of(LogBrokerGrpc.getListenSubscriptionsMethod())),
+        GrpcService.of(new ResourceService(control, Caller::currentNode), NODE, OF_NODES));
+  }
+
+  /** Returns the services for other managers. Health checks must work without a leader. */
+  List<GrpcService> forManagers(
+      HealthService health, ImageStorage pushedImages, OwnCheckup ownCheckup) {
+    ControlLoop control = context.control();
+    return List.of(
+        GrpcService.of(health, LOG_MEMBER, OF_NODES).onAnyManager(),
+        GrpcService.of(new ImageReplicasService(pushedImages), LOG_MEMBER, OF_NODES).onAnyManager(),
+        GrpcService.of(
+                new ManagerCheckupService(ownCheckup, () -> control.snapshot().index()),
+                LOG_MEMBER,
+                OF_NODES)
+            .onAnyManager(),
+        GrpcService.of(
+            new ClusterCheckupService(
+                log.log(), dispatcher.heard()::all, dispatcher::silences, control::setAside),
+            MANAGER,
+            OF_NODES));
+  }
+
+  /** Returns the services that admit managers to the Raft group, and replicate its log. */
+  List<GrpcService> forRaft(RoleKeeper roles) {
+    List<GrpcService> services = new ArrayList<>();
+    if (log.isShared()) {
+      ManagersService managers =
+          new ManagersService(
+              context.control(), log.log(), log::keys, log::dial, context.blocking(), roles::enter);
+      services.add(GrpcService.of(managers, MANAGER, OF_NODES));
+    }
+    log.service().map(GrpcService::raft).ifPresent(services::add);
+    return services;
+  }
+}

@@ -1,0 +1,49 @@
+package dev.swarm.manager.health;
+
+import dev.swarm.core.image.ImageCopies;
+import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.manager.loop.FeatureContext;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Starts and stops a manager's checks of itself and of the cluster. */
+public final class HealthFeature {
+  private final OwnCheckup own;
+  private final Checkup cluster;
+
+  public HealthFeature(
+      FeatureContext context,
+      Supplier<ImageCopies> imageCopies,
+      Function<Peer, ManagedChannel> dial,
+      Channel localChannel) {
+    own =
+        new OwnCheckup(
+            context.log(), localChannel, context.directory(), context.clock(), context.blocking());
+    cluster =
+        new Checkup(
+            context.log(),
+            context.control()::snapshot,
+            context.self().value(),
+            own,
+            imageCopies,
+            dial,
+            localChannel,
+            context.clock(),
+            context.blocking());
+  }
+
+  public OwnCheckup own() {
+    return own;
+  }
+
+  public Checkup cluster() {
+    return cluster;
+  }
+
+  /** Fails the pending checks with {@code reason}. */
+  public void close(IllegalStateException reason) {
+    cluster.close(reason);
+  }
+}
