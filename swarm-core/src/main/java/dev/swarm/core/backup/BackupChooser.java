@@ -184,16 +184,7 @@ final class BackupChooser {
                         || !unused.contains(one.volume.getSnapshot().getId()))
             .toList();
     if (saved.isEmpty()) {
-      throw new RejectedException(
-          entries.keySet().stream()
-              .filter(outer -> name.startsWith(outer + "/"))
-              .max(Comparator.naturalOrder())
-              .map(
-                  outer ->
-                      Refuse.missing(
-                          "host path %s is saved only as a part of %s: restore that path, or get its files with --as"
-                              .formatted(name, outer)))
-              .orElseGet(() -> noBackup(name)));
+      throw new RejectedException(notSavedAlone(name));
     }
     List<String> nodes =
         saved.stream().map(one -> one.volume.getNodeName()).distinct().sorted().toList();
@@ -212,6 +203,19 @@ final class BackupChooser {
     return saved.stream().filter(one -> seen.add(one.backup.getId())).toList();
   }
 
+  private Rejection notSavedAlone(String name) {
+    Optional<String> parent =
+        entries.keySet().stream()
+            .filter(outer -> name.startsWith(outer + "/"))
+            .max(Comparator.naturalOrder());
+    if (parent.isEmpty()) {
+      return noBackup(name);
+    }
+    return Refuse.missing(
+        "host path %s is saved only as a part of %s: restore that path, or get its files with --as"
+            .formatted(name, parent.get()));
+  }
+
   /** Returns the volumes with a backup that a stack mounts, or mounted before it was removed. */
   List<String> volumesOfStack(RestoreVolumeRequest request) {
     String stack = request.getStack();
@@ -228,18 +232,19 @@ final class BackupChooser {
           .sorted()
           .toList();
     }
-    return backups.stream()
-        .map(
-            backup ->
-                backup.getVolumesList().stream()
-                    .filter(one -> one.hasSnapshot() && matches(one, request))
-                    .filter(one -> one.getStacksList().contains(stack))
-                    .map(VolumeBackup::getName)
-                    .distinct()
-                    .toList())
-        .filter(names -> !names.isEmpty())
-        .findFirst()
-        .orElse(List.of());
+    for (StoredBackup backup : backups) {
+      List<String> names =
+          backup.getVolumesList().stream()
+              .filter(one -> one.hasSnapshot() && matches(one, request))
+              .filter(one -> one.getStacksList().contains(stack))
+              .map(VolumeBackup::getName)
+              .distinct()
+              .toList();
+      if (!names.isEmpty()) {
+        return names;
+      }
+    }
+    return List.of();
   }
 
   /** The last backup of such a volume never expires, and would hold the others back. */
@@ -321,17 +326,7 @@ final class BackupChooser {
                   && later.getDataId() != 0
                   && earlier.getDataId() != later.getDataId());
       if (recreated || isNearlyEmptied(earlier.getSnapshot(), chosen.getSnapshot())) {
-        return Optional.of(
-            "Warning: the volume was %s before that backup, which has %s. The backup of %s has %s; to use it, run 'swarm volume restore --at %s %s%s'."
-                .formatted(
-                    recreated ? "recreated" : "nearly emptied",
-                    DurationAndSizeFormatter.bytes(chosen.getSnapshot().getSizeBytes()),
-                    time(earlier.getTakenAt()),
-                    DurationAndSizeFormatter.bytes(earlier.getSnapshot().getSizeBytes()),
-                    // The backup's own time also selects its other volumes.
-                    time(entry.backup.getTakenAt()),
-                    isPerNode(chosen.getName()) ? "--from " + earlier.getNodeName() + " " : "",
-                    chosen.getName()));
+        return Optional.of(describeLoss(recreated ? "recreated" : "nearly emptied", chosen, entry));
       }
       if (time(earlier.getTakenAt()).isBefore(horizon)) {
         break;
@@ -339,6 +334,22 @@ final class BackupChooser {
       later = earlier;
     }
     return Optional.empty();
+  }
+
+  private String describeLoss(String loss, VolumeBackup chosen, Entry before) {
+    VolumeBackup earlier = before.volume;
+    String from = isPerNode(chosen.getName()) ? "--from " + earlier.getNodeName() + " " : "";
+    // The backup's own time also selects its other volumes.
+    String command =
+        "swarm volume restore --at %s %s%s"
+            .formatted(time(before.backup.getTakenAt()), from, chosen.getName());
+    return "Warning: the volume was %s before that backup, which has %s. The backup of %s has %s; to use it, run '%s'."
+        .formatted(
+            loss,
+            DurationAndSizeFormatter.bytes(chosen.getSnapshot().getSizeBytes()),
+            time(earlier.getTakenAt()),
+            DurationAndSizeFormatter.bytes(earlier.getSnapshot().getSizeBytes()),
+            command);
   }
 
   /** Returns what the chosen snapshot's tasks had in each earlier backup, newest first. */

@@ -132,7 +132,7 @@ public record BackupControl(String requestId) {
     return start(
         Kind.RESTORE_VOLUME,
         (draft, context, operation, plan) ->
-            new RestorePlanner(draft, context).plan(request, operation));
+            new RestorePlanner(draft, context, operation).plan(request));
   }
 
   /** Answers with the restore that has just finished, if its client was interrupted. */

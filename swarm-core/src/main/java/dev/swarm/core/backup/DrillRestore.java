@@ -1,5 +1,6 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.schedule.JobRuns;
@@ -30,20 +31,22 @@ public final class DrillRestore {
     saved
         .cluster()
         .filter(cluster -> cluster.featureLevel() < FeatureLevel.PROJECT_STATE)
-        .map(
-            cluster ->
-                cluster.withObject(
-                    cluster.object().toBuilder()
-                        .setFeatureLevel(FeatureLevel.PROJECT_STATE)
-                        .clearFeatureLevelMax()
-                        .build()))
-        .ifPresent(cluster -> changes.add(new Change.PutCluster(cluster)));
+        .ifPresent(cluster -> changes.add(raiseFeatureLevel(cluster)));
     saved.table(StoredKinds.ALERT_RECEIVERS).stream()
         .forEach(one -> changes.add(new Change.Remove(StoredKinds.ALERT_RECEIVERS, one.id())));
     saved.services().stream()
         .filter(job -> JobRuns.active(job).isPresent())
         .forEach(job -> changes.addAll(abandonRun(saved, job)));
     return BackupCatalog.after(saved, changes);
+  }
+
+  private static Change raiseFeatureLevel(Cluster cluster) {
+    return new Change.PutCluster(
+        cluster.withObject(
+            cluster.object().toBuilder()
+                .setFeatureLevel(FeatureLevel.PROJECT_STATE)
+                .clearFeatureLevelMax()
+                .build()));
   }
 
   /** The run that was active during the backup would start again on a new node. */

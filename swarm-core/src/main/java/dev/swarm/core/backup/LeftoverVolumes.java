@@ -41,19 +41,17 @@ public final class LeftoverVolumes {
     Instant started = Durations.toJava(operation.getStartedAt());
     return newNodes(state)
         .filter(LeftoverVolumes::canMoveAside)
-        .map(
-            node ->
-                names(state, node)
-                    .map(
-                        name ->
-                            VolumeRestore.newBuilder()
-                                .setName(name)
-                                .setNodeId(node.id().value())
-                                .setKeepAs(RestorePlanner.keptName(name, started))
-                                .build())
-                    .toList())
+        .map(node -> names(state, node).map(name -> moveAside(name, node, started)).toList())
         .filter(volumes -> !volumes.isEmpty())
         .toList();
+  }
+
+  private static VolumeRestore moveAside(String name, Node node, Instant at) {
+    return VolumeRestore.newBuilder()
+        .setName(name)
+        .setNodeId(node.id().value())
+        .setKeepAs(RestoreFactory.keptName(name, at))
+        .build();
   }
 
   /** Describes the nodes whose leftovers stay. */
@@ -73,17 +71,19 @@ public final class LeftoverVolumes {
         (draft, context, operation) -> {
           for (VolumeRestore volume : volumes) {
             if (kept.contains(volume.getName())) {
-              BackupSteps.note(
-                  operation,
-                  "The data that node %s had in volume %s is not from the backup, and is now in volume %s."
-                      .formatted(
-                          NodeNames.distinct(draft, new NodeId(volume.getNodeId())),
-                          volume.getName(),
-                          volume.getKeepAs()));
+              BackupSteps.note(operation, describeMoved(draft, volume));
             }
           }
           return List.of();
         });
+  }
+
+  private static String describeMoved(Snapshot draft, VolumeRestore volume) {
+    return "The data that node %s had in volume %s is not from the backup, and is now in volume %s."
+        .formatted(
+            NodeNames.distinct(draft, new NodeId(volume.getNodeId())),
+            volume.getName(),
+            volume.getKeepAs());
   }
 
   private static Stream<Node> newNodes(Snapshot state) {

@@ -66,22 +66,23 @@ public final class PathConflicts {
               .filter(held -> held.getPath().equals(path))
               .flatMap(held -> settle(draft, held, keep).stream())
               .toList();
-      return changes.isEmpty()
-          ? Verdict.reject(
-              Refuse.missing(
-                  "host path %s has nothing to resolve %s; see 'swarm health'"
-                      .formatted(path, keep.isNone() ? "without --keep" : "on that node")))
-          : Verdict.accept(
-              changes,
-              after ->
-                  "tasks use the files that are now in host path "
-                      + path
-                      + (keep.isNone()
-                          ? ""
-                          : " on node "
-                              + draft.nodeName(keep)
-                              + ", if their constraints allow that node"));
+      if (changes.isEmpty()) {
+        String where = keep.isNone() ? "without --keep" : "on that node";
+        return Verdict.reject(
+            Refuse.missing(
+                "host path %s has nothing to resolve %s; see 'swarm health'"
+                    .formatted(path, where)));
+      }
+      return Verdict.accept(changes, after -> describeResolution(draft, path, keep));
     };
+  }
+
+  private static String describeResolution(Snapshot state, String path, NodeId keep) {
+    String result = "tasks use the files that are now in host path " + path;
+    if (keep.isNone()) {
+      return result;
+    }
+    return result + " on node " + state.nodeName(keep) + ", if their constraints allow that node";
   }
 
   private static List<Change> settle(Snapshot state, HeldPath held, NodeId keep) {

@@ -42,13 +42,11 @@ final class PathRestores {
 
   /** Returns the node that has the data that continues a backup. */
   static NodeId home(Snapshot state, VolumeBackup saved) {
+    List<String> stacks = saved.getStacksList();
     List<NodeId> nodes =
         PathCoverage.all(state).stream()
-            .filter(
-                copy ->
-                    copy.path().equals(saved.getName())
-                        && (saved.getStacksCount() == 0
-                            || !Collections.disjoint(copy.stacks(), saved.getStacksList())))
+            .filter(copy -> copy.path().equals(saved.getName()))
+            .filter(copy -> stacks.isEmpty() || !Collections.disjoint(copy.stacks(), stacks))
             .map(PathCopy::node)
             .toList();
     return nodes.size() == 1 ? nodes.getFirst() : new NodeId(saved.getNodeId());
@@ -75,24 +73,28 @@ final class PathRestores {
 
   /** Returns another node for a lost node's paths, if possible one that suits their services. */
   static Optional<NodeId> refuge(Snapshot state, List<PathCopy> paths) {
+    Comparator<Node> bestFirst =
+        Comparator.comparing((Node node) -> !suitsServices(node, paths))
+            .thenComparingLong(
+                node -> state.tasksOnInOrder(node.id()).filter(Task::occupiesNode).count())
+            .thenComparing(Node::id);
     return state.nodes().stream()
         .filter(node -> node.isReady() && node.isActive() && VolumeGroup.canRestore(node))
-        .filter(
-            node ->
-                paths.stream()
-                    .filter(PathCopy::isSaved)
-                    .allMatch(
-                        copy -> obstacle(state, copy.path(), copy.node(), node.id()).isEmpty()))
-        .min(
-            Comparator.comparing(
-                    (Node node) ->
-                        paths.stream()
-                            .flatMap(copy -> copy.services().stream())
-                            .anyMatch(service -> !VolumeUsers.admits(service, node)))
-                .thenComparingLong(
-                    node -> state.tasksOnInOrder(node.id()).filter(Task::occupiesNode).count())
-                .thenComparing(Node::id))
+        .filter(node -> canTake(state, node, paths))
+        .min(bestFirst)
         .map(Node::id);
+  }
+
+  private static boolean canTake(Snapshot state, Node node, List<PathCopy> paths) {
+    return paths.stream()
+        .filter(PathCopy::isSaved)
+        .allMatch(copy -> obstacle(state, copy.path(), copy.node(), node.id()).isEmpty());
+  }
+
+  private static boolean suitsServices(Node node, List<PathCopy> paths) {
+    return paths.stream()
+        .flatMap(copy -> copy.services().stream())
+        .allMatch(service -> VolumeUsers.admits(service, node));
   }
 
   static Optional<String> obstacle(Snapshot state, String path, NodeId home, NodeId node) {
@@ -104,60 +106,20 @@ final class PathRestores {
     return PathCoverage.nodeObstacle(state, node).or(() -> collision(state, path, home, node));
   }
 
-  private static Optional<String> collision(Snapshot state, String path, NodeId home, NodeId node) {
-    return PathCoverage.on(state, node).stream()
-        .filter(own -> !home.equals(node) && own.needed())
-        .filter(
-            own ->
-                own.path().equals(path)
-                    || (own.isSaved() && new HostPathMount(path, true, false).overlaps(own.path())))
-        .findFirst()
-        .map(
-            own ->
-                "node %s has other data in host path %s"
-                    .formatted(state.nodeName(node), own.path()));
-  }
-
-  /** Plans the restore of all paths of a lost node, and gives their services its successor. */
-  static List<Change> handOver(
-      Snapshot state,
-      RestorePlanner planner,
-      Node old,
-      Node next,
-      BackupOperation.Builder operation) {
-    List<Change> changes = new ArrayList<>();
-    for (PathCopy copy : PathCoverage.on(state, old.id())) {
-      Optional<String> collision = collision(state, copy.path(), old.id(), next.id());
-      if (collision.isPresent()) {
-        if (copy.isAwaited()) {
-          changes.add(
-              HeldPaths.begin(copy.path(), old.id(), old.id(), HeldPath.Reason.NOT_RESTORED));
-          BackupSteps.note(
-              operation,
-              "Host path %s of node %s is not restored, because %s. Its tasks wait.%s"
-                  .formatted(
-                      copy.path(),
-                      old.name(),
-                      collision.get(),
-                      copy.isSaved()
-                          ? " Run 'swarm volume restore --from %s --node NODE %s'."
-                              .formatted(old.id().value(), copy.path())
-                          : ""));
-        }
-        continue;
-      }
-      Optional<VolumeBackup> saved =
-          BackupCatalog.lastOf(copy.describe(state), BackupHistory.snapshots(state))
-              .filter(unused -> copy.isSaved());
-      VolumeRestore restore = planner.pathRestore(copy.path(), old.id(), next.id(), saved);
-      changes.addAll(begin(state, restore));
-      if (saved.isPresent()) {
-        operation.getWorkBuilder().addRestores(restore);
-      }
-      BackupSteps.note(operation, planner.describe(restore, next));
+  static Optional<String> collision(Snapshot state, String path, NodeId home, NodeId node) {
+    if (home.equals(node)) {
+      return Optional.empty();
     }
-    changes.addAll(moveDirectories(state, old.id(), next.id()));
-    return changes;
+    HostPathMount restored = new HostPathMount(path, true, false);
+    for (PathCopy own : PathCoverage.on(state, node)) {
+      boolean overlaps =
+          own.path().equals(path) || (own.isSaved() && restored.overlaps(own.path()));
+      if (own.needed() && overlaps) {
+        return Optional.of(
+            "node %s has other data in host path %s".formatted(state.nodeName(node), own.path()));
+      }
+    }
+    return Optional.empty();
   }
 
   /**
@@ -169,11 +131,8 @@ final class PathRestores {
     for (Node old : resumed.nodes().stream().sorted(Comparator.comparing(Node::id)).toList()) {
       List<NodeId> namesakes =
           resumed.nodes().stream()
-              .filter(
-                  next ->
-                      next.hostname().equals(old.hostname())
-                          && next.isReady()
-                          && RestoredNodes.mayReplace(resumed, old, next))
+              .filter(next -> next.hostname().equals(old.hostname()) && next.isReady())
+              .filter(next -> RestoredNodes.mayReplace(resumed, old, next))
               .map(Node::id)
               .toList();
       if (namesakes.size() != 1) {
@@ -203,16 +162,18 @@ final class PathRestores {
             .flatMap(stack -> new HostPaths(state.table(StoredKinds.HOST_PATHS), stack).all())
             .filter(path -> path.getUsesCount() > 0)
             .toList();
-    return !surveyed.isEmpty()
-        && (surveyed.stream()
-                .noneMatch(
-                    path -> HostPaths.nodesWith(path, HostPathContent.PATH_DATA).contains(node))
-            || surveyed.stream()
-                .anyMatch(
-                    path ->
-                        path.getPath().equals(copy.path())
-                            && HostPaths.nodesWith(path, HostPathContent.PATH_MISSING)
-                                .contains(node)));
+    if (surveyed.isEmpty()) {
+      return false;
+    }
+    boolean hasAnyData =
+        surveyed.stream()
+            .anyMatch(path -> HostPaths.nodesWith(path, HostPathContent.PATH_DATA).contains(node));
+    boolean lacksThisPath =
+        surveyed.stream()
+            .filter(path -> path.getPath().equals(copy.path()))
+            .anyMatch(
+                path -> HostPaths.nodesWith(path, HostPathContent.PATH_MISSING).contains(node));
+    return !hasAnyData || lacksThisPath;
   }
 
   /** Holds a path's tasks, and gives them the path's new node. */
@@ -301,7 +262,7 @@ final class PathRestores {
             .formatted(restore.getName(), node.name());
   }
 
-  private static List<Change> moveDirectories(Snapshot state, NodeId from, NodeId to) {
+  static List<Change> moveDirectories(Snapshot state, NodeId from, NodeId to) {
     return state.table(StoredKinds.PROJECTS).keys().stream()
         .sorted()
         .flatMap(stack -> moveDirectory(state, stack, from, to).stream())

@@ -48,13 +48,14 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
 
   /** Returns why the operator's map cannot be followed yet. */
   Optional<String> awaited(Map<String, String> chosen) {
-    return usable().findAny().isEmpty() && !lost.isEmpty()
-        ? Optional.of("waiting for a node that is not drained")
-        : chosen.values().stream()
-            .filter(name -> named(name).isEmpty())
-            .sorted()
-            .findFirst()
-            .map("waiting for node %s to be Ready and not drained"::formatted);
+    if (usable().findAny().isEmpty() && !lost.isEmpty()) {
+      return Optional.of("waiting for a node that is not drained");
+    }
+    return chosen.values().stream()
+        .filter(name -> named(name).isEmpty())
+        .sorted()
+        .findFirst()
+        .map("waiting for node %s to be Ready and not drained"::formatted);
   }
 
   /** Tasks do not wait for data on a drained node. */
@@ -112,15 +113,15 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
     for (Service service :
         labelled.services().stream().sorted(Comparator.comparing(Service::name)).toList()) {
       for (String text : service.spec().getTask().getPlacement().getConstraintsList()) {
-        parse(text)
-            .ifPresent(
-                constraint ->
-                    replacements.forEach(
-                        (old, chosen) -> {
-                          Node next = labelled.nodes().find(chosen.id()).orElseThrow();
-                          explain(labelled, service, text, constraint, old, next)
-                              .ifPresent(notes::add);
-                        }));
+        Optional<Constraint> constraint = parse(text);
+        if (constraint.isEmpty()) {
+          continue;
+        }
+        replacements.forEach(
+            (old, chosen) -> {
+              Node next = labelled.nodes().find(chosen.id()).orElseThrow();
+              explain(labelled, service, text, constraint.get(), old, next).ifPresent(notes::add);
+            });
       }
     }
     return notes.stream();
@@ -156,9 +157,11 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
         Volumes.on(state, old.id()).stream()
             .anyMatch(copy -> copy.isLatest() && copy.services().contains(service.name()));
     boolean unmet = state.nodes().stream().filter(Node::isReady).noneMatch(constraint::matches);
+    if (!constraint.matches(old) || (!hasData && !unmet)) {
+      return Optional.empty();
+    }
     return Optional.of(
-            "Service %s waits until you change it or the node: node %s does not meet its constraint %s, as %s did."
-                .formatted(service.name(), next.name(), text, old.name()))
-        .filter(note -> constraint.matches(old) && (hasData || unmet));
+        "Service %s waits until you change it or the node: node %s does not meet its constraint %s, as %s did."
+            .formatted(service.name(), next.name(), text, old.name()));
   }
 }

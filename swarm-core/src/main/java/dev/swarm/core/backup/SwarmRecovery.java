@@ -5,8 +5,6 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.NodeVolume;
-import dev.swarm.core.model.Slot;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
@@ -14,24 +12,16 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.VolumeNames;
-import dev.swarm.core.volume.CopyUse;
-import dev.swarm.core.volume.RestoredNodes;
-import dev.swarm.core.volume.UnfinishedInstalls;
-import dev.swarm.core.volume.VolumeConflict;
-import dev.swarm.core.volume.VolumeMarks;
-import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Kind;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.BackupPlan;
 import dev.swarm.v1.BackupWork;
 import dev.swarm.v1.ContinueRestoreRequest;
+import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.StoredBackup;
-import dev.swarm.v1.VolumeBackup;
-import dev.swarm.v1.VolumeRestore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,20 +48,19 @@ public final class SwarmRecovery {
    */
   public static Snapshot opened(Snapshot kept, ResticSnapshot saved, RecoveryKeys keys)
       throws RejectedException {
-    StoredBackup backup =
-        BackupCatalog.latest(kept)
-            .filter(latest -> BackupTargets.swarmId(kept).equals(keys.getRepository().getSwarmId()))
-            .orElseThrow(
-                () ->
-                    new RejectedException(
-                        Refuse.invalid("the snapshot is not a backup of this swarm")));
+    Optional<StoredBackup> backup = BackupCatalog.latest(kept);
+    if (backup.isEmpty()
+        || !BackupTargets.swarmId(kept).equals(keys.getRepository().getSwarmId())) {
+      throw new RejectedException(Refuse.invalid("the snapshot is not a backup of this swarm"));
+    }
     BackupPlan.Builder plan = BackupCatalog.plan(kept).toBuilder();
     kept.nodes().keys().stream().sorted().forEach(id -> plan.addRestoredNodes(id.value()));
     plan.getTargetBuilder().getSettingsBuilder().clearCredentials();
     plan.getTargetBuilder().mergeFrom(BackupTargets.of(kept, keys));
     return BackupCatalog.after(
         kept,
-        List.of(BackupCatalog.put(plan), BackupCatalog.put(backup.toBuilder().setState(saved))));
+        List.of(
+            BackupCatalog.put(plan), BackupCatalog.put(backup.get().toBuilder().setState(saved))));
   }
 
   public static boolean isUnfinished(Snapshot state) {
@@ -120,16 +109,18 @@ public final class SwarmRecovery {
     }
     List<Node> old =
         draft.nodes().stream().filter(node -> ReplacementNodeChooser.isOld(draft, node)).toList();
-    Refuse.ifPresent(
-        Checks.range(request.getNodes(), 0, Integer.MAX_VALUE, "the number of nodes")
-            .or(
-                () ->
-                    Checks.each(
-                        request.getNodeMapMap().keySet(),
-                        name ->
-                            Checks.refuseIf(
-                                old.stream().noneMatch(node -> node.hostname().equals(name)),
-                                "the backup has no node " + name))));
+    Refuse.ifPresent(Checks.range(request.getNodes(), 0, Integer.MAX_VALUE, "the number of nodes"));
+    for (String name : request.getNodeMapMap().keySet()) {
+      if (old.stream().noneMatch(node -> node.hostname().equals(name))) {
+        throw new RejectedException(Refuse.invalid("the backup has no node " + name));
+      }
+    }
+    work.setNodes(
+        request.toBuilder().setNodes(request.getNodes() == 0 ? old.size() : request.getNodes()));
+    describeBackup(draft, operation);
+  }
+
+  private static void describeBackup(Snapshot draft, BackupOperation.Builder operation) {
     if (BackupCatalog.plan(draft).getDrill()) {
       BackupSteps.note(operation, DrillRestore.NOTE);
     }
@@ -138,15 +129,11 @@ public final class SwarmRecovery {
       BackupSteps.note(operation, UNLOCK_KEY_NOTE);
     }
     BackupGaps.note(draft, operation);
-    work.setNodes(
-        request.toBuilder().setNodes(request.getNodes() == 0 ? old.size() : request.getNodes()));
-    BackupCatalog.latest(draft)
-        .ifPresent(
-            backup ->
-                BackupSteps.note(
-                    operation,
-                    "Restoring the backup of %s."
-                        .formatted(Instant.ofEpochSecond(backup.getTakenAt().getSeconds()))));
+    Optional<StoredBackup> backup = BackupCatalog.latest(draft);
+    if (backup.isPresent()) {
+      Instant taken = Instant.ofEpochSecond(backup.get().getTakenAt().getSeconds());
+      BackupSteps.note(operation, "Restoring the backup of %s.".formatted(taken));
+    }
   }
 
   /** Returns what the restore waits for before it maps the nodes. */
@@ -178,17 +165,18 @@ public final class SwarmRecovery {
                   BackupCatalog.after(draft, labels), replacements)
               .forEach(note -> BackupSteps.note(operation, note));
           replacements.forEach(
-              (old, next) -> {
-                work.putSuccessors(old.id().value(), next.id().value());
-                BackupSteps.note(
-                    operation,
-                    "Node %s replaces %s."
-                        .formatted(
-                            NodeNames.distinct(draft, next.id()),
-                            NodeNames.distinct(draft, old.id())));
-              });
+              (old, next) -> recordSuccessor(draft, old.id(), next.id(), operation));
           return labels;
         });
+  }
+
+  private static void recordSuccessor(
+      Snapshot state, NodeId old, NodeId next, BackupOperation.Builder operation) {
+    operation.getWorkBuilder().putSuccessors(old.value(), next.value());
+    BackupSteps.note(
+        operation,
+        "Node %s replaces %s."
+            .formatted(NodeNames.distinct(state, next), NodeNames.distinct(state, old)));
   }
 
   private static Optional<Node> nextLost(Snapshot state, BackupWork work) {
@@ -206,7 +194,7 @@ public final class SwarmRecovery {
           if (old == null) {
             operation.setPhase(Phase.INSTALLING);
             LeftoverVolumes.warnings(draft).forEach(note -> BackupSteps.note(operation, note));
-            return checkSurvivors(draft, new RestorePlanner(draft, context), operation);
+            return new NodeDataPlanner(draft, context, operation).checkSurvivors();
           }
           Node next =
               draft
@@ -216,137 +204,11 @@ public final class SwarmRecovery {
             operation.getWorkBuilder().clearSuccessors();
             return BackupSteps.failure(draft, operation, "a new node was removed", context.now());
           }
-          List<Change> changes = new ArrayList<>();
-          RestorePlanner restores = new RestorePlanner(draft, context);
-          for (NodeVolume copy : BackupCoverage.withData(draft)) {
-            if (copy.node().equals(old.id())) {
-              changes.addAll(handOver(draft, restores, copy, next, operation));
-            }
-          }
-          changes.addAll(PathRestores.handOver(draft, restores, old, next, operation));
+          List<Change> changes = new NodeDataPlanner(draft, context, operation).handOver(old, next);
           return BackupSteps.concat(
               changes,
               NodeControl.removal(old, BackupCatalog.after(draft, changes), context.now()));
         });
-  }
-
-  /** A surviving node keeps its data, and gets the backup of the data that it no longer has. */
-  private static List<Change> checkSurvivors(
-      Snapshot draft, RestorePlanner restores, BackupOperation.Builder operation) {
-    List<Change> changes = new ArrayList<>();
-    for (NodeVolume copy : BackupCoverage.withData(draft)) {
-      Node node = draft.nodes().get(copy.node());
-      Optional<VolumeBackup> backup = restores.lastOf(copy);
-      if (node == null
-          || backup.isEmpty()
-          || RestoredNodes.isNew(draft, node.id())
-          || isPlanned(operation.getWork(), copy)) {
-        continue;
-      }
-      if (!needsBackup(draft, restores, copy)) {
-        BackupSteps.note(
-            operation,
-            "Node %s has reconnected, and keeps its present data. To return a volume to the backup, run 'swarm volume restore' afterwards."
-                .formatted(NodeNames.distinct(draft, node.id())));
-      } else {
-        VolumeRestore restore =
-            restores.restore(copy.name(), node.id(), backup.get(), Optional.of(copy)).build();
-        changes.add(UnfinishedInstalls.begin(draft, restore, List.of()));
-        operation.getWorkBuilder().addRestores(restore);
-        BackupSteps.note(operation, restores.describe(restore, node));
-      }
-    }
-    return changes;
-  }
-
-  private static boolean isPlanned(BackupWork work, NodeVolume copy) {
-    return work.getRestoresList().stream()
-        .anyMatch(
-            one ->
-                one.getName().equals(copy.name()) && one.getNodeId().equals(copy.node().value()));
-  }
-
-  /** Volumes that share a task must be from one time, so one unusable copy decides for all. */
-  private static boolean needsBackup(Snapshot state, RestorePlanner restores, NodeVolume copy) {
-    return BackupCoverage.group(state, copy).volumes().stream()
-        .flatMap(name -> Volumes.find(state, name, copy.node()).stream())
-        .filter(one -> restores.lastOf(one).isPresent())
-        .anyMatch(one -> CopyUse.START.obstacle(state, one.name(), one.node()).isPresent());
-  }
-
-  private static List<Change> handOver(
-      Snapshot draft,
-      RestorePlanner restores,
-      NodeVolume copy,
-      Node next,
-      BackupOperation.Builder operation) {
-    // A survivor's continuation has already taken over. Its other copies count only without a
-    // backup, and the node's removal then makes them current.
-    Optional<NodeVolume> survivor =
-        VolumeConflict.of(draft, copy.name()).stream()
-            .filter(conflict -> conflict.first().equals(copy) && restores.lastOf(copy).isEmpty())
-            .map(VolumeConflict::found)
-            .filter(found -> draft.nodes().find(found.node()).filter(Node::isReady).isPresent())
-            .findFirst();
-    if (survivor.isPresent()) {
-      BackupSteps.note(
-          operation,
-          "Volume %s keeps its data on node %s."
-              .formatted(copy.name(), draft.nodeName(survivor.get().node())));
-      return List.of();
-    }
-    String name = nameOn(draft, copy, next);
-    if (Volumes.find(draft, name, next.id()).filter(NodeVolume::isLatest).isPresent()
-        || yields(draft, copy, next, operation.getWork())) {
-      BackupSteps.note(
-          operation,
-          "Node %1$s already has a copy of volume %2$s. To get that of %3$s too, run 'swarm volume restore --from %3$s --as NAME %2$s'."
-              .formatted(next.name(), name, draft.nodeName(copy.node())));
-      return List.of();
-    }
-    VolumeRestore restore =
-        restores
-            .restore(
-                name,
-                next.id(),
-                restores.lastOf(copy).orElse(VolumeBackup.getDefaultInstance()),
-                Optional.of(copy))
-            .build();
-    List<Change> changes =
-        new ArrayList<>(
-            VolumeRestores.succeed(draft, restore, Optional.of(copy), VolumeMarks.NONE));
-    if (restore.hasBackup()) {
-      changes.add(UnfinishedInstalls.begin(draft, restore, List.of()));
-      operation
-          .getWorkBuilder()
-          .addRestores(restore.toBuilder().setSourceNodeId(next.id().value()));
-    }
-    if (restore.hasBackup() || Volumes.isMounted(draft, copy)) {
-      BackupSteps.note(operation, restores.describe(restore, next));
-    }
-    return changes;
-  }
-
-  /** Whether the successor must keep the volume's name free for the copy that tasks use. */
-  private static boolean yields(Snapshot state, NodeVolume copy, Node next, BackupWork work) {
-    List<NodeVolume> used = Volumes.withData(state, copy.name());
-    return !used.contains(copy)
-        && used.stream()
-            .anyMatch(
-                other ->
-                    next.id().value().equals(work.getSuccessorsMap().get(other.node().value())));
-  }
-
-  /** Returns the copy's name on another node, which differs if a template has the node's name. */
-  private static String nameOn(Snapshot state, NodeVolume copy, Node next) {
-    Slot slot = BackupCoverage.slotOf(state, copy);
-    return Volumes.services(state, copy).stream()
-        .flatMap(
-            service ->
-                BackupCoverage.mountsOf(state, copy, service)
-                    .map(mount -> VolumeNames.of(mount, service.template(), slot, next)))
-        .findFirst()
-        .orElse(copy.name());
   }
 
   /**
@@ -356,23 +218,9 @@ public final class SwarmRecovery {
   public static Decision<Boolean> finishing(Decision<Boolean> resume) {
     return (draft, context) -> {
       if (!isUnfinished(draft)) {
-        Verdict<Boolean> verdict = resume.decide(draft, context);
-        return verdict instanceof Verdict.Accepted<Boolean> accepted
-            ? Verdict.accept(
-                BackupSteps.concat(
-                    accepted.changes(),
-                    PathRestores.onOwnDisks(BackupCatalog.after(draft, accepted.changes()))),
-                accepted.reply())
-            : verdict;
+        return withPathsOnOwnDisks(draft, resume.decide(draft, context));
       }
-      Optional<BackupOperation> last =
-          lastAttempt(draft)
-              .filter(
-                  one ->
-                      one.getPhase() == Phase.RESUMING
-                          || (one.getPhase() == Phase.FAILED
-                              && one.getWork().getSuccessorsCount() > 0
-                              && nextLost(draft, one.getWork()).isEmpty()));
+      Optional<BackupOperation> last = lastAttempt(draft).filter(one -> canFinish(draft, one));
       if (last.isEmpty()) {
         return Verdict.reject(
             Refuse.precondition(
@@ -391,30 +239,43 @@ public final class SwarmRecovery {
                   .clearRestoredNodes()
                   .setAttemptedAt(Durations.toWire(context.now()))));
       if (last.get().getPhase() == Phase.RESUMING) {
-        BackupOperation.Builder operation = last.get().toBuilder();
-        PathConflicts.open(BackupCatalog.after(draft, changes))
-            .forEach(
-                held ->
-                    BackupSteps.note(
-                        operation,
-                        "Warning: %s; %s."
-                            .formatted(
-                                PathConflicts.describe(draft, held),
-                                PathConflicts.remedy(draft, held))));
-        changes.addAll(
-            BackupSteps.end(
-                draft,
-                operation,
-                Phase.DONE,
-                BackupCatalog.plan(draft).getDrill()
-                    ? "The swarm is restored as a drill, and its tasks are starting."
-                    : "The swarm is restored, and its tasks are starting. It takes no backups until"
-                        + " you "
-                        + BackupCatalog.READ_ONLY_REMEDY
-                        + ".",
-                context.now()));
+        Snapshot resumed = BackupCatalog.after(draft, changes);
+        changes.addAll(end(draft, resumed, last.get().toBuilder(), context.now()));
       }
       return Verdict.accept(changes, accepted.reply());
     };
+  }
+
+  private static Verdict<Boolean> withPathsOnOwnDisks(Snapshot draft, Verdict<Boolean> verdict) {
+    if (!(verdict instanceof Verdict.Accepted<Boolean> accepted)) {
+      return verdict;
+    }
+    List<Change> paths = PathRestores.onOwnDisks(BackupCatalog.after(draft, accepted.changes()));
+    return Verdict.accept(BackupSteps.concat(accepted.changes(), paths), accepted.reply());
+  }
+
+  private static boolean canFinish(Snapshot state, BackupOperation attempt) {
+    if (attempt.getPhase() == Phase.FAILED) {
+      return attempt.getWork().getSuccessorsCount() > 0
+          && nextLost(state, attempt.getWork()).isEmpty();
+    }
+    return attempt.getPhase() == Phase.RESUMING;
+  }
+
+  private static List<Change> end(
+      Snapshot draft, Snapshot resumed, BackupOperation.Builder operation, Instant now) {
+    for (HeldPath path : PathConflicts.open(resumed).toList()) {
+      BackupSteps.note(
+          operation,
+          "Warning: %s; %s."
+              .formatted(PathConflicts.describe(draft, path), PathConflicts.remedy(draft, path)));
+    }
+    String message =
+        BackupCatalog.plan(draft).getDrill()
+            ? "The swarm is restored as a drill, and its tasks are starting."
+            : "The swarm is restored, and its tasks are starting. It takes no backups until you "
+                + BackupCatalog.READ_ONLY_REMEDY
+                + ".";
+    return BackupSteps.end(draft, operation, Phase.DONE, message, now);
   }
 }

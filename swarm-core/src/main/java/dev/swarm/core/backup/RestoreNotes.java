@@ -1,0 +1,124 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.move.VolumeGroup;
+import dev.swarm.core.placement.Filters;
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeRestore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Explains a restore's plan to the operator, in the notes of its operation. */
+record RestoreNotes(
+    Snapshot state, Instant now, BackupChooser chooser, BackupOperation.Builder operation) {
+
+  void add(String note) {
+    BackupSteps.note(operation, note);
+  }
+
+  void describe(VolumeRestore restore, Node node) {
+    if (restore.hasBackup()) {
+      add(describeSaved(restore, node));
+    } else if (HostData.isPath(restore.getName())) {
+      add(PathRestores.describeUnsaved(state, restore, node));
+    } else {
+      add(describeUnsaved(restore, node));
+    }
+  }
+
+  private String describeSaved(VolumeRestore restore, Node node) {
+    VolumeBackup backup = restore.getBackup();
+    Instant taken = BackupChooser.time(backup.getTakenAt());
+    String age = DurationAndSizeFormatter.time(Duration.between(taken, now).abs());
+    List<String> sentences = new ArrayList<>();
+    sentences.add(
+        "Restoring %s on node %s from the backup of %s, which is %s old."
+            .formatted(HostData.describe(restore.getName()), node.name(), taken, age));
+    if (backup.getLacksEarlierData()) {
+      sentences.add(
+          "Its tasks had started without their earlier data; see 'swarm backup ls %s'."
+              .formatted(backup.getName()));
+    }
+    chooser.warning(backup).ifPresent(sentences::add);
+    return String.join(" ", sentences);
+  }
+
+  private String describeUnsaved(VolumeRestore restore, Node node) {
+    if (RestoredCopies.isDispensable(state, restore)) {
+      return "Volume %s is not backed up, so it starts empty.".formatted(restore.getName());
+    }
+    String how =
+        VolumeGroup.runsDaemon(node) ? "without its data" : "with any data that the node has";
+    return "Volume %1$s has no backup, so its tasks wait. To start them %3$s, run 'swarm volume resolve --keep %2$s %1$s'."
+        .formatted(restore.getName(), node.name(), how);
+  }
+
+  void explainName(RestoreChoice choice) {
+    if (!choice.name().equals(choice.backup().getName())) {
+      add(
+          "Volume %s has replaced the anonymous volume %s, so it gets the data."
+              .formatted(choice.name(), choice.backup().getName()));
+    } else if (StackVolumes.isAnonymous(choice.name())
+        && Volumes.users(state, choice.name()).isEmpty()) {
+      add(
+          "No service mounts the anonymous volume %s. The next 'swarm compose up' that creates its service uses it."
+              .formatted(choice.name()));
+    }
+  }
+
+  void explainOmissions(String stack, List<VolumeRestore> restores) {
+    Set<String> replaced =
+        restores.stream()
+            .map(one -> NodeVolume.id(one.getName(), new NodeId(one.getSourceNodeId())))
+            .collect(Collectors.toSet());
+    for (PathCopy copy : PathCoverage.all(state)) {
+      if (!replaced.contains(NodeVolume.id(copy.path(), copy.node()))
+          && copy.stacks().contains(stack)) {
+        add(
+            "Host path %s on node %s is not restored, and keeps its present data."
+                .formatted(copy.path(), state.nodeName(copy.node())));
+      }
+    }
+    for (NodeVolume copy : BackupCoverage.withData(state)) {
+      if (!replaced.contains(copy.id())
+          && StackVolumes.stacksOf(state, copy.name()).contains(stack)) {
+        add(
+            "Volume %s on node %s is not restored, and keeps its present data."
+                .formatted(copy.name(), state.nodeName(copy.node())));
+      }
+    }
+  }
+
+  void explainPlacement(RestoreChoice choice, Node node) {
+    Stream<Service> users =
+        Stream.concat(
+            Volumes.users(state, choice.name()).stream().map(VolumeUsers.User::service),
+            choice.group().paths().stream().flatMap(copy -> copy.services().stream()));
+    for (Service service : users.toList()) {
+      Optional<String> unmet = Filters.unmet(node, service.template().policy());
+      if (unmet.isPresent()) {
+        add(
+            "Service %s cannot start until you change its placement: node %s does not meet %s."
+                .formatted(service.name(), node.name(), unmet.get()));
+      }
+    }
+    if (!node.isActive()) {
+      add("No task starts on node %s until you make it active.".formatted(node.name()));
+    }
+  }
+}
