@@ -16,9 +16,10 @@ import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.PluginDescription;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The rules for copies of an application that bootstrap their swarm, and have no operator. */
 public final class Copies {
@@ -58,12 +59,15 @@ public final class Copies {
   public static Optional<Instant> stableSince(Snapshot state) {
     return state.nodes().stream()
         .filter(Copies::isCopy)
-        .map(
-            node ->
-                node.isReady()
-                    ? node.status().since()
-                    : node.isDown() ? Instant.EPOCH : Instant.MAX)
+        .map(Copies::settledAt)
         .max(Comparator.naturalOrder());
+  }
+
+  private static Instant settledAt(Node node) {
+    if (node.isReady()) {
+      return node.status().since();
+    }
+    return node.isDown() ? Instant.EPOCH : Instant.MAX;
   }
 
   /**
@@ -85,18 +89,16 @@ public final class Copies {
       return Optional.empty();
     }
     boolean replaced = isReplaced(node);
+    List<Instant> waits = new ArrayList<>();
+    waits.add(node.status().since().plus(replaced ? Duration.ZERO : FORGET_AFTER));
     // A removal would end the waits of --on-disconnect and --reschedule-after.
-    return Stream.concat(
-            Stream.of(node.status().since().plus(replaced ? Duration.ZERO : FORGET_AFTER)),
-            state
-                .tasksOnInOrder(node.id())
-                .filter(Task::occupiesNode)
-                .flatMap(
-                    task ->
-                        Stream.concat(
-                            ReplacementPolicy.fencedUntil(task, node).stream(),
-                            replaced ? Stream.empty() : awaitedUntil(state, task, node).stream())))
-        .max(Comparator.naturalOrder());
+    for (Task task : state.tasksOnInOrder(node.id()).filter(Task::occupiesNode).toList()) {
+      ReplacementPolicy.fencedUntil(task, node).ifPresent(waits::add);
+      if (!replaced) {
+        awaitedUntil(state, task, node).ifPresent(waits::add);
+      }
+    }
+    return waits.stream().max(Comparator.naturalOrder());
   }
 
   private static boolean isDisposable(Snapshot state, Node node) {

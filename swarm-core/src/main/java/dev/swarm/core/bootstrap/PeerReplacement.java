@@ -47,20 +47,11 @@ public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> can
               .filter(node -> (node.isDown() || node.isOnBreak()) && !answering.contains(node.id()))
               .filter(node -> !reachable.test(node.id()) && voters.canDoWithout(node.id()))
               .toList();
-      // If every name leads to another node, the absent manager can only be a peer's former node.
-      boolean unlisted = answering.size() == listed && managers.size() == listed;
       for (Node peer :
           candidates.stream().sorted().flatMap(id -> draft.nodes().find(id).stream()).toList()) {
-        // Several copies on one machine share its name and address.
-        List<Node> sameHostname =
-            managers.stream().filter(node -> node.hostname().equals(peer.hostname())).toList();
         Optional<Node> former =
             absent.stream()
-                .filter(
-                    node ->
-                        sameHostname.equals(List.of(node))
-                            ? peer.address().equals(node.address()) || isGone(node, context.now())
-                            : unlisted && sameHostname.size() != 1 && isGone(node, context.now()))
+                .filter(node -> isFormerNode(node, peer, managers, context.now()))
                 .findFirst();
         if (former.isPresent()
             && peer.isReady()
@@ -71,6 +62,18 @@ public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> can
       }
       return Verdict.accept(List.of(), snapshot -> Optional.empty());
     };
+  }
+
+  private boolean isFormerNode(Node absent, Node peer, List<Node> managers, Instant now) {
+    // Several copies on one machine share its name and address.
+    List<Node> sameHostname =
+        managers.stream().filter(node -> node.hostname().equals(peer.hostname())).toList();
+    if (sameHostname.equals(List.of(absent))) {
+      return peer.address().equals(absent.address()) || isGone(absent, now);
+    }
+    // If every name leads to another node, the absent manager can only be a peer's former node.
+    boolean unlisted = answering.size() == listed && managers.size() == listed;
+    return unlisted && sameHostname.size() != 1 && isGone(absent, now);
   }
 
   private static boolean hasDesiredManagerRole(Node node) {

@@ -14,7 +14,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -36,51 +39,73 @@ record Backend(
    */
   static SortedMap<String, List<Backend>> byDomain(Snapshot state) {
     SortedMap<String, List<Backend>> domains = new TreeMap<>();
-    state.services().stream()
-        .filter(service -> service.spec().getAnnotations().containsLabels(DomainRoute.LABEL))
+    withDomains(state)
         .sorted(
             Comparator.comparingLong((Service service) -> service.meta().createdAtMillis())
                 .thenComparing(Service::name))
         .flatMap(service -> of(state, service))
-        .forEach(
-            backend -> {
-              List<Backend> others =
-                  domains.computeIfAbsent(backend.route.domain(), key -> new ArrayList<>());
-              if (others.stream()
-                  .allMatch(
-                      other ->
-                          DomainAdmission.haveOneOwner(other.service.spec(), backend.service.spec())
-                              && !other.route.path().equals(backend.route.path()))) {
-                others.add(backend);
-                others.sort(Comparator.comparing((Backend one) -> one.route.path()).reversed());
-              }
-            });
+        .forEach(backend -> backend.addUnlessClaimed(domains));
     return domains;
   }
 
+  /** Returns the keys of {@link #byDomain}, without parsing options and password files. */
+  static SortedSet<String> domains(Snapshot state) {
+    return withDomains(state)
+        .filter(service -> isReachable(state, service))
+        .flatMap(service -> DomainRoute.of(service.spec()).stream())
+        .map(DomainRoute::domain)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static Stream<Service> withDomains(Snapshot state) {
+    return state.services().stream()
+        .filter(service -> service.spec().getAnnotations().containsLabels(DomainRoute.LABEL));
+  }
+
+  private void addUnlessClaimed(SortedMap<String, List<Backend>> domains) {
+    List<Backend> others = domains.computeIfAbsent(route.domain(), key -> new ArrayList<>());
+    if (others.stream().allMatch(this::canShareDomainWith)) {
+      others.add(this);
+      others.sort(Comparator.comparing((Backend one) -> one.route.path()).reversed());
+    }
+  }
+
+  private boolean canShareDomainWith(Backend other) {
+    return DomainAdmission.haveOneOwner(other.service.spec(), service.spec())
+        && !other.route.path().equals(route.path());
+  }
+
+  private static boolean isReachable(Snapshot state, Service service) {
+    return DomainAdmission.network(state, service.spec())
+        .flatMap(network -> virtualIp(service, network))
+        .isPresent();
+  }
+
+  private static Optional<String> virtualIp(Service service, Network network) {
+    return service.endpoint().getVirtualIpsList().stream()
+        .filter(ip -> ip.getNetworkId().equals(network.id()))
+        .map(ip -> ip.getAddr().replaceFirst("/.*", ""))
+        .findFirst();
+  }
+
   private static Stream<Backend> of(Snapshot state, Service service) {
-    return DomainAdmission.network(state, service.spec()).stream()
-        .flatMap(
-            network ->
-                service.endpoint().getVirtualIpsList().stream()
-                    .filter(ip -> ip.getNetworkId().equals(network.id()))
-                    .map(ip -> ip.getAddr().replaceFirst("/.*", ""))
-                    .flatMap(address -> of(state, service, network, address)));
+    Optional<Network> network = DomainAdmission.network(state, service.spec());
+    if (network.isEmpty()) {
+      return Stream.empty();
+    }
+    return virtualIp(service, network.get()).stream()
+        .flatMap(address -> of(state, service, network.get(), address));
   }
 
   private static Stream<Backend> of(
       Snapshot state, Service service, Network network, String address) {
     try {
+      Optional<String> noError = Optional.empty();
       return RouteOptionAdmission.options(state, service.spec()).entrySet().stream()
           .map(
               route ->
                   new Backend(
-                      route.getKey(),
-                      service,
-                      network,
-                      address,
-                      route.getValue(),
-                      Optional.empty()));
+                      route.getKey(), service, network, address, route.getValue(), noError));
     } catch (RouteOptionException e) {
       Optional<String> error = Optional.of("service " + service.name() + ": " + e.getMessage());
       return DomainRoute.of(service.spec()).stream()

@@ -21,10 +21,10 @@ final class CaddyAccessLog {
         .withObject("/logger_names")
         .putArray(backend.route().domain())
         .add("");
-    CaddyOptions.handler(handlers, "vars")
+    CaddyHandlers.add(handlers, "vars")
         .putArray("access_logger_names")
         .add(AccessLogLine.NAME + "." + backend.service().id().value());
-    CaddyOptions.handler(handlers, "log_append")
+    CaddyHandlers.add(handlers, "log_append")
         .put("key", "user_agent")
         .put("value", "{http.request.header.User-Agent}");
   }

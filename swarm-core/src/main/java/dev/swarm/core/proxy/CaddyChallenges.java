@@ -19,10 +19,7 @@ final class CaddyChallenges {
         .putObject("path_regexp")
         .put("name", "token")
         .put("pattern", "^/\\.well-known/acme-challenge/([A-Za-z0-9_-]+)$");
-    route
-        .putArray("handle")
-        .addObject()
-        .put("handler", "static_response")
+    CaddyHandlers.set(route, "static_response")
         // A CDN would reuse the connection, whose task does not have the new domain.
         .put("close", true)
         .put("body", "{http.regexp.token.1}." + account.getThumbprint())

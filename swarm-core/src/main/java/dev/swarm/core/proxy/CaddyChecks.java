@@ -48,8 +48,8 @@ final class CaddyChecks {
     ObjectNode match = route.putArray("match").addObject();
     match.putObject("header").putArray(TOKEN_HEADER).add(token(account));
     ArrayNode handlers = route.putArray("handle");
-    handlers.addObject().put("handler", "vars").put("log_skip", true);
-    ObjectNode subroute = handlers.addObject().put("handler", "subroute");
+    CaddyHandlers.add(handlers, "vars").put("log_skip", true);
+    ObjectNode subroute = CaddyHandlers.add(handlers, "subroute");
     // Caddy would log an error that no route handles.
     respond(subroute.putObject("errors"), 502);
 
@@ -82,12 +82,6 @@ final class CaddyChecks {
   }
 
   private static void respond(ObjectNode parent, int status) {
-    parent
-        .withArray("/routes")
-        .addObject()
-        .putArray("handle")
-        .addObject()
-        .put("handler", "static_response")
-        .put("status_code", status);
+    CaddyHandlers.respond(parent.withArray("/routes").addObject(), status);
   }
 }

@@ -33,7 +33,7 @@ final class CaddyClients {
           .add(ClientAliases.of(range).getFirst().toString());
       match.putObject("vars_regexp").putObject(PEER).put("name", "alias").put("pattern", "\\..*");
       int firstByte = range.address().bits() >>> 24;
-      handle(route, "vars")
+      CaddyHandlers.set(route, "vars")
           .put("alias", PEER)
           .put("real_peer", firstByte + "{http.regexp.alias.0}");
     }
@@ -45,7 +45,7 @@ final class CaddyClients {
         .putObject("vars")
         .putArray("client_ip")
         .add("{http.vars.alias}");
-    handle(direct, "vars").put("client_ip", "{http.vars.real_peer}");
+    CaddyHandlers.set(direct, "vars").put("client_ip", "{http.vars.real_peer}");
 
     // Behind a Docker Engine node, any client has a node's private address on the ingress network.
     TaskNetworks.ingress(state).stream()
@@ -66,13 +66,13 @@ final class CaddyClients {
     if (settings.getProxyProtocol()) {
       // A client that a PROXY header names has no alias, but it has called another address.
       // Only client_ip can be set and compared with a range.
-      ArrayNode steps = handle(route, "subroute").putArray("routes");
-      handle(steps.addObject(), "vars").put("client_ip", "{http.request.local.host}");
+      ArrayNode steps = CaddyHandlers.set(route, "subroute").putArray("routes");
+      CaddyHandlers.set(steps.addObject(), "vars").put("client_ip", "{http.request.local.host}");
       route = steps.addObject();
       subnets.forEach(route.withArray("/match/0/client_ip/ranges")::add);
-      handle(steps.addObject(), "vars").put("client_ip", PEER);
+      CaddyHandlers.set(steps.addObject(), "vars").put("client_ip", PEER);
     }
-    handle(route, "static_response").put("status_code", 403);
+    CaddyHandlers.respond(route, 403);
   }
 
   /** Makes a {@code reverse_proxy} handler name the real peer. Both variables are usually empty. */
@@ -88,10 +88,6 @@ final class CaddyClients {
   private static ObjectNode from(ArrayNode routes, String range, String handler) {
     ObjectNode route = routes.addObject();
     route.putArray("match").addObject().putObject("remote_ip").putArray("ranges").add(range);
-    return handle(route, handler);
-  }
-
-  private static ObjectNode handle(ObjectNode route, String handler) {
-    return route.putArray("handle").addObject().put("handler", handler);
+    return CaddyHandlers.set(route, handler);
   }
 }

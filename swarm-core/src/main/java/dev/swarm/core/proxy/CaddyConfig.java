@@ -124,12 +124,8 @@ final class CaddyConfig {
     return route.putArray("match").addObject();
   }
 
-  private static ObjectNode handle(ObjectNode route, String handler) {
-    return route.put("terminal", true).putArray("handle").addObject().put("handler", handler);
-  }
-
   private static ObjectNode respond(ObjectNode route, int status) {
-    return handle(route, "static_response").put("status_code", status);
+    return CaddyHandlers.respond(route.put("terminal", true), status);
   }
 
   private static void forward(ObjectNode route, Backend backend, CaddyOptions options) {

@@ -53,11 +53,11 @@ final class CaddyFront {
         unencrypted.withObject("/match/0").put("protocol", "http").withObject("/not/0");
     exception.putObject("vars").putArray("trusted_proxy").add("true");
     exception.putObject("header").putArray("X-Forwarded-Proto").add("https");
-    unencrypted.withObject("/handle/0").put("handler", "subroute").set("routes", plain);
+    CaddyHandlers.set(unencrypted, "subroute").set("routes", plain);
   }
 
   private static void answerHealth(ObjectNode route, ProxySettings settings) {
     route.withArray("/match/0/path").add(settings.getHealthPath());
-    route.withObject("/handle/0").put("handler", "static_response").put("status_code", 200);
+    CaddyHandlers.respond(route, 200);
   }
 }

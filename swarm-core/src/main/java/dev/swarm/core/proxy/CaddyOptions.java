@@ -68,7 +68,7 @@ final class CaddyOptions {
       options.allowed().forEach(ranges::add);
     }
     if (options.redirect().isPresent()) {
-      handler(handlers, "static_response")
+      CaddyHandlers.add(handlers, "static_response")
           .put("status_code", 308)
           .withArray("/headers/Location")
           .add("https://" + options.redirect().get() + "{http.request.uri}");
@@ -79,7 +79,7 @@ final class CaddyOptions {
       stripPrefix(handlers, backend.route().path());
     }
     if (options.compress()) {
-      ObjectNode encode = handler(handlers, "encode");
+      ObjectNode encode = CaddyHandlers.add(handlers, "encode");
       for (String encoding : List.of("zstd", "gzip")) {
         encode.withObject("/encodings").putObject(encoding);
         encode.withArray("/prefer").add(encoding);
@@ -101,13 +101,14 @@ final class CaddyOptions {
       reject(check.putArray("handle"), 400)
           .withObject("/vars_regexp/{http.request.uri.path}")
           .put("pattern", AMBIGUOUS_PATH);
-      handler(handlers, "invoke").put("name", PATH_CHECK);
+      CaddyHandlers.add(handlers, "invoke").put("name", PATH_CHECK);
     }
   }
 
   private static void setHeaders(ArrayNode handlers, Map<String, String> headers) {
     // Deferred changes replace the backend's headers.
-    ObjectNode response = handler(handlers, "headers").putObject("response").put("deferred", true);
+    ObjectNode response =
+        CaddyHandlers.add(handlers, "headers").putObject("response").put("deferred", true);
     headers.forEach(
         (name, value) -> {
           if (value.isEmpty()) {
@@ -120,26 +121,18 @@ final class CaddyOptions {
 
   private static void stripPrefix(ArrayNode handlers, String prefix) {
     // The rest of /api%2Fx would lack its leading slash.
-    handler(handlers, "rewrite")
+    CaddyHandlers.add(handlers, "rewrite")
         .put("strip_path_prefix", prefix)
         .withObject("/path_regexp/0")
         .put("find", "^/?")
         .put("replace", "/");
-    handler(handlers, "headers").withArray("/request/set/X-Forwarded-Prefix").add(prefix);
+    CaddyHandlers.add(handlers, "headers").withArray("/request/set/X-Forwarded-Prefix").add(prefix);
   }
 
   /** Returns the matcher of the requests that get {@code status}. */
   private static ObjectNode reject(ArrayNode handlers, int status) {
-    ObjectNode route = subroute(handlers);
-    handler(route.putArray("handle"), "static_response").put("status_code", status);
+    ObjectNode route = CaddyHandlers.addSubroute(handlers);
+    CaddyHandlers.respond(route, status);
     return route.putArray("match").addObject();
-  }
-
-  static ObjectNode subroute(ArrayNode handlers) {
-    return handler(handlers, "subroute").putArray("routes").addObject();
-  }
-
-  static ObjectNode handler(ArrayNode handlers, String name) {
-    return handlers.addObject().put("handler", name);
   }
 }

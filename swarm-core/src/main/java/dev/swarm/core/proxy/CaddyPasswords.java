@@ -46,9 +46,9 @@ final class CaddyPasswords {
   }
 
   void require(ArrayNode handlers, PasswordFile file) {
-    dropUnknownUsers(CaddyOptions.subroute(handlers), file);
+    dropUnknownUsers(CaddyHandlers.addSubroute(handlers), file);
     ObjectNode basic =
-        CaddyOptions.handler(handlers, "authentication").withObject("/providers/http_basic");
+        CaddyHandlers.add(handlers, "authentication").withObject("/providers/http_basic");
     basic.putObject("hash_cache");
     ArrayNode accounts = basic.putArray("accounts");
     file.hashes()
@@ -69,9 +69,7 @@ final class CaddyPasswords {
     route
         .withObject("/match/0/not/0/vars_regexp/{http.request.header.Authorization}")
         .put("pattern", "^(?i:Basic) (?:%s).{0,%d}$".formatted(users, ENCODED_PASSWORD_CHARS_MAX));
-    CaddyOptions.handler(route.putArray("handle"), "headers")
-        .withArray("/request/delete")
-        .add("Authorization");
+    CaddyHandlers.set(route, "headers").withArray("/request/delete").add("Authorization");
   }
 
   /**

@@ -60,10 +60,7 @@ final class CaddyShutdown {
       ObjectNode match = route.putArray("match").addObject();
       match.putObject("vars").putArray("{http.shutting_down}").add("true");
       match.putObject("header").putNull("Upgrade");
-      route
-          .putArray("handle")
-          .addObject()
-          .put("handler", "headers")
+      CaddyHandlers.set(route, "headers")
           .withObject("/response/set")
           .putArray("Connection")
           .add("close");

@@ -1,7 +1,6 @@
 package dev.swarm.core.proxy;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.names.BackendNames;
 import dev.swarm.core.spec.BackendProtocol;
@@ -37,12 +36,10 @@ final class CaddyUpstreams {
 
   /** Adds the handlers that deliver a request to a backend. */
   static void forward(ArrayNode handlers, Backend backend) {
-    handlers
-        .addObject()
-        .put("handler", "vars")
+    CaddyHandlers.add(handlers, "vars")
         .put("vip", backend.address())
         .put("port", String.valueOf(backend.route().port()));
-    handlers.addObject().put("handler", "invoke").put("name", backend.protocol().name());
+    CaddyHandlers.add(handlers, "invoke").put("name", backend.protocol().name());
   }
 
   /** Backends share these routes, because the configuration must fit into one Raft entry. */
@@ -60,7 +57,7 @@ final class CaddyUpstreams {
   }
 
   private static ObjectNode delivery(BackendProtocol protocol) {
-    ObjectNode delivery = handler("subroute");
+    ObjectNode delivery = CaddyHandlers.create("subroute");
     ArrayNode routes = delivery.putArray("routes");
     matchReplayable(route(routes, toTasks(protocol)));
     // Only a handler that retries leaves the body open for the next handler.
@@ -126,7 +123,7 @@ final class CaddyUpstreams {
 
   private static ObjectNode reverseProxy(BackendProtocol protocol) {
     ObjectNode proxy =
-        handler("reverse_proxy")
+        CaddyHandlers.create("reverse_proxy")
             .put("stream_close_delay", CaddyConfig.GRACE_PERIOD.toSeconds() + "s");
     ObjectNode headers = proxy.withObject("/headers/request/set");
     headers.putArray("X-Real-Ip").add("{http.vars.client_ip}");
@@ -167,7 +164,7 @@ final class CaddyUpstreams {
   }
 
   private static ObjectNode ifNotConnected(ObjectNode first, ObjectNode second) {
-    ObjectNode subroute = handler("subroute");
+    ObjectNode subroute = CaddyHandlers.create("subroute");
     route(subroute.putArray("routes"), first);
     onError(subroute, NOT_CONNECTED, second);
     return failOtherwise(subroute);
@@ -183,7 +180,7 @@ final class CaddyUpstreams {
   private static ObjectNode failOtherwise(ObjectNode subroute) {
     route(
         subroute.withArray("/errors/routes"),
-        handler("error").put("status_code", 502).put("error", "{http.error.message}"));
+        CaddyHandlers.create("error").put("status_code", 502).put("error", "{http.error.message}"));
     return subroute;
   }
 
@@ -191,9 +188,5 @@ final class CaddyUpstreams {
     ObjectNode route = routes.addObject();
     route.putArray("handle").add(handler);
     return route;
-  }
-
-  private static ObjectNode handler(String name) {
-    return JsonNodeFactory.instance.objectNode().put("handler", name);
   }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.model.Secret;
 import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -16,7 +15,6 @@ import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.DomainRecord;
-import docker.swarmkit.v1.SecretSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,7 +66,7 @@ public final class CertificateOrders {
         .filter(wildcard -> SuppliedCertificates.isOutdated(state, wildcard))
         .forEach(wildcard -> imports.add(wildcard.getName()));
     boolean canOrder = proxy.isRunning() && !Drill.isOn(state);
-    for (String name : Backend.byDomain(state).keySet()) {
+    for (String name : Backend.domains(state)) {
       DomainRecord domain = ProxyCatalog.domain(state, name);
       if (SuppliedCertificates.isOutdated(state, domain)) {
         imports.add(name);
@@ -256,12 +254,6 @@ public final class CertificateOrders {
         .clearVerified()
         .clearHandshakeError();
     return new Change.PutSecret(
-        Secret.of(
-                SecretSpec.newBuilder()
-                    .setAnnotations(
-                        ProxyCatalog.annotations(ProxyCatalog.SERVICE + "-" + id, domain.getName()))
-                    .setData(ByteString.copyFrom(certificate.pem()))
-                    .build())
-            .withId(id));
+        ProxyCatalog.newSecret(id, domain.getName(), ByteString.copyFrom(certificate.pem())));
   }
 }

@@ -67,8 +67,10 @@ public final class DomainRollouts {
                     task.isRunnable()
                         && !task.state().isBefore(TaskState.ASSIGNED)
                         && task.state().isBefore(TaskState.RUNNING));
+    if (!starting) {
+      return Instant.MIN;
+    }
     return ProxyCatalog.service(state)
-        .filter(unused -> starting)
         .flatMap(Service::updateStatus)
         .map(update -> Durations.toJava(update.getStartedAt()).plus(START_MAX))
         .orElse(Instant.MIN);

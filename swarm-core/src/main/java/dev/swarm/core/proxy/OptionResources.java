@@ -7,7 +7,6 @@ import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.ContainerSpec;
-import docker.swarmkit.v1.SecretSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
@@ -40,14 +39,7 @@ final class OptionResources {
 
   /** Creates the secret that {@link #addTo} then mounts. */
   Change createSecret(Decision.Context context) {
-    String id = context.ids().next();
-    Secret created =
-        Secret.of(
-                SecretSpec.newBuilder()
-                    .setAnnotations(ProxyCatalog.annotations(ProxyCatalog.SERVICE + "-" + id, ""))
-                    .setData(hashes)
-                    .build())
-            .withId(id);
+    Secret created = ProxyCatalog.newSecret(context.ids().next(), "", hashes);
     secret = Optional.of(created);
     return new Change.PutSecret(created);
   }

@@ -1,5 +1,6 @@
 package dev.swarm.core.proxy;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.Secret;
@@ -13,6 +14,7 @@ import dev.swarm.v1.DomainRecord;
 import dev.swarm.v1.ProxyData;
 import dev.swarm.v1.ProxyPlan;
 import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.SecretSpec;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -103,5 +105,15 @@ public final class ProxyCatalog {
 
   static Snapshot after(Snapshot state, List<Change> changes) {
     return state.apply(state.index() + 1, state.at(), changes).snapshot();
+  }
+
+  /** Creates a secret of the proxy. {@code domain} is empty unless it has a certificate. */
+  static Secret newSecret(String id, String domain, ByteString data) {
+    SecretSpec spec =
+        SecretSpec.newBuilder()
+            .setAnnotations(annotations(SERVICE + "-" + id, domain))
+            .setData(data)
+            .build();
+    return Secret.of(spec).withId(id);
   }
 }

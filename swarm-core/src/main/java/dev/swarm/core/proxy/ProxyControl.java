@@ -63,16 +63,17 @@ public final class ProxyControl {
       try {
         return Verdict.accept(
             start(draft, context, requested, fresh),
-            snapshot ->
-                ProxyReport.status(snapshot, context.now()).toBuilder()
-                    .addAllResetSettings(
-                        ProxyOptions.reset(
-                            old, requested, ProxyCatalog.plan(snapshot).getSettings()))
-                    .build());
+            snapshot -> statusWithResets(snapshot, old, requested, context.now()));
       } catch (RejectedException e) {
         return Verdict.reject(e.rejection());
       }
     };
+  }
+
+  private static ProxyStatus statusWithResets(
+      Snapshot state, ProxySettings old, ProxySettings requested, Instant now) {
+    List<String> reset = ProxyOptions.reset(old, requested, ProxyCatalog.plan(state).getSettings());
+    return ProxyReport.status(state, now).toBuilder().addAllResetSettings(reset).build();
   }
 
   /** Changes the named settings, and keeps the others. */
@@ -135,39 +136,41 @@ public final class ProxyControl {
   }
 
   public static Decision<ProxyStatus> update(UpdateDomainRequest request) {
-    String name = request.getDomain().toLowerCase(Locale.ROOT);
-    boolean wildcard = DomainWildcards.isWildcard(name);
-    boolean supplies = !request.getCertificateSecret().isEmpty();
-    Optional<Rejection> wrong =
-        Checks.refuseIf(
-                !wildcard && !DomainRoute.isDomain(name),
-                "the domain must be a name like shop.example.com or *.example.com")
-            .or(
-                () ->
-                    Checks.refuseIf(
-                        supplies == request.getKeySecret().isEmpty(),
-                        "name a secret for both the certificate and the key"));
     return Refuse.unless(
-        wrong,
-        () ->
-            decide(
-                (draft, context) -> {
-                  requireLevel(draft);
-                  DomainRecord.Builder domain =
-                      ProxyCatalog.domain(draft, name).toBuilder()
-                          .setCertificateSecret(request.getCertificateSecret())
-                          .setKeySecret(request.getKeySecret());
-                  if (wildcard) {
-                    return supplies
-                        ? WildcardCertificates.supply(draft, domain, context)
-                        : WildcardCertificates.remove(draft, name);
-                  }
-                  if (supplies) {
-                    Change secret = SuppliedCertificates.copy(draft, domain, context);
-                    return List.of(secret, ProxyCatalog.put(domain));
-                  }
-                  return List.of(ProxyCatalog.put(renewed(draft, domain, context.now())));
-                }));
+        check(request), () -> decide((draft, context) -> updateDomain(draft, context, request)));
+  }
+
+  private static Optional<Rejection> check(UpdateDomainRequest request) {
+    String name = request.getDomain().toLowerCase(Locale.ROOT);
+    if (!DomainWildcards.isWildcard(name) && !DomainRoute.isDomain(name)) {
+      return Optional.of(
+          Refuse.invalid("the domain must be a name like shop.example.com or *.example.com"));
+    }
+    return Checks.refuseIf(
+        request.getCertificateSecret().isEmpty() != request.getKeySecret().isEmpty(),
+        "name a secret for both the certificate and the key");
+  }
+
+  private static List<Change> updateDomain(
+      Snapshot draft, Decision.Context context, UpdateDomainRequest request)
+      throws RejectedException {
+    requireLevel(draft);
+    String name = request.getDomain().toLowerCase(Locale.ROOT);
+    boolean supplies = !request.getCertificateSecret().isEmpty();
+    DomainRecord.Builder domain =
+        ProxyCatalog.domain(draft, name).toBuilder()
+            .setCertificateSecret(request.getCertificateSecret())
+            .setKeySecret(request.getKeySecret());
+    if (DomainWildcards.isWildcard(name)) {
+      return supplies
+          ? WildcardCertificates.supply(draft, domain, context)
+          : WildcardCertificates.remove(draft, name);
+    }
+    if (supplies) {
+      Change secret = SuppliedCertificates.copy(draft, domain, context);
+      return List.of(secret, ProxyCatalog.put(domain));
+    }
+    return List.of(ProxyCatalog.put(renewed(draft, domain, context.now())));
   }
 
   /** A domain under a wildcard gives up its own certificate for the wildcard's. */
@@ -178,7 +181,7 @@ public final class ProxyControl {
       throw new RejectedException(
           Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
     }
-    if (!Backend.byDomain(state).containsKey(name)) {
+    if (!Backend.domains(state).contains(name)) {
       throw new RejectedException(Refuse.missing("no service has the domain " + name));
     }
     if (WildcardCertificates.isUsedBy(ProxyCatalog.domain(state, name))) {

@@ -122,34 +122,39 @@ public final class ProxyDeployment {
     List<Change> changes = new ArrayList<>();
     Config config = config().orElse(null);
     if (config == null) {
-      String id = context.ids().next();
-      config =
-          Config.of(
-                  ConfigSpec.newBuilder()
-                      .setAnnotations(ProxyCatalog.annotations(ProxyCatalog.SERVICE + "-" + id, ""))
-                      .setData(json())
-                      .build())
-              .withId(id);
+      config = newConfig(context.ids().next());
       changes.add(new Change.PutConfig(config));
     }
     if (resources.needsNewSecret()) {
       changes.add(resources.createSecret(context));
     }
-    ServiceSpec spec = resources.addTo(spec(config));
-    Decision<?> write =
-        service.isEmpty()
-            ? ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build())
-            : ServiceControl.update(
-                UpdateServiceRequest.newBuilder()
-                    .setServiceId(service.get().id().value())
-                    .setServiceVersion(ToWire.version(service.get().meta().version()))
-                    .setSpec(spec)
-                    .build());
+    Decision<?> write = createOrUpdate(resources.addTo(spec(config)));
     switch (write.decide(ProxyCatalog.after(state, changes), context)) {
       case Verdict.Accepted<?> accepted -> changes.addAll(accepted.changes());
       case Verdict.Rejected<?>(Rejection rejection) -> throw new RejectedException(rejection);
     }
     return changes;
+  }
+
+  private Config newConfig(String id) {
+    ConfigSpec spec =
+        ConfigSpec.newBuilder()
+            .setAnnotations(ProxyCatalog.annotations(ProxyCatalog.SERVICE + "-" + id, ""))
+            .setData(json())
+            .build();
+    return Config.of(spec).withId(id);
+  }
+
+  private Decision<?> createOrUpdate(ServiceSpec spec) {
+    if (service.isEmpty()) {
+      return ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build());
+    }
+    return ServiceControl.update(
+        UpdateServiceRequest.newBuilder()
+            .setServiceId(service.get().id().value())
+            .setServiceVersion(ToWire.version(service.get().meta().version()))
+            .setSpec(spec)
+            .build());
   }
 
   ByteString json() {
@@ -181,7 +186,7 @@ public final class ProxyDeployment {
   /** A certificate outlives its services until it expires, so that a new deploy orders none. */
   private List<Change> unused(Instant now) {
     List<Change> changes = new ArrayList<>();
-    Set<String> wanted = Backend.byDomain(state).keySet();
+    Set<String> wanted = Backend.domains(state);
     Set<String> used = new HashSet<>();
     ProxyCatalog.domains(state)
         .forEach(

@@ -42,21 +42,16 @@ final class ProxyNetworks {
             .toList();
     wanted = nodes(tasks.stream().filter(Task::isRunnable));
     serving = nodes(tasks.stream().filter(ProxyNetworks::runs));
-    boolean advances =
-        !nodes(
-                tasks.stream()
-                    .filter(task -> !task.state().isBefore(TaskState.ASSIGNED) && !runs(task)))
-            .isEmpty();
+    Stream<Task> starting =
+        tasks.stream().filter(task -> !task.state().isBefore(TaskState.ASSIGNED) && !runs(task));
+    boolean advances = !nodes(starting).isEmpty();
+    Stream<Task> waiting =
+        tasks.stream()
+            .filter(task -> !advances && TaskReason.of(task) == TaskReason.Plain.NO_ADDRESS)
+            .filter(task -> task.meta().createdAtMillis() < overdue.toEpochMilli());
     // The routing mesh covers a node without a task, but not a node with an old task.
     stuck =
-        nodes(
-                tasks.stream()
-                    .filter(
-                        task ->
-                            !advances
-                                && TaskReason.of(task) == TaskReason.Plain.NO_ADDRESS
-                                && task.meta().createdAtMillis() < overdue.toEpochMilli()))
-            .stream()
+        nodes(waiting).stream()
             .filter(node -> serving.isEmpty() || serving.contains(node))
             .toList();
   }

@@ -9,7 +9,6 @@ import dev.swarm.core.net.HostPort;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.pki.CertificateChain;
 import dev.swarm.core.pki.CredentialException;
-import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.v1.ProxySettings;
@@ -34,7 +33,7 @@ final class ProxyOptions {
             .setImage(DefaultImage.SETTING)
             .mergeFrom(requested);
     settings.setImage(DefaultImage.CADDY.stored(settings.getImage(), featureLevel));
-    Refuse.ifPresent(check(settings.build()));
+    check(settings.build());
     if (featureLevel < FeatureLevel.PROJECT_STATE
         && (settings.getTrustedProxiesCount() > 0 || !settings.getHealthPath().isEmpty())) {
       throw new RejectedException(
@@ -50,8 +49,7 @@ final class ProxyOptions {
     for (String name : request.getResetSettingsList()) {
       FieldDescriptor field = ProxySettings.getDescriptor().findFieldByName(name);
       if (field == null) {
-        throw new RejectedException(
-            Refuse.invalid("the proxy has no setting '%s'".formatted(HostPort.excerpt(name))));
+        throw invalid("the proxy has no setting '%s'".formatted(HostPort.excerpt(name)));
       }
       settings.clearField(field);
     }
@@ -68,63 +66,54 @@ final class ProxyOptions {
         .toList();
   }
 
-  private static Optional<Rejection> check(ProxySettings settings) {
-    return Checks.size(settings, SETTINGS_BYTES_MAX, "proxy's settings")
-        .or(
-            () ->
-                ImageReference.flaw(settings.getImage())
-                    .map(why -> Refuse.invalid("invalid Caddy image: " + why)))
-        .or(() -> checkFront(settings))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !settings.getEmail().matches("|[\\w.+-]{1,64}@[A-Za-z0-9.-]{1,253}"),
-                    "the email address must be like NAME@DOMAIN"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !settings
-                        .getAcmeDirectory()
-                        .matches("https://[A-Za-z0-9][A-Za-z0-9.-]*(:\\d{1,5})?(/[\\w./~-]*)?"),
-                    "the ACME directory must be a URL like " + DIRECTORY))
-        .or(
-            () -> {
-              try {
-                if (!settings.getAcmeCa().isEmpty()) {
-                  var unused = CertificateChain.parse(settings.getAcmeCaBytes().toByteArray());
-                }
-                return Checks.OK;
-              } catch (CredentialException e) {
-                return Optional.of(
-                    Refuse.invalid("cannot read the ACME directory's CA: " + e.getMessage()));
-              }
-            });
+  private static void check(ProxySettings settings) throws RejectedException {
+    Refuse.ifPresent(Checks.size(settings, SETTINGS_BYTES_MAX, "proxy's settings"));
+    Optional<String> flaw = ImageReference.flaw(settings.getImage());
+    if (flaw.isPresent()) {
+      throw invalid("invalid Caddy image: " + flaw.get());
+    }
+    checkFront(settings);
+    checkAcme(settings);
   }
 
-  private static Optional<Rejection> checkFront(ProxySettings settings) {
-    return Checks.range(
-            settings.getTrustedProxiesCount(),
-            0,
-            TRUSTED_PROXIES_MAX,
-            "the number of trusted proxies")
-        .or(
-            () ->
-                Checks.each(
-                    settings.getTrustedProxiesList(),
-                    text ->
-                        Checks.refuseIf(
-                            Subnet.normalize(text).isEmpty(),
-                            "invalid trusted proxy '%s': write an address, or a subnet such as 192.0.2.0/24"
-                                .formatted(HostPort.excerpt(text)))))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    settings.getProxyProtocol() && settings.getTrustedProxiesCount() == 0,
-                    "the PROXY protocol needs the load balancer's address as a trusted proxy"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !settings.getHealthPath().matches("|(?=.{2,200}$)(/[\\w~-][\\w.~-]*)+"),
-                    "the health path must be like /healthz"));
+  private static void checkFront(ProxySettings settings) throws RejectedException {
+    int trusted = settings.getTrustedProxiesCount();
+    Refuse.ifPresent(
+        Checks.range(trusted, 0, TRUSTED_PROXIES_MAX, "the number of trusted proxies"));
+    for (String text : settings.getTrustedProxiesList()) {
+      if (Subnet.normalize(text).isEmpty()) {
+        throw invalid(
+            "invalid trusted proxy '%s': write an address, or a subnet such as 192.0.2.0/24"
+                .formatted(HostPort.excerpt(text)));
+      }
+    }
+    if (settings.getProxyProtocol() && trusted == 0) {
+      throw invalid("the PROXY protocol needs the load balancer's address as a trusted proxy");
+    }
+    if (!settings.getHealthPath().matches("|(?=.{2,200}$)(/[\\w~-][\\w.~-]*)+")) {
+      throw invalid("the health path must be like /healthz");
+    }
+  }
+
+  private static void checkAcme(ProxySettings settings) throws RejectedException {
+    if (!settings.getEmail().matches("|[\\w.+-]{1,64}@[A-Za-z0-9.-]{1,253}")) {
+      throw invalid("the email address must be like NAME@DOMAIN");
+    }
+    String directory = settings.getAcmeDirectory();
+    if (!directory.matches("https://[A-Za-z0-9][A-Za-z0-9.-]*(:\\d{1,5})?(/[\\w./~-]*)?")) {
+      throw invalid("the ACME directory must be a URL like " + DIRECTORY);
+    }
+    if (settings.getAcmeCa().isEmpty()) {
+      return;
+    }
+    try {
+      var unused = CertificateChain.parse(settings.getAcmeCaBytes().toByteArray());
+    } catch (CredentialException e) {
+      throw invalid("cannot read the ACME directory's CA: " + e.getMessage());
+    }
+  }
+
+  private static RejectedException invalid(String message) {
+    return new RejectedException(Refuse.invalid(message));
   }
 }

@@ -27,31 +27,28 @@ public final class ProxyReport {
     }
     ProxyCatalog.service(state).ifPresent(service -> status.setServiceId(service.id().value()));
     Map<String, DomainCheck> checks = new DomainChecks(state, proxy).all();
-    Backend.byDomain(state)
-        .forEach(
-            (name, backends) -> {
-              DomainStatus.Builder domain = status.addDomainsBuilder().setName(name);
-              backends
-                  .reversed()
-                  .forEach(
-                      backend ->
-                          domain
-                              .addBackendsBuilder()
-                              .setPath(backend.route().path())
-                              .setService(backend.service().name())
-                              .setPort(backend.route().port()));
-              if (plan.getEnabled()) {
-                DomainRecord stored = ProxyCatalog.domain(state, name);
-                DomainCheck check = checks.get(name);
-                domain.setCurrent(
-                    check != null && check.revision().equals(stored.getCheckedRevision()));
-                describe(state, stored, now, domain);
-                backends.stream()
-                    .flatMap(backend -> proxy.obstacle(backend).stream())
-                    .findFirst()
-                    .ifPresent(why -> domain.setState(DomainStatus.State.FAILED).setError(why));
-              }
-            });
+    for (Map.Entry<String, List<Backend>> entry : Backend.byDomain(state).entrySet()) {
+      String name = entry.getKey();
+      List<Backend> backends = entry.getValue();
+      DomainStatus.Builder domain = status.addDomainsBuilder().setName(name);
+      for (Backend backend : backends.reversed()) {
+        domain
+            .addBackendsBuilder()
+            .setPath(backend.route().path())
+            .setService(backend.service().name())
+            .setPort(backend.route().port());
+      }
+      if (plan.getEnabled()) {
+        DomainRecord stored = ProxyCatalog.domain(state, name);
+        DomainCheck check = checks.get(name);
+        domain.setCurrent(check != null && check.revision().equals(stored.getCheckedRevision()));
+        describe(state, stored, now, domain);
+        backends.stream()
+            .flatMap(backend -> proxy.obstacle(backend).stream())
+            .findFirst()
+            .ifPresent(why -> domain.setState(DomainStatus.State.FAILED).setError(why));
+      }
+    }
     return status.build();
   }
 

@@ -64,7 +64,7 @@ final class WildcardCertificates {
     changes.add(SuppliedCertificates.copy(state, wildcard, context));
     changes.add(ProxyCatalog.put(wildcard));
     Snapshot after = ProxyCatalog.after(state, changes);
-    Backend.byDomain(state).keySet().stream()
+    Backend.domains(state).stream()
         .filter(name -> DomainWildcards.covering(name).equals(wildcard.getName()))
         .flatMap(name -> applyTo(after, ProxyCatalog.domain(after, name)).stream())
         .forEach(domain -> changes.add(ProxyCatalog.put(domain.toBuilder())));

@@ -3,12 +3,14 @@ package dev.swarm.node.bootstrap;
 import dev.swarm.core.bootstrap.Answer;
 import dev.swarm.core.port.Reason;
 import dev.swarm.v1.BootstrapAnswer;
+import dev.swarm.v1.BootstrapMember;
 import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.worker.identity.Pause;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -116,33 +118,8 @@ final class BootstrapServer implements Closeable {
       out.flush();
       byte[] question = options.secret().read(in, BootstrapClient.requestContext(challenge));
       BootstrapQuestion asked = BootstrapQuestion.parseFrom(question);
-      if (asked.hasPromote()) {
-        node.promote(asked.getPromote(), options.peers().size());
-      }
-      if (node.membershipState() == BootstrapNodeOperations.MembershipState.INSIDE) {
-        memory.settle(); // a manual init or join may have just completed
-      }
-      Answer answer =
-          asked.hasPromote() ? new Answer.Settled() : memory.answer(BootstrapCodec.of(asked));
-      BootstrapAnswer.Builder reply =
-          BootstrapCodec.of(memory.machine(), answer, node.joinInfo()).toBuilder();
-      if (!asked.getNodeId().isEmpty()) {
-        node.askedBy(asked, call.getInetAddress().getHostAddress());
-        node.self()
-            .ifPresent(
-                self ->
-                    reply.setMember(
-                        self.toBuilder()
-                            .setCandidate(memory.isCandidate())
-                            .setReadmissionToken(node.readmissionToken(asked.getNodeId()))
-                            .setAskerRemoved(node.hasRemoved(asked.getNodeId()))));
-      }
-      options
-          .secret()
-          .write(
-              out,
-              reply.build().toByteArray(),
-              BootstrapClient.responseContext(challenge, question));
+      byte[] reply = answer(asked, call.getInetAddress()).toByteArray();
+      options.secret().write(out, reply, BootstrapClient.responseContext(challenge, question));
     } catch (IOException e) {
       LOG.debug(
           "cannot answer the bootstrap request from {}: {}",
@@ -151,6 +128,32 @@ final class BootstrapServer implements Closeable {
     } finally {
       calls.release();
     }
+  }
+
+  private BootstrapAnswer answer(BootstrapQuestion asked, InetAddress from) throws IOException {
+    if (asked.hasPromote()) {
+      node.promote(asked.getPromote(), options.peers().size());
+    }
+    if (node.membershipState() == BootstrapNodeOperations.MembershipState.INSIDE) {
+      memory.settle(); // a manual init or join may have just completed
+    }
+    Answer answer =
+        asked.hasPromote() ? new Answer.Settled() : memory.answer(BootstrapCodec.of(asked));
+    BootstrapAnswer.Builder reply =
+        BootstrapCodec.of(memory.machine(), answer, node.joinInfo()).toBuilder();
+    if (!asked.getNodeId().isEmpty()) {
+      node.askedBy(asked, from.getHostAddress());
+      node.self().ifPresent(self -> reply.setMember(describe(self, asked.getNodeId())));
+    }
+    return reply.build();
+  }
+
+  private BootstrapMember describe(BootstrapMember self, String asker) {
+    return self.toBuilder()
+        .setCandidate(memory.isCandidate())
+        .setReadmissionToken(node.readmissionToken(asker))
+        .setAskerRemoved(node.hasRemoved(asker))
+        .build();
   }
 
   @Override
