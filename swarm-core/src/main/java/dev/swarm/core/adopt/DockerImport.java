@@ -62,7 +62,7 @@ public final class DockerImport {
 
     List<Change> changes = new ArrayList<>();
     Cluster cluster = imported.cluster().orElseThrow();
-    changes.add(holding(BootstrapKeys.postponeRotation(cluster, at), true));
+    changes.add(withOrchestrationPaused(BootstrapKeys.postponeRotation(cluster, at), true));
     for (Node node : imported.nodes().stream().sorted(Comparator.comparing(Node::id)).toList()) {
       changes.add(
           new Change.PutNode(
@@ -89,7 +89,7 @@ public final class DockerImport {
 
   static List<Change> resuming(Snapshot snapshot) {
     return snapshot.cluster().filter(Cluster::holdsStill).stream()
-        .map(cluster -> holding(cluster, false))
+        .map(cluster -> withOrchestrationPaused(cluster, false))
         .toList();
   }
 
@@ -194,7 +194,7 @@ public final class DockerImport {
         .withSpec(node.spec().toBuilder().setDesiredRole(NodeRole.WORKER).build());
   }
 
-  private static Change holding(Cluster cluster, boolean still) {
+  private static Change withOrchestrationPaused(Cluster cluster, boolean still) {
     return new Change.PutCluster(
         cluster.withObject(cluster.object().toBuilder().setHoldsStill(still).build()));
   }

@@ -122,7 +122,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
       idsHeld.addAll(idsTaken);
       snapshot
           .removedNetworks()
-          .filter(this::isHeld)
+          .filter(this::isStillUsed)
           .sorted(Comparator.comparing(Network::id))
           .forEach(
               network -> {
@@ -132,10 +132,11 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     }
 
     /** Whether a removed network still has users other than the proxy's tasks. */
-    private boolean isHeld(Network removed) {
+    private boolean isStillUsed(Network removed) {
       var nodes = snapshot.addressesOf(removed.id()).present().keys();
       return nodes.isEmpty()
-          || nodes.stream().anyMatch(node -> TaskNetworks.isHeld(snapshot, node, removed.id()));
+          || nodes.stream()
+              .anyMatch(node -> TaskNetworks.isStillUsed(snapshot, node, removed.id()));
     }
 
     NetworkPlan make(List<String> hostNetworks) {

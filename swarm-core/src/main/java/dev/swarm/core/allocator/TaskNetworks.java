@@ -98,15 +98,15 @@ public final class TaskNetworks {
         Optional.of(addressBook),
         spanning.isEmpty() ? Optional.empty() : Optional.of(NetworkReach.of(snapshot, spanning)),
         encrypted ? Optional.of(EncryptionSupport.of(snapshot)) : Optional.empty(),
-        holding(snapshot, spanning, TaskNetworks::clash),
-        holding(snapshot, spanning, (gone, network) -> gone.name().equals(network.name())));
+        nodesStillUsing(snapshot, spanning, TaskNetworks::clash),
+        nodesStillUsing(snapshot, spanning, (gone, network) -> gone.name().equals(network.name())));
   }
 
   /**
    * Returns the nodes still using a removed network that conflicts with one of {@code networks}.
    * {@code conflicts} tests for a conflict.
    */
-  private static Set<NodeId> holding(
+  private static Set<NodeId> nodesStillUsing(
       Snapshot snapshot, List<Network> networks, BiPredicate<Network, Network> conflicts) {
     Set<NodeId> nodes = new HashSet<>();
     for (Addresses on : snapshot.addresses().values()) {
@@ -115,7 +115,7 @@ public final class TaskNetworks {
           .isPresent()) {
         String removed = on.removed().orElseThrow().id();
         on.present().keys().stream()
-            .filter(node -> isHeld(snapshot, node, removed))
+            .filter(node -> isStillUsed(snapshot, node, removed))
             .forEach(nodes::add);
       }
     }
@@ -123,7 +123,7 @@ public final class TaskNetworks {
   }
 
   /** Whether a task on the node still needs a removed network. */
-  static boolean isHeld(Snapshot snapshot, NodeId node, String network) {
+  static boolean isStillUsed(Snapshot snapshot, NodeId node, String network) {
     return snapshot
         .tasksOnInOrder(node)
         .filter(task -> task.holdsAddresses() && !survivesRemoval(snapshot, task))

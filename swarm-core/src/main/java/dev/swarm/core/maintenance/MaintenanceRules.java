@@ -156,7 +156,7 @@ public record MaintenanceRules(Snapshot state, MaintenanceFacts facts, Instant n
   public MaintenanceStep abort() throws RejectedException {
     MaintenanceRun run = unfinished("abort");
     NodeMaintenance step = run.getCurrent();
-    boolean staysDrained = holdsDrain(step) && step.getCommandStarted();
+    boolean staysDrained = keepsDrained(step) && step.getCommandStarted();
     String message =
         "the maintenance was aborted at node "
             + currentName(state, run)
@@ -178,7 +178,7 @@ public record MaintenanceRules(Snapshot state, MaintenanceFacts facts, Instant n
         "the maintenance stopped at node %s%s: %s"
             .formatted(
                 currentName(state, run),
-                holdsDrain(run.getCurrent()) ? ", which stays drained" : "",
+                keepsDrained(run.getCurrent()) ? ", which stays drained" : "",
                 why);
     return MaintenanceStep.to(
         run.toBuilder()
@@ -188,11 +188,11 @@ public record MaintenanceRules(Snapshot state, MaintenanceFacts facts, Instant n
   }
 
   private static Effect release(NodeMaintenance step) {
-    return holdsDrain(step) || step.getActivated() ? Effect.RESTORE_AVAILABILITY : Effect.NONE;
+    return keepsDrained(step) || step.getActivated() ? Effect.RESTORE_AVAILABILITY : Effect.NONE;
   }
 
   /** Whether the run has drained the node and has not restored its availability yet. */
-  private static boolean holdsDrain(NodeMaintenance step) {
+  private static boolean keepsDrained(NodeMaintenance step) {
     return step.getDrained() && step.getPhase() != Phase.RECOVERING;
   }
 

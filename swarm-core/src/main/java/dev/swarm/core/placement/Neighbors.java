@@ -131,7 +131,7 @@ public final class Neighbors {
     }
     return tasksOn(snapshot, node)
         .filter(task -> !task.serviceId().equals(id))
-        .filter(task -> task.occupiesNode() || (holdsNode(task) && !usedNodeAfter(task)))
+        .filter(task -> task.occupiesNode() || (claimsNode(task) && !usedNodeAfter(task)))
         .flatMap(task -> conflictWith(task).stream())
         .min(Comparator.naturalOrder());
   }
@@ -140,7 +140,7 @@ public final class Neighbors {
    * Whether the task is its slot's last assigned one, and the slot's next task may return to the
    * node. Otherwise a restart would lose the node, and a local volume, to a waiting service.
    */
-  private boolean holdsNode(Task task) {
+  private boolean claimsNode(Task task) {
     List<Task> slot = snapshot.tasksIn(task.serviceId(), task.slot());
     Service owner = snapshot.services().get(task.serviceId());
     Node node = snapshot.nodes().get(task.node());
@@ -163,7 +163,7 @@ public final class Neighbors {
         .anyMatch(
             task ->
                 task.occupiesNode()
-                    || (task.meta().version() >= other.meta().version() && holdsNode(task)));
+                    || (task.meta().version() >= other.meta().version() && claimsNode(task)));
   }
 
   static boolean isCompletedJob(Task task) {

@@ -192,7 +192,7 @@ public final class ServiceConvergence {
     seen.warnings().limit(WARNINGS_MAX).forEach(out::addWarnings);
     newestSinceChange(this::failedWhileRunning)
         .ifPresent(task -> out.setFailedTaskId(task.id().value()));
-    Optional<Progress> outcome = HeldUpdate.outcome(update, out).or(this::updateOutcome);
+    Optional<Progress> outcome = PausedUpdate.outcome(update, out).or(this::updateOutcome);
     return out.setProgress(outcome.or(this::failure).orElseGet(this::towardsGoal)).build();
   }
 

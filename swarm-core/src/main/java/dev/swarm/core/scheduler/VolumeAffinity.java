@@ -214,7 +214,7 @@ final class VolumeAffinity {
   /** A replica must not avoid a hold by starting in another node's empty directory. */
   private Optional<Choice> byHeldPath(Task task) {
     return VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
-        .flatMap(node -> HeldPaths.hold(snapshot, task, node))
+        .flatMap(node -> HeldPaths.waitReason(snapshot, task, node))
         .map(why -> new Choice.Wait(why, Instant.MAX));
   }
 

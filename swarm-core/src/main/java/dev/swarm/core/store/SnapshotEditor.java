@@ -374,14 +374,14 @@ final class SnapshotEditor {
     if (featureLevel() >= FeatureLevel.VOLUMES) {
       recorder.advanced(before, after);
       hostPaths.advanced(before, after);
-      if (VolumeNodes.hasHeldHostPath(after)
+      if (VolumeNodes.hasUsedHostPath(after)
           && !VolumeNodes.hasRun(before)
           && before.isRunnable()
           && featureLevel() >= FeatureLevel.VOLUME_MARKS
           && services.contains(after.serviceId())) {
         volumeNodes.put(after.serviceId(), after.slot(), after.node());
       }
-    } else if (VolumeNodes.hasHeldVolume(after)) {
+    } else if (VolumeNodes.hasUsedVolume(after)) {
       recordVolumeNode(before, after);
     }
   }
@@ -426,7 +426,7 @@ final class SnapshotEditor {
           .filter(
               task ->
                   task.isRunnable()
-                      && VolumeNodes.hasHeldHostPath(task)
+                      && VolumeNodes.hasUsedHostPath(task)
                       && services.contains(task.serviceId()))
           .filter(task -> !volumeNodes.contains(task.serviceId(), task.slot()))
           .sorted(Comparator.comparing(Task::id))

@@ -28,7 +28,7 @@ public final class VolumeNodes {
    */
   public static Optional<NodeId> of(Snapshot snapshot, ServiceId service, Slot slot) {
     return recorded(snapshot, service, slot)
-        .or(() -> lastHolder(snapshot.tasksIn(service, slot)).map(Task::node));
+        .or(() -> lastUser(snapshot.tasksIn(service, slot)).map(Task::node));
   }
 
   /**
@@ -39,7 +39,7 @@ public final class VolumeNodes {
     return snapshot.featureLevel() >= FeatureLevel.VOLUMES
             || recorded(snapshot, service, slot).isPresent()
         ? Optional.empty()
-        : lastHolder(snapshot.tasksIn(service, slot));
+        : lastUser(snapshot.tasksIn(service, slot));
   }
 
   /** Returns the node on which a replica last ran with a writable host path. */
@@ -48,12 +48,12 @@ public final class VolumeNodes {
         .or(
             () ->
                 snapshot.tasksIn(service, slot).reversed().stream()
-                    .filter(VolumeNodes::hasHeldHostPath)
+                    .filter(VolumeNodes::hasUsedHostPath)
                     .map(Task::node)
                     .findFirst());
   }
 
-  static boolean hasHeldHostPath(Task task) {
+  static boolean hasUsedHostPath(Task task) {
     return hasRun(task)
         && task.slot() instanceof Slot.Replica
         && task.template().spec().getContainer().getMountsCount() > 0
@@ -65,7 +65,7 @@ public final class VolumeNodes {
   }
 
   /** Whether the task is a replica that was started with a writable node-local volume. */
-  static boolean hasHeldVolume(Task task) {
+  static boolean hasUsedVolume(Task task) {
     return hasStarted(task)
         && task.slot() instanceof Slot.Replica
         && !task.node().isNone()
@@ -83,7 +83,7 @@ public final class VolumeNodes {
     return snapshot.volumeNodes().find(service).flatMap(slots -> slots.find(slot));
   }
 
-  private static Optional<Task> lastHolder(List<Task> oldestFirst) {
-    return oldestFirst.reversed().stream().filter(VolumeNodes::hasHeldVolume).findFirst();
+  private static Optional<Task> lastUser(List<Task> oldestFirst) {
+    return oldestFirst.reversed().stream().filter(VolumeNodes::hasUsedVolume).findFirst();
   }
 }

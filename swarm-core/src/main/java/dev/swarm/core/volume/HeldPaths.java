@@ -43,7 +43,7 @@ public final class HeldPaths {
   }
 
   /** Returns the status of a task that must wait for a path on the node, which may be removed. */
-  public static Optional<String> hold(Snapshot state, Task task, NodeId node) {
+  public static Optional<String> waitReason(Snapshot state, Task task, NodeId node) {
     return HostData.mounts(task.template().spec())
         .flatMap(
             mount -> frozen(state, mount, node).or(() -> obstacle(state, mount, node)).stream())

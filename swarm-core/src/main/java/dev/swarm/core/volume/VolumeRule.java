@@ -58,7 +58,8 @@ public final class VolumeRule {
    * Returns why the task may not use a volume or a host path on the node, for the task's status.
    */
   public static Optional<String> hold(Snapshot snapshot, Task task, Node node) {
-    return VolumeHolds.of(snapshot, task, node).or(() -> HeldPaths.hold(snapshot, task, node.id()));
+    return BlockedVolumes.of(snapshot, task, node)
+        .or(() -> HeldPaths.waitReason(snapshot, task, node.id()));
   }
 
   /** Whether a task must stop, because its copy is on hold or another copy is now its data. */

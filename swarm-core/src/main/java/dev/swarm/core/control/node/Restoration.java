@@ -44,7 +44,7 @@ public final class Restoration {
         .ifPresent(
             cluster ->
                 changes.add(
-                    holding(
+                    withOrchestrationPaused(
                         cluster.withObject(
                             cluster.object().toBuilder().setGeneration(start.generation()).build()),
                         true)));
@@ -133,7 +133,7 @@ public final class Restoration {
       }
       boolean all = changes.size() < CHANGES_MAX;
       if (all) {
-        draft.cluster().ifPresent(cluster -> changes.add(holding(cluster, false)));
+        draft.cluster().ifPresent(cluster -> changes.add(withOrchestrationPaused(cluster, false)));
         changes.addAll(VolumeSettlement.afterRestore(after(draft, changes, context.now())));
       }
       return Verdict.accept(changes, snapshot -> all);
@@ -144,7 +144,7 @@ public final class Restoration {
     return snapshot.apply(snapshot.index() + 1, now, changes).snapshot();
   }
 
-  private static Change holding(Cluster cluster, boolean still) {
+  private static Change withOrchestrationPaused(Cluster cluster, boolean still) {
     return new Change.PutCluster(
         cluster.withObject(cluster.object().toBuilder().setHoldsStill(still).build()));
   }

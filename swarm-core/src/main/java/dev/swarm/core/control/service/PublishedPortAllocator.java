@@ -53,13 +53,13 @@ final class PublishedPortAllocator {
     }
     for (ServiceId id : snapshot.tasksOf().keys()) {
       if (!snapshot.services().contains(id)) {
-        TaskViews.of(snapshot, id).findAny().ifPresent(taken::hold);
+        TaskViews.of(snapshot, id).findAny().ifPresent(taken::reserve);
       }
     }
     return taken;
   }
 
-  private void hold(Task task) {
+  private void reserve(Task task) {
     task.template().endpoint().getPortsList().forEach(port -> held.add(hostPort(port)));
   }
 

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 /**
  * Finds the copies that no task may use now. The tasks that need them wait without a time limit.
  */
-final class VolumeHolds {
-  private VolumeHolds() {}
+final class BlockedVolumes {
+  private BlockedVolumes() {}
 
   static Optional<String> of(Snapshot snapshot, Task task, Node node) {
     if (task.template().spec().getContainer().getMountsCount() == 0) {

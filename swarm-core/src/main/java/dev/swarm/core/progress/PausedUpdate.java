@@ -8,8 +8,8 @@ import docker.swarmkit.v1.UpdateStatus;
 import java.util.Optional;
 
 /** Reports an update that has canaries or that a user paused. It is neither done nor failed. */
-final class HeldUpdate {
-  private HeldUpdate() {}
+final class PausedUpdate {
+  private PausedUpdate() {}
 
   /** Returns empty for any other update, and for failed canaries. */
   static Optional<Progress> outcome(UpdateStatus update, ServiceProgress.Builder out) {
