@@ -35,12 +35,12 @@ final class ContainerData {
     return (mount.path("Type").asText().equals("bind")
             ? Optional.of(mount.path("Source").asText())
             : boundPath(mount))
-        .map(path -> new HostPathMount(withoutLinks(path), mount.path("RW").asBoolean(), false))
-        .filter(found -> HostData.isData(found) && HostData.uses(found, withoutLinks(name)))
+        .map(path -> new HostPathMount(realPathOrSelf(path), mount.path("RW").asBoolean(), false))
+        .filter(found -> HostData.isData(found) && HostData.uses(found, realPathOrSelf(name)))
         .isPresent();
   }
 
-  private static String withoutLinks(String path) {
+  private static String realPathOrSelf(String path) {
     try {
       return Path.of(path).toRealPath().toString();
     } catch (IOException | InvalidPathException e) {

@@ -13,10 +13,8 @@ import dev.swarm.host.image.LoopbackHttpServer;
 import dev.swarm.worker.engine.EngineException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -35,12 +33,8 @@ final class PushedImagePuller {
   private final ImagePulls pulls;
   private final Executor executor;
   private final Clock clock;
+  private final PushedImageNames names;
   private volatile Supplier<Optional<AgentLink>> session = Optional::empty;
-
-  /** The engine's names of images, by public digest. An image may have been removed since. */
-  private final Map<String, String> names = new ConcurrentHashMap<>();
-
-  private volatile boolean listed;
 
   PushedImagePuller(
       EngineApi api,
@@ -55,6 +49,7 @@ final class PushedImagePuller {
     this.pulls = pulls;
     this.executor = executor;
     this.clock = clock;
+    names = new PushedImageNames(() -> api.find("/images/json").map(LocalImageFinder::byDigest));
   }
 
   void connect(Supplier<Optional<AgentLink>> agent) {
@@ -67,19 +62,7 @@ final class PushedImagePuller {
         ImageReference.parse(image)
             .digest()
             .orElseThrow(() -> failed(image, "the managers do not support pushed images"));
-    // Listing takes time for each image, and any later pushed image arrives through this class.
-    if (!listed) {
-      api.find("/images/json").ifPresent(this::remember);
-    }
-    return Optional.ofNullable(names.get(digest))
-        .filter(inventory::use)
-        .orElseGet(() -> pull(image, digest));
-  }
-
-  private void remember(JsonNode images) {
-    LocalImageFinder.byDigest(images)
-        .forEach((manifest, name) -> names.putIfAbsent(PushedImage.publicDigest(manifest), name));
-    listed = true;
+    return names.find(digest).filter(inventory::use).orElseGet(() -> pull(image, digest));
   }
 
   private String pull(String image, String digest) {
@@ -115,7 +98,7 @@ final class PushedImagePuller {
                             : "")));
       }
       succeeded = true;
-      names.put(digest, local);
+      names.pulled(digest, local);
       return local;
     } catch (IOException e) {
       throw failed(image, Reason.of(e));
