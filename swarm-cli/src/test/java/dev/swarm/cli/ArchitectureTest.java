@@ -402,19 +402,18 @@ class ArchitectureTest {
       List.of(
           // adapters
           "dev.swarm.host.SystemClock",
+"dev.swarm.host.SystemRandom",
           "dev.swarm.host.NodeThreads",
           "dev.swarm.worker.network.NftEvents", // blocks in a system call
           "dev.swarm.host.ThreadEventLoop",
           "dev.swarm.host.image.SelectiveExport", // the IDs of uploads
           "dev.swarm.host.registry.ImageLookups", // blocks on registries
-          "dev.swarm.compose.AnonymousVolumes", // the random part of a volume's name
           "dev.swarm.cli.client.command.service.JobFollower", // blocks on the job's log
           "dev.swarm.manager.raft.ApplyLoop", // the Raft log's apply thread
           "dev.swarm.manager.raft.RaftExecutors", // the Raft library's threads
           "dev.swarm.worker.engine.docker.DockerEngine", // blocking calls of the engine's client
           "dev.swarm.worker.engine.docker.EngineApi", // aborts calls that hang
           "dev.swarm.worker.engine.docker.PushedImagePuller", // a password for each pull
-          "dev.swarm.worker.volume.files.TreeReceiver", // a hash key for each move
           "dev.swarm.node.DiskReserve", // incompressible bytes
           "dev.swarm.worker.engine.process.ProcessEngine", // waits for processes
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task

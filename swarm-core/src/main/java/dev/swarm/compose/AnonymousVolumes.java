@@ -1,5 +1,6 @@
 package dev.swarm.compose;
 
+import dev.swarm.core.Sha256;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.RescheduleDelay;
@@ -12,17 +13,15 @@ import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.nio.file.Files;
-import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Replaces anonymous volumes, including an image's, with named volumes that stay with their
@@ -51,20 +50,29 @@ final class AnonymousVolumes {
       Map<String, ServiceSpec> deployed,
       Set<String> renewed,
       List<AdoptedContainer> adopted,
-      List<VolumeCopy> copies) {
+      List<VolumeCopy> copies,
+      RandomGenerator random) {
     // A repeated adoption must find the volumes to which an interrupted one has given the data.
-    Random random =
-        adopted.isEmpty() ? new SecureRandom() : new Random(adopted.getFirst().id().hashCode());
-    token =
-        random
-            .ints(TOKEN_LENGTH, 'a', 'z' + 1)
-            .mapToObj(Character::toString)
-            .collect(Collectors.joining());
+    token = letters(adopted.isEmpty() ? randomBytes(random) : Sha256.of(adopted.getFirst().id()));
     this.adopted = adopted;
     this.copies = copies;
     this.stack = stack;
     this.deployed = deployed;
     this.renewed = renewed;
+  }
+
+  private static byte[] randomBytes(RandomGenerator random) {
+    byte[] bytes = new byte[TOKEN_LENGTH];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  private static String letters(byte[] bytes) {
+    StringBuilder letters = new StringBuilder();
+    for (int i = 0; i < TOKEN_LENGTH; i++) {
+      letters.append((char) ('a' + Math.floorMod(bytes[i], 26)));
+    }
+    return letters.toString();
   }
 
   /** Whether a replica of the service keeps an anonymous volume in {@code volume}. */

@@ -2,6 +2,7 @@ package dev.swarm.compose;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Node;
+import dev.swarm.host.SystemRandom;
 import dev.swarm.host.image.ImageSource;
 import dev.swarm.host.registry.JsonParser;
 import dev.swarm.v1.DeployRequest;
@@ -13,6 +14,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /** The requests that {@link ProjectDeploy} sends for one stack, from the CLI or the Java client. */
 public interface ProjectCluster {
@@ -34,6 +36,11 @@ public interface ProjectCluster {
 
   /** Returns the parser for the output of {@code docker}. */
   JsonParser json();
+
+  /** Returns the source of the random parts in the names of anonymous volumes. */
+  default RandomGenerator random() {
+    return SystemRandom.create();
+  }
 
   /** Sends the data of a sync, and returns the node's result. */
   ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException;

@@ -111,7 +111,8 @@ public final class ProjectDeploy {
             deployed,
             options.renew() ? named : Set.of(),
             origin.replaced(),
-            listing.getCopiesList());
+            listing.getCopiesList(),
+            cluster.random());
     files = new WritableFiles(project, stack, deployed, existing, options);
     translator = new ProjectTranslator(project, stack, files.readOnly(), existing);
     base = withImages(translator.toSpec(), when);

@@ -1,5 +1,6 @@
 package dev.swarm.worker.volume.files;
 
+import dev.swarm.host.SystemRandom;
 import dev.swarm.host.tar.Entry;
 import dev.swarm.host.tar.Entry.Kind;
 import java.io.DataInputStream;
@@ -11,7 +12,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,14 +80,25 @@ public final class TreeReceiver implements AutoCloseable {
 
   /** With {@code keyed}, chooses a faster hash, which an older sender does not know. */
   public void describe(OutputStream description, boolean keyed) throws IOException {
-    DataOutputStream out = PassFormat.output(description);
     if (keyed) {
-      byte[] key = new byte[BlockHash.KEY_BYTES];
-      new SecureRandom().nextBytes(key);
-      out.writeInt(PassFormat.HASH_KEY);
-      out.write(key);
-      hashWith(BlockHash.keyed(key));
+      describe(description, SystemRandom.create());
+    } else {
+      listFiles(PassFormat.output(description));
     }
+  }
+
+  /** Draws the hash's key from {@code random}, which the volume's writers must not predict. */
+  void describe(OutputStream description, RandomGenerator random) throws IOException {
+    byte[] key = new byte[BlockHash.KEY_BYTES];
+    random.nextBytes(key);
+    DataOutputStream out = PassFormat.output(description);
+    out.writeInt(PassFormat.HASH_KEY);
+    out.write(key);
+    hashWith(BlockHash.keyed(key));
+    listFiles(out);
+  }
+
+  private void listFiles(DataOutputStream out) throws IOException {
     manifest.beginPass(false);
     TreeWalker.walk(
         directory,

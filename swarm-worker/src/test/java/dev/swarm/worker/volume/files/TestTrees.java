@@ -163,7 +163,11 @@ final class TestTrees {
 
   static void compare(TreeSender sender, TreeReceiver receiver, boolean keyed) throws IOException {
     ByteArrayOutputStream description = new ByteArrayOutputStream();
-    receiver.describe(description, keyed);
+    if (keyed) {
+      receiver.describe(description, new Random(1));
+    } else {
+      receiver.describe(description);
+    }
     sender.compareWith(new ByteArrayInputStream(description.toByteArray()));
   }
 
