@@ -370,7 +370,7 @@ public final class Agent {
         .values()
         .removeIf(since -> triedAt - since > SessionTimeouts.AVOID_UNRESPONSIVE_FOR.toNanos());
     Optional<String> chosen =
-        reconnectAddress.or(() -> managers.choose(random, unresponsiveSince.keySet()));
+        reconnectAddress.or(() -> managers.chooseInTurn(random, unresponsiveSince.keySet()));
     reconnectAddress = Optional.empty();
     if (chosen.isEmpty()) {
       retry("this node does not know the address of any manager");

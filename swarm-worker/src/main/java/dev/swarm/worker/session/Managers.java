@@ -2,7 +2,9 @@ package dev.swarm.worker.session;
 
 import docker.swarmkit.v1.Peer;
 import docker.swarmkit.v1.WeightedPeer;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,9 @@ public final class Managers {
   private static final double BIAS = 0.1;
 
   private final LinkedHashMap<Peer, Double> weights = new LinkedHashMap<>();
+
+  /** The addresses that have failed since the last session began, the most recent one last. */
+  private final LinkedHashSet<String> failed = new LinkedHashSet<>();
 
   public Managers(List<String> addresses) {
     replace(at(addresses));
@@ -50,6 +55,7 @@ public final class Managers {
     if (!next.isEmpty()) {
       weights.clear();
       weights.putAll(next);
+      failed.retainAll(addresses());
     }
   }
 
@@ -79,6 +85,22 @@ public final class Managers {
     return last.isEmpty() ? Optional.empty() : Optional.of(last);
   }
 
+  /**
+   * Like {@link #choose}, but tries every other manager before one that has failed. All managers
+   * fail just after a leader's loss, so their weights are equal. A random choice could then repeat
+   * the lost leader until its successor marks this node Down.
+   */
+  Optional<String> chooseInTurn(RandomGenerator random, Set<String> avoided) {
+    Set<String> skipped = new HashSet<>(hasOtherThan(avoided) ? avoided : Set.of());
+    for (String address : failed.reversed()) {
+      skipped.add(address);
+      if (!hasOtherThan(skipped)) {
+        return Optional.of(address);
+      }
+    }
+    return choose(random, skipped);
+  }
+
   boolean hasOtherThan(Set<String> addresses) {
     return !addresses.containsAll(addresses());
   }
@@ -88,6 +110,11 @@ public final class Managers {
    * one.
    */
   public void observe(String address, boolean good) {
+    if (good) {
+      failed.clear();
+    } else {
+      failed.addLast(address);
+    }
     weights.replaceAll(
         (peer, weight) ->
             peer.getAddr().equals(address)
