@@ -248,13 +248,14 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   /**
-   * Sets the number of replicas of a replicated service. The present number changes nothing.
+   * Sets the number of replicas of a replicated service. Like {@link #update}, it resumes a paused
+   * update.
    *
    * @throws NotFoundException if the service does not exist
    */
   public Rollout scale(String nameOrId, int replicas) {
     Arguments.notNull("nameOrId", nameOrId);
-    return updateIfChanged(nameOrId, service -> service.replicas(replicas));
+    return update(nameOrId, service -> service.replicas(replicas));
   }
 
   /**

@@ -118,7 +118,7 @@ class UnchangedWritesTest {
   }
 
   @Test
-  void onlyUpdateResumesAPausedUpdate() {
+  void updateAndScaleResumeAPausedUpdate() {
     services
         .create(
             container("web", "nginx:1")
@@ -132,8 +132,11 @@ class UnchangedWritesTest {
         .awaitRunning(TIMEOUT);
     services.update("web", web -> web.image("nginx:2"));
     assertRepetitionCausesNoEvent(() -> client.updates().pause("web"));
-    assertNoEvent(() -> services.scale("web", 2));
+    assertNoEvent(() -> services.updateIfChanged("web", web -> web.replicas(2)));
     services.update("web", web -> {});
+    assertNotEquals(UpdateState.PAUSED, updateState());
+    client.updates().pause("web");
+    assertRepetitionCausesNoEvent(() -> services.scale("web", 2));
     assertNotEquals(UpdateState.PAUSED, updateState());
   }
 
