@@ -61,7 +61,7 @@ final class HelpTextBuilder {
   private static String subject(String group) {
     return switch (group) {
       case "compose" -> "Compose projects";
-      case "proxy" -> "the HTTPS proxy";
+      case "proxy" -> "the HTTPS proxy and its certificates";
       default -> group + "s";
     };
   }

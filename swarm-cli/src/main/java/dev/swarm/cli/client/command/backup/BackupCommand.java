@@ -36,7 +36,7 @@ public final class BackupCommand {
         "[inspect] FILE",
         0,
         2,
-        "Back up the swarm's state to a file, or inspect a backup",
+        "Back up volumes and state to S3 or SFTP, or only the state to a file",
         List.of(
             Flag.value("keep", "number", "With --to: number of this swarm's backups to keep"),
             Flag.value(
