@@ -25,6 +25,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -47,6 +49,8 @@ public final class DispatcherChannels implements AutoCloseable {
       new PooledByteBufAllocator(true, 1, 1, 8192, 6, 0, 0, false);
   private final Executor callbacks;
   private final Clock clock;
+  private final Set<ManagedChannel> opened = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
 
   /**
    * Creates the channel factory.
@@ -64,18 +68,18 @@ public final class DispatcherChannels implements AutoCloseable {
    * call, and each reconnect uses the latest certificate. Each channel is one TCP connection.
    */
   public ManagedChannel open(HostPort manager, IdentityHolder identity) {
-    return mutual(manager, identity).build();
+    return build(mutual(manager, identity));
   }
 
   /**
    * Like {@link #open}, with pooled buffers and native TLS, which save CPU time in a bulk transfer.
    */
   public ManagedChannel openPooled(HostPort manager, IdentityHolder identity) {
-    return mutual(manager, identity)
-        .sslContext(new NativeClientSslContext(identity))
-        .channelFactory(BulkConnections::newSocket, InetSocketAddress.class)
-        .withOption(ChannelOption.ALLOCATOR, pool)
-        .build();
+    return build(
+        mutual(manager, identity)
+            .sslContext(new NativeClientSslContext(identity))
+            .channelFactory(BulkConnections::newSocket, InetSocketAddress.class)
+            .withOption(ChannelOption.ALLOCATOR, pool));
   }
 
   private NettyChannelBuilder mutual(HostPort manager, IdentityHolder identity) {
@@ -89,26 +93,39 @@ public final class DispatcherChannels implements AutoCloseable {
   /** A channel without a client certificate, to a manager whose certificate {@code root} issued. */
   ManagedChannel openAnonymous(HostPort manager, RootCertificate root) {
     String name = PeerIdentity.CA_NAME;
-    return builder(
+    return build(
+        builder(
             manager,
             name,
             TolerantSslContext.client(
-                () -> TlsContexts.anonymous(root, name, clock), Optional.of(name)))
-        .build();
+                () -> TlsContexts.anonymous(root, name, clock), Optional.of(name))));
   }
 
   /** Opens a TLS channel that does not verify the server, to fetch the root CA before a join. */
   ManagedChannel openUnverified(HostPort manager) {
-    return builder(
+    return build(
+        builder(
             manager,
             PeerIdentity.CA_NAME,
-            TolerantSslContext.client(TlsContexts::unverified, Optional.empty()))
-        .build();
+            TolerantSslContext.client(TlsContexts::unverified, Optional.empty())));
   }
 
-  /** Stops the network thread; channels still open fail. */
+  private ManagedChannel build(NettyChannelBuilder builder) {
+    ManagedChannel channel = builder.build();
+    opened.removeIf(ManagedChannel::isTerminated);
+    opened.add(channel);
+    if (closed) {
+      channel.shutdownNow();
+    }
+    return channel;
+  }
+
+  /** Stops the network thread. Calls on open channels, and on later ones, fail as unavailable. */
   @Override
   public void close() {
+    closed = true;
+    // A channel that outlives its thread logs an internal error when it sets its next timer.
+    opened.forEach(ManagedChannel::shutdownNow);
     var unused =
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
