@@ -4,6 +4,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.ServiceSpecOrBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Records {@code compose stop} in a service's spec. */
 public final class StoppedServices {
@@ -62,5 +63,15 @@ public final class StoppedServices {
     } else {
       scale(service, Long.parseLong(replicas));
     }
+  }
+
+  /** Returns the spec that a rollback restores. A past stop is not part of a service's version. */
+  public static ServiceSpec withoutEarlierStop(ServiceSpec earlier, Optional<ServiceSpec> live) {
+    if (!isStopped(earlier) || (live.isPresent() && isStopped(live.get()))) {
+      return earlier;
+    }
+    ServiceSpec.Builder spec = earlier.toBuilder();
+    start(spec);
+    return spec.build();
   }
 }

@@ -107,7 +107,8 @@ final class RollbackTarget {
   }
 
   private void restore(ServiceSpec stored, Optional<Service> live) {
-    ServiceSpec spec = withCurrentNetworks(withoutEarlierStop(stored, live));
+    ServiceSpec spec =
+        withCurrentNetworks(StoppedServices.withoutEarlierStop(stored, live.map(Service::spec)));
     for (PayloadType type : PayloadType.values()) {
       spec = type.withReferences(spec, reference -> usable(type, reference, live));
     }
@@ -134,16 +135,6 @@ final class RollbackTarget {
       removals.add(service);
       steps.add(new Step(spec, Optional.empty()));
     }
-  }
-
-  /** A revision may date from a {@code compose stop}, which is not part of a service's version. */
-  private static ServiceSpec withoutEarlierStop(ServiceSpec stored, Optional<Service> live) {
-    ServiceSpec.Builder spec = stored.toBuilder();
-    if (StoppedServices.isStopped(stored)
-        && live.map(Service::spec).filter(StoppedServices::isStopped).isEmpty()) {
-      StoppedServices.start(spec);
-    }
-    return spec.build();
   }
 
   /** Replaces a reference to a rotated or removed version with the current version. */

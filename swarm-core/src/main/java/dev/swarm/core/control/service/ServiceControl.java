@@ -12,6 +12,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.rollout.Rollouts;
+import dev.swarm.core.spec.StoppedServices;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -159,7 +160,9 @@ public final class ServiceControl {
     }
     SpecChange change;
     if (rollback) {
-      change = new SpecChange(draft, context, Origin.ROLLBACK, found, old.previous().orElseThrow());
+      ServiceSpec previous =
+          StoppedServices.withoutEarlierStop(old.previous().orElseThrow(), Optional.of(old.spec()));
+      change = new SpecChange(draft, context, Origin.ROLLBACK, found, previous);
     } else if (request.hasPreviousSpec()) {
       change = new SpecChange(draft, context, Origin.ADOPTION, found, spec);
       adoptPrevious(change, request.getPreviousSpec());

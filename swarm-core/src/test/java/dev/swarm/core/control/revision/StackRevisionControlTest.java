@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.network.NetworkControl;
+import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
@@ -24,6 +25,7 @@ import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -86,6 +88,22 @@ class StackRevisionControlTest {
     stack.rollBack(0);
 
     assertEquals(restored, stack.imageOf("web"));
+    assertEquals(1, api.service("web").replicas());
+  }
+
+  @Test
+  void serviceRollbackAfterAStopAndADeployRunsThePreviousVersion() {
+    deploy("nginx:1", true);
+    stack.edit("web", StoppedServices::stop);
+    deploy("nginx:2", true);
+
+    api.accept(
+        ServiceControl.update(
+            api.updateRequest("web", unchanged -> {}).toBuilder()
+                .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
+                .build()));
+
+    assertEquals("nginx:1", stack.imageOf("web"));
     assertEquals(1, api.service("web").replicas());
   }
 
