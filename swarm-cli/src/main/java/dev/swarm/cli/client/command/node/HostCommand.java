@@ -1,6 +1,8 @@
 package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.context.ContextStore;
+import dev.swarm.cli.context.SshLogin;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.Sudo;
 import dev.swarm.core.text.Printable;
@@ -87,7 +89,8 @@ final class HostCommand {
    *
    * @param ssh empty to run commands on this machine
    * @param sudo for remote commands
-   * @param environment for local commands, as it was before the launcher script changed it
+   * @param environment for local commands and stored logins, as it was before the launcher script
+   *     changed it
    */
   HostCommand(Optional<SshOptions> ssh, Sudo sudo, Map<String, String> environment) {
     this.sudo = sudo;
@@ -152,9 +155,8 @@ final class HostCommand {
   }
 
   private Process remote(SshOptions ssh, Node node, String command) throws IOException {
-    List<String> words =
-        ssh.target(node.getDescription().getHostname(), node.getStatus().getAddr())
-            .command(ssh.identity(), sudo.wrap(REMOTE_SCRIPT));
+    SshLogin login = ssh.login(node, new ContextStore(environment).logins());
+    List<String> words = login.target().command(login.identity(), sudo.wrap(REMOTE_SCRIPT));
     Process process;
     try {
       process = new ProcessBuilder(words).redirectErrorStream(true).start();

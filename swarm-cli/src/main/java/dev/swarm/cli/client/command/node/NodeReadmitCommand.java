@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -129,7 +128,8 @@ public final class NodeReadmitCommand {
             .formatted(ShellWords.quote(token), ShellWords.quote(manager));
     try {
       HostCommand.Result result =
-          new HostCommand(ssh, Sudo.ifDenied(SshEndpoint.SOCKET), Map.of())
+          new HostCommand(
+                  ssh, Sudo.ifDenied(SshEndpoint.SOCKET), context.clientEnvironment().environment())
               .run(
                   node,
                   command,

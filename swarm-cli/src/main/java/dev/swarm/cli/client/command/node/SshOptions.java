@@ -1,7 +1,10 @@
 package dev.swarm.cli.client.command.node;
 
+import dev.swarm.cli.context.SshLogin;
 import dev.swarm.cli.http.SshTarget;
+import docker.swarmkit.v1.Node;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,5 +27,23 @@ public record SshOptions(String user, Optional<Integer> port, String identity, b
       // Reported below.
     }
     throw new IOException("cannot connect to \"" + host + "\": it is not a host name or address");
+  }
+
+  /** Prefers the login that a context has stored for the node, whose address may be private. */
+  SshLogin login(Node node, Map<String, SshLogin> stored) throws IOException {
+    SshLogin known = stored.get(node.getId());
+    if (known != null && !byHostname) {
+      return override(known);
+    }
+    return new SshLogin(
+        target(node.getDescription().getHostname(), node.getStatus().getAddr()), identity);
+  }
+
+  /** Replaces the parts of a login that these options set. */
+  public SshLogin override(SshLogin login) {
+    SshTarget target = login.target();
+    return new SshLogin(
+        new SshTarget(user.isEmpty() ? target.user() : user, target.host(), port.or(target::port)),
+        identity.isEmpty() ? login.identity() : identity);
   }
 }

@@ -49,7 +49,8 @@ final class UpgradeHosts implements Closeable {
       }
       try {
         SshLogin login = stored.get(node.id());
-        UpgradeHost host = add(login == null ? find(node) : UpgradeHost.connect(withFlags(login)));
+        UpgradeHost host =
+            add(login == null ? find(node) : UpgradeHost.connect(options.override(login)));
         if (!host.nodeId().equals(node.id())) {
           throw new IOException(host.name() + " is another node, " + host.nodeId());
         }
@@ -76,7 +77,7 @@ final class UpgradeHosts implements Closeable {
     boolean servesClient =
         node.isManager() && poller.retry(context::localNode).nodeId().equals(node.id());
     if (servesClient && context.api().endpoint() instanceof SshEndpoint ssh) {
-      return UpgradeHost.connect(withFlags(new SshLogin(ssh.target(), ssh.identity())));
+      return UpgradeHost.connect(options.override(new SshLogin(ssh.target(), ssh.identity())));
     }
     if (servesClient
         && !context.api().endpoint().isRemote()
@@ -86,14 +87,6 @@ final class UpgradeHosts implements Closeable {
     Node whole = poller.retry(() -> ApiObjects.node(context, node.id()));
     return UpgradeHost.connect(
         withDefaults(options.target(node.name(), whole.getStatus().getAddr())));
-  }
-
-  private SshLogin withFlags(SshLogin login) {
-    SshTarget target = login.target();
-    return new SshLogin(
-        new SshTarget(
-            either(options.user(), target.user()), target.host(), options.port().or(target::port)),
-        either(options.identity(), login.identity()));
   }
 
   /** The account through which the client reaches the swarm probably exists on every host. */

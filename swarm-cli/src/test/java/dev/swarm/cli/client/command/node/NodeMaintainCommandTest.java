@@ -9,7 +9,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
+import dev.swarm.cli.context.SshLogin;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.SshTarget;
 import dev.swarm.cli.http.Sudo;
 import dev.swarm.cli.json.NodeJsonMappings;
 import docker.swarmkit.v1.Node;
@@ -259,6 +261,21 @@ final class NodeMaintainCommandTest {
       in.write(HostCommand.input(typedNode(), command));
     }
     return process;
+  }
+
+  @Test
+  void storedLoginReplacesTheNodesAddressAndYieldsToFlags() throws IOException {
+    var login = new SshLogin(SshTarget.parse("ssh://admin@public.example:2222"), "/key");
+    Map<String, SshLogin> stored = Map.of(typedNode().getId(), login);
+    hostname = "node1";
+
+    assertEquals(login, new SshOptions("", Optional.empty(), "", false).login(typedNode(), stored));
+    assertEquals(
+        new SshLogin(SshTarget.parse("ssh://root@public.example:2222"), "/key"),
+        new SshOptions("root", Optional.empty(), "", false).login(typedNode(), stored));
+    assertEquals(
+        new SshLogin(SshTarget.parse("ssh://node1"), ""),
+        new SshOptions("", Optional.empty(), "", true).login(typedNode(), stored));
   }
 
   @ParameterizedTest
