@@ -226,7 +226,7 @@ final class BackupChooser {
           .map(one -> one.volume.getName())
           .distinct()
           .map(name -> StackVolumes.presentName(state, name))
-          .filter(name -> StackVolumes.stacksOf(state, name).contains(stack))
+          .filter(StackVolumes.belongsTo(state, stack))
           .filter(name -> !StackVolumes.isScaledAway(state, name) && !isSwitchedOff(name))
           .distinct()
           .sorted()

@@ -32,8 +32,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
@@ -107,25 +107,35 @@ public record BackupControl(String requestId) {
               OrchestrationPause.of(draft)
                   .map(pause -> Refuse.precondition(pause.refusal("take a backup"))));
           BackupTargets.refuseIfInherited(BackupCatalog.isReadOnly(draft));
-          Map<String, List<VolumeBackup>> saved = BackupHistory.snapshots(draft);
-          Refuse.ifPresent(
-              Checks.each(
-                  request.getForgetVolumesList(),
-                  name ->
-                      saved.containsKey(name)
-                          ? Checks.OK
-                          : Optional.of(BackupChooser.noBackup(name))));
-          List.copyOf(plan.getForgottenVolumesMap().keySet()).stream()
-              .filter(name -> !saved.containsKey(name))
-              .forEach(plan::removeForgottenVolumes);
-          request
-              .getForgetVolumesList()
-              .forEach(name -> plan.putForgottenVolumes(name, draft.index()));
+          forget(draft, request.getForgetVolumesList(), plan);
           if (plan.getTarget().getSeries().isEmpty()) {
             plan.getTargetBuilder().setSeries(operation.getId());
           }
           operation.getWorkBuilder().setRun(request);
         });
+  }
+
+  private static void forget(Snapshot draft, List<String> volumes, BackupPlan.Builder plan)
+      throws RejectedException {
+    Set<String> saved = BackupHistory.snapshots(draft).keySet();
+    for (String name : volumes) {
+      if (!saved.contains(name)) {
+        throw new RejectedException(BackupChooser.noBackup(name));
+      }
+      plan.putForgottenVolumes(name, draft.index());
+    }
+    List.copyOf(plan.getForgottenVolumesMap().keySet()).stream()
+        .filter(name -> !saved.contains(name))
+        .forEach(plan::removeForgottenVolumes);
+  }
+
+  /** Fails the running operation, if there is one. */
+  private static List<Change> cancelRunning(Snapshot draft, String why, Instant now) {
+    Optional<BackupOperation> running = BackupCatalog.running(draft);
+    if (running.isEmpty()) {
+      return List.of();
+    }
+    return BackupSteps.end(draft, running.get().toBuilder(), Phase.FAILED, why, now);
   }
 
   public Decision<BackupOperation> restoreVolume(RestoreVolumeRequest request) {
@@ -196,17 +206,13 @@ public record BackupControl(String requestId) {
         return verdict;
       }
       List<Change> changes = new ArrayList<>(accepted.changes());
-      BackupCatalog.running(draft)
-          .filter(one -> one.getKind() == Kind.BACKUP || one.getKind() == Kind.ENABLE)
-          .ifPresent(
-              one ->
-                  changes.addAll(
-                      BackupSteps.end(
-                          draft,
-                          one.toBuilder(),
-                          Phase.FAILED,
-                          "the backup was cancelled, because a new cluster was forced",
-                          context.now())));
+      boolean backsUp =
+          BackupCatalog.running(draft).stream()
+              .anyMatch(one -> one.getKind() == Kind.BACKUP || one.getKind() == Kind.ENABLE);
+      if (backsUp) {
+        String why = "the backup was cancelled, because a new cluster was forced";
+        changes.addAll(cancelRunning(draft, why, context.now()));
+      }
       changes.add(
           BackupCatalog.put(
               BackupCatalog.plan(draft).toBuilder()
@@ -231,16 +237,8 @@ public record BackupControl(String requestId) {
         return Verdict.reject(
             Refuse.precondition("cannot disable backups while " + unfinished.get()));
       }
-      List<Change> changes = new ArrayList<>();
-      running.ifPresent(
-          one ->
-              changes.addAll(
-                  BackupSteps.end(
-                      draft,
-                      one.toBuilder(),
-                      Phase.FAILED,
-                      "backups were disabled",
-                      context.now())));
+      List<Change> changes =
+          new ArrayList<>(cancelRunning(draft, "backups were disabled", context.now()));
       BackupPlan old = BackupCatalog.plan(draft);
       BackupPlan.Builder plan =
           old.toBuilder().clearEnabled().clearCandidate().clearFailure().clearFailures();
@@ -263,11 +261,8 @@ public record BackupControl(String requestId) {
     return (draft, context) -> {
       Optional<BackupOperation> repeated =
           BackupCatalog.operations(draft)
-              .filter(
-                  one ->
-                      !requestId.isEmpty()
-                          && one.getKind() == kind
-                          && one.getWork().getRequestId().equals(requestId))
+              .filter(one -> one.getKind() == kind)
+              .filter(one -> !requestId.isEmpty() && one.getWork().getRequestId().equals(requestId))
               .findFirst();
       if (repeated.isPresent()) {
         return Verdict.accept(List.of(), after -> reply.apply(draft, repeated.get()));
@@ -288,17 +283,9 @@ public record BackupControl(String requestId) {
       } catch (RejectedException e) {
         return Verdict.reject(e.rejection());
       }
-      List<Change> changes = new ArrayList<>();
-      BackupCatalog.running(draft)
-          .ifPresent(
-              one ->
-                  changes.addAll(
-                      BackupSteps.end(
-                          draft,
-                          one.toBuilder(),
-                          Phase.FAILED,
-                          "a restore has replaced this operation",
-                          context.now())));
+      List<Change> changes =
+          new ArrayList<>(
+              cancelRunning(draft, "a restore has replaced this operation", context.now()));
       List<String> ids = new ArrayList<>(plan.getOperationIdsList());
       if (ids.size() >= OPERATIONS_KEPT) {
         changes.add(

@@ -163,10 +163,11 @@ public final class BackupCoverage {
   }
 
   private static Optional<String> obstacle(Snapshot state, String name, NodeId node) {
-    return HostData.isPath(name)
-        ? PathCoverage.nodeObstacle(state, node).or(() -> HeldPaths.obstacle(state, name, node))
-        : VolumeGroup.nodeObstacle(state, node)
-            .or(() -> CopyUse.BACK_UP.obstacle(state, name, node));
+    if (HostData.isPath(name)) {
+      return PathCoverage.nodeObstacle(state, node).or(() -> HeldPaths.obstacle(state, name, node));
+    }
+    return VolumeGroup.nodeObstacle(state, node)
+        .or(() -> CopyUse.BACK_UP.obstacle(state, name, node));
   }
 
   static Optional<String> unfinishedRestore(Snapshot state, List<NodeVolume> copies) {
@@ -220,22 +221,23 @@ public final class BackupCoverage {
           || !Durations.isValid(reported.getPaused())) {
         return failed(asked, "the node sent a malformed answer");
       } else {
-        long millis = Durations.toJava(reported.getTakenAt()).toEpochMilli();
-        results.add(
-            volume.toBuilder()
-                .setMode(
-                    SAFEST_FIRST.contains(reported.getMode()) ? reported.getMode() : Mode.PAUSE)
-                .setSnapshot(
-                    reported.getSnapshot().toBuilder()
-                        .setUnknownFields(UnknownFieldSet.getDefaultInstance()))
-                .setTakenAt(
-                    Durations.toWire(
-                        Instant.ofEpochMilli(
-                            Math.min(Math.max(millis, from.toEpochMilli()), to.toEpochMilli()))))
-                .setPaused(Durations.toWire(Durations.toJava(reported.getPaused())))
-                .build());
+        results.add(withResult(volume, reported, from, to));
       }
     }
     return results;
+  }
+
+  private static VolumeBackup withResult(
+      VolumeBackup asked, VolumeBackup reported, Instant from, Instant to) {
+    long reportedMillis = Durations.toJava(reported.getTakenAt()).toEpochMilli();
+    long takenMillis = Math.min(Math.max(reportedMillis, from.toEpochMilli()), to.toEpochMilli());
+    return asked.toBuilder()
+        .setMode(SAFEST_FIRST.contains(reported.getMode()) ? reported.getMode() : Mode.PAUSE)
+        .setSnapshot(
+            reported.getSnapshot().toBuilder()
+                .setUnknownFields(UnknownFieldSet.getDefaultInstance()))
+        .setTakenAt(Durations.toWire(Instant.ofEpochMilli(takenMillis)))
+        .setPaused(Durations.toWire(Durations.toJava(reported.getPaused())))
+        .build();
   }
 }

@@ -87,25 +87,23 @@ public final class BackupGaps {
   }
 
   private Stream<String> volumes() {
-    String unread =
-        "it has driver options or the label " + VolumeBackupLabel.KEY + "=off, or does not exist";
     return BackupCoverage.withData(state).stream()
-        .flatMap(
-            copy ->
-                BackupCoverage.whyLeftOut(state, copy)
-                    .or(() -> Optional.of(unread).filter(why -> skipped.contains(copy.id())))
-                    .map(why -> gap(copy.name(), copy.node(), why))
-                    .stream());
+        .flatMap(copy -> whyNotSaved(copy).map(why -> gap(copy.name(), copy.node(), why)).stream());
+  }
+
+  private Optional<String> whyNotSaved(NodeVolume copy) {
+    Optional<String> known = BackupCoverage.whyLeftOut(state, copy);
+    if (known.isPresent() || !skipped.contains(copy.id())) {
+      return known;
+    }
+    return Optional.of(
+        "it has driver options or the label " + VolumeBackupLabel.KEY + "=off, or does not exist");
   }
 
   private Stream<String> conflicts() {
+    String why = "it conflicts with the copy in use";
     return VolumeConflict.open(state).stream()
-        .map(
-            conflict ->
-                gap(
-                    conflict.volume(),
-                    conflict.found().node(),
-                    "it conflicts with the copy in use"));
+        .map(conflict -> gap(conflict.volume(), conflict.found().node(), why));
   }
 
   private Stream<String> paths() {
@@ -116,8 +114,9 @@ public final class BackupGaps {
 
   private Optional<String> whyLeftOut(PathCopy copy) {
     if (copy.isSaved()) {
-      return Optional.of("it does not exist, or is neither a directory nor a regular file")
-          .filter(why -> skipped.contains(NodeVolume.id(copy.path(), copy.node())));
+      return skipped.contains(NodeVolume.id(copy.path(), copy.node()))
+          ? Optional.of("it does not exist, or is neither a directory nor a regular file")
+          : Optional.empty();
     }
     if (copy.mode().isPresent()) {
       return Optional.of("its label says off");
@@ -154,7 +153,7 @@ public final class BackupGaps {
           HostData.isData(path)
               ? path.isSharedBy(service.spec()) || state.featureLevel() < FeatureLevel.PROJECT_STATE
               : path.path().contains("{{");
-      return Optional.of("host path " + mount.getSource()).filter(what -> untracked);
+      return untracked ? Optional.of("host path " + mount.getSource()) : Optional.empty();
     }
     if (mount.getType() == Mount.Type.VOLUME && mount.getSource().isEmpty()) {
       return Optional.of("an anonymous volume");
@@ -163,7 +162,7 @@ public final class BackupGaps {
         Storage.of(mount) == Storage.SHARED
             || Volumes.named(state, mount.getSource()).stream()
                 .anyMatch(copy -> Volumes.isShared(state, copy.name(), copy.node()));
-    return Optional.of("a plugin or network volume").filter(what -> shared);
+    return shared ? Optional.of("a plugin or network volume") : Optional.empty();
   }
 
   private Stream<String> reported() {
@@ -252,16 +251,20 @@ public final class BackupGaps {
               .filter(data -> isUndeclared(draft, data))
               .distinct()
               .limit(REPORTED_MAX)
-              .forEach(
-                  data ->
-                      plan.addUnsavedBuilder()
-                          .setService(data.getService())
-                          .setKindValue(data.getKindValue())
-                          .setName(Excerpt.of(data.getName(), NAME_BYTES_MAX)));
+              .map(BackupGaps::sanitize)
+              .forEach(plan::addUnsaved);
           plan.getUnsavedList().stream()
               .filter(data -> data.getKind() == UnsavedData.Kind.REPLACED_PATH)
               .forEach(data -> BackupSteps.note(operation, "Not backed up: " + describe(data)));
           return List.of(BackupCatalog.put(plan));
         });
+  }
+
+  private static UnsavedData sanitize(UnsavedData data) {
+    return UnsavedData.newBuilder()
+        .setService(data.getService())
+        .setKindValue(data.getKindValue())
+        .setName(Excerpt.of(data.getName(), NAME_BYTES_MAX))
+        .build();
   }
 }

@@ -75,16 +75,23 @@ public final class BackupReport {
 
   /** Returns the existing volumes that the last backup failed to save. */
   public static List<VolumeBackup> failures(Snapshot state) {
-    return BackupCatalog.latest(state).stream()
-        .flatMap(latest -> latest.getVolumesList().stream())
-        .filter(volume -> !volume.getError().isEmpty())
-        .filter(
-            volume ->
-                HostData.isPath(volume.getName())
-                    ? PathCoverage.covered(state).stream().anyMatch(copy -> copy.is(volume))
-                    : Volumes.find(state, volume.getName(), new NodeId(volume.getNodeId()))
-                        .isPresent())
-        .toList();
+    List<VolumeBackup> failed =
+        BackupCatalog.latest(state).stream()
+            .flatMap(latest -> latest.getVolumesList().stream())
+            .filter(volume -> !volume.getError().isEmpty())
+            .toList();
+    if (failed.isEmpty()) {
+      return failed;
+    }
+    List<PathCopy> paths = PathCoverage.covered(state);
+    return failed.stream().filter(volume -> exists(state, paths, volume)).toList();
+  }
+
+  private static boolean exists(Snapshot state, List<PathCopy> paths, VolumeBackup volume) {
+    if (HostData.isPath(volume.getName())) {
+      return paths.stream().anyMatch(copy -> copy.is(volume));
+    }
+    return Volumes.find(state, volume.getName(), new NodeId(volume.getNodeId())).isPresent();
   }
 
   private static List<VolumeBackup> lastOfEach(

@@ -49,16 +49,19 @@ public final class BackupStop {
 
   /** Returns why the tasks cannot be stopped now. */
   public Optional<String> obstacle(Snapshot state) {
-    int nodeLevel =
-        state.nodes().find(node).map(one -> one.description().getFeatureLevel()).orElse(0);
     return VolumeGroup.nodeObstacle(state, node)
-        .or(
-            () ->
-                Math.min(state.featureLevel(), nodeLevel) < FeatureLevel.PROJECT_STATE
-                    ? Optional.of(VolumeBackupLabel.STOP_NEEDS_UPGRADE)
-                    : Optional.empty())
+        .or(() -> missingUpgrade(state))
         .or(() -> OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks")))
         .or(() -> VolumeControl.busy(state, names, node));
+  }
+
+  private Optional<String> missingUpgrade(Snapshot state) {
+    int nodeLevel =
+        state.nodes().find(node).map(one -> one.description().getFeatureLevel()).orElse(0);
+    if (Math.min(state.featureLevel(), nodeLevel) < FeatureLevel.PROJECT_STATE) {
+      return Optional.of(VolumeBackupLabel.STOP_NEEDS_UPGRADE);
+    }
+    return Optional.empty();
   }
 
   /** Changes nothing if there is an obstacle, such as an earlier leader's hold. */

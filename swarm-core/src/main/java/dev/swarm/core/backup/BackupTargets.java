@@ -191,26 +191,22 @@ public final class BackupTargets {
   private static Optional<Rejection> check(BackupSettings settings) {
     return Checks.size(settings, FILE_BYTES_MAX / 2, "backup settings")
         .or(() -> checkRepository(settings.getRepository(), settings.getCredentials()))
-        .or(
-            () ->
-                ImageReference.flaw(settings.getImage())
-                    .map(why -> Refuse.invalid("invalid restic image: " + why)))
+        .or(() -> checkImage(settings.getImage()))
         .or(() -> checkSchedule(settings))
-        .or(
-            () ->
-                Checks.each(
-                    List.of(
-                        settings.getKeepDaily(),
-                        settings.getKeepWeekly(),
-                        settings.getKeepMonthly()),
-                    count -> Checks.range(count, 0, KEPT_MAX, "each number of backups to keep")))
-        .or(
-            () ->
-                Checks.range(
-                    settings.getPauseLimit().getSeconds(),
-                    1,
-                    PAUSE_SECONDS_MAX,
-                    "the pause limit in seconds"));
+        .or(() -> checkLimits(settings));
+  }
+
+  private static Optional<Rejection> checkImage(String image) {
+    return ImageReference.flaw(image).map(why -> Refuse.invalid("invalid restic image: " + why));
+  }
+
+  private static Optional<Rejection> checkLimits(BackupSettings settings) {
+    List<Integer> kept =
+        List.of(settings.getKeepDaily(), settings.getKeepWeekly(), settings.getKeepMonthly());
+    long pauseSeconds = settings.getPauseLimit().getSeconds();
+    return Checks.each(
+            kept, count -> Checks.range(count, 0, KEPT_MAX, "each number of backups to keep"))
+        .or(() -> Checks.range(pauseSeconds, 1, PAUSE_SECONDS_MAX, "the pause limit in seconds"));
   }
 
   /** Without S3 keys, restic would ask a cloud's metadata service for some. */
@@ -263,14 +259,13 @@ public final class BackupTargets {
   }
 
   static String recoveryFile(Snapshot state, BackupTarget target) {
-    return HEADER
-        + TextFormat.printer()
-            .printToString(
-                RecoveryKeys.newBuilder()
-                    .setRepository(repository(state, target))
-                    .setStateKey(target.getStateKey())
-                    .setGeneration(target.getGeneration())
-                    .setForkId(target.getForkId()));
+    RecoveryKeys.Builder keys =
+        RecoveryKeys.newBuilder()
+            .setRepository(repository(state, target))
+            .setStateKey(target.getStateKey())
+            .setGeneration(target.getGeneration())
+            .setForkId(target.getForkId());
+    return HEADER + TextFormat.printer().printToString(keys);
   }
 
   /** Returns a recovery file with other S3 keys; empty if they are no alternative to its own. */
@@ -296,19 +291,19 @@ public final class BackupTargets {
       keys.clear();
     }
     BackupRepository repository = keys.getRepository();
-    Refuse.ifPresent(
-        Checks.refuseIf(
-                repository.getPassword().isEmpty()
-                    || !repository.getSwarmId().matches("\\w{1,64}")
-                    || keys.getStateKey().isEmpty(),
-                "the recovery file is damaged, or was not written by 'swarm backup enable'")
-            .or(
-                () ->
-                    check(
-                        DEFAULTS.toBuilder()
-                            .mergeFrom(of(keys.build()).getSettings())
-                            .setImage(repository.getImage())
-                            .build())));
+    if (repository.getPassword().isEmpty()
+        || !repository.getSwarmId().matches("\\w{1,64}")
+        || keys.getStateKey().isEmpty()) {
+      throw new RejectedException(
+          Refuse.invalid(
+              "the recovery file is damaged, or was not written by 'swarm backup enable'"));
+    }
+    BackupSettings settings =
+        DEFAULTS.toBuilder()
+            .mergeFrom(of(keys.build()).getSettings())
+            .setImage(repository.getImage())
+            .build();
+    Refuse.ifPresent(check(settings));
     return keys.build();
   }
 }

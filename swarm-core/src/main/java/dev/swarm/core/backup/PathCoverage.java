@@ -3,6 +3,7 @@ package dev.swarm.core.backup;
 import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.HostPath;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
@@ -19,11 +20,13 @@ import dev.swarm.core.store.Table;
 import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.BackupOperation;
+import dev.swarm.v1.HostPathState;
+import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeBackup.Mode;
-import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -51,27 +54,21 @@ final class PathCoverage {
     recorded(state).forEach(add);
     inIdleDirectories(state).forEach(add);
     List<String> known = exact.values().stream().map(PathCopy::path).toList();
-    stillSaved(state)
-        .filter(
-            saved ->
-                known.stream().noneMatch(new HostPathMount(saved.getName(), true, false)::overlaps))
-        .map(
-            saved ->
-                PathCopy.unmounted(
-                    saved.getName(),
-                    saved.getNodeId(),
-                    saved.getStacksList().stream()
-                        .filter(stack -> !StackVolumes.isDeployed(state, stack))
-                        .toList()))
-        .forEach(add);
+    onlyInBackup(state, known).forEach(add);
+    return mergeNested(state, exact.values());
+  }
+
+  /** Merges each path into an earlier one that includes it. */
+  private static List<PathCopy> mergeNested(Snapshot state, Collection<PathCopy> sorted) {
     List<PathCopy> copies = new ArrayList<>();
-    for (PathCopy labelled : exact.values()) {
+    for (PathCopy labelled : sorted) {
       PathCopy copy = labelled.orElse(defaultMode(state, labelled));
-      copies.stream()
-          .filter(outer -> outer.includes(copy))
-          .findFirst()
-          .ifPresentOrElse(
-              outer -> copies.set(copies.indexOf(outer), outer.with(copy)), () -> copies.add(copy));
+      Optional<PathCopy> outer = copies.stream().filter(one -> one.includes(copy)).findFirst();
+      if (outer.isPresent()) {
+        copies.set(copies.indexOf(outer.get()), outer.get().with(copy));
+      } else {
+        copies.add(copy);
+      }
     }
     return copies;
   }
@@ -87,29 +84,29 @@ final class PathCoverage {
   }
 
   private static Stream<PathCopy> mounted(Snapshot state, Service service) {
-    ServiceSpec spec = service.spec();
-    List<String> stacks =
-        Stream.of(StackLabel.of(spec.getAnnotations())).filter(name -> !name.isEmpty()).toList();
-    return HostData.mounts(spec.getTask())
-        .filter(
-            mount ->
-                !mount.isSharedBy(spec)
-                    && !HostPathRule.isSpecial(HostPaths.of(state, service).get(mount.path())))
+    return HostData.mounts(service.spec().getTask())
+        .filter(mount -> !mount.isSharedBy(service.spec()))
+        .filter(mount -> !HostPathRule.isSpecial(HostPaths.of(state, service).get(mount.path())))
         .flatMap(
             mount ->
                 nodes(state, service, mount)
                     .distinct()
-                    .map(
-                        node ->
-                            new PathCopy(
-                                mount.path(),
-                                node,
-                                BackupPathsLabel.of(spec, mount),
-                                isNeeded(service, mount),
-                                List.of(service),
-                                mount.writes() || isInDirectory(state, stacks, mount.path(), node)
-                                    ? stacks
-                                    : List.of())));
+                    .map(node -> copyOn(state, service, mount, node)));
+  }
+
+  private static PathCopy copyOn(
+      Snapshot state, Service service, HostPathMount mount, NodeId node) {
+    String stack = StackLabel.of(service.spec().getAnnotations());
+    boolean ownedByStack =
+        !stack.isEmpty()
+            && (mount.writes() || isInDirectory(state, List.of(stack), mount.path(), node));
+    return new PathCopy(
+        mount.path(),
+        node,
+        BackupPathsLabel.of(service.spec(), mount),
+        isNeeded(service, mount),
+        List.of(service),
+        ownedByStack ? List.of(stack) : List.of());
   }
 
   private static boolean isNeeded(Service service, HostPathMount mount) {
@@ -146,18 +143,15 @@ final class PathCoverage {
     return state.table(StoredKinds.HOST_PATHS).stream()
         .sorted(Comparator.comparing(HostPath::id))
         .map(HostPath::state)
-        .filter(
-            path ->
-                !HostPathRule.isSpecial(path)
-                    && HostData.isData(new HostPathMount(path.getPath(), true, false)))
-        .flatMap(
-            path ->
-                path.getUsesList().stream()
-                    .filter(use -> state.serviceNamed(use.getService()).isEmpty())
-                    .map(
-                        use ->
-                            PathCopy.unmounted(
-                                path.getPath(), use.getNodeId(), List.of(path.getStack()))));
+        .filter(path -> !HostPathRule.isSpecial(path))
+        .filter(path -> HostData.isData(new HostPathMount(path.getPath(), true, false)))
+        .flatMap(path -> ofRemovedServices(state, path));
+  }
+
+  private static Stream<PathCopy> ofRemovedServices(Snapshot state, HostPathState path) {
+    return path.getUsesList().stream()
+        .filter(use -> state.serviceNamed(use.getService()).isEmpty())
+        .map(use -> PathCopy.unmounted(path.getPath(), use.getNodeId(), List.of(path.getStack())));
   }
 
   /** Returns the sources of the projects that are down, or have returned to Docker Compose. */
@@ -166,15 +160,29 @@ final class PathCoverage {
         .sorted()
         .filter(stack -> !StackVolumes.isDeployed(state, stack))
         .map(stack -> ProjectControl.find(state, stack))
-        .flatMap(
-            project ->
-                project.getDirectory().getSourcesList().stream()
-                    .map(
-                        source ->
-                            PathCopy.unmounted(
-                                HostPathMount.normalize(source.getPath()),
-                                project.getDirectory().getNodeId(),
-                                List.of(project.getStack()))));
+        .flatMap(PathCoverage::sourcesOf);
+  }
+
+  private static Stream<PathCopy> sourcesOf(ProjectState project) {
+    String node = project.getDirectory().getNodeId();
+    return project.getDirectory().getSourcesList().stream()
+        .map(source -> HostPathMount.normalize(source.getPath()))
+        .map(path -> PathCopy.unmounted(path, node, List.of(project.getStack())));
+  }
+
+  /** Returns the saved paths that overlap none of the {@code known} ones. */
+  private static List<PathCopy> onlyInBackup(Snapshot state, List<String> known) {
+    List<PathCopy> copies = new ArrayList<>();
+    for (VolumeBackup saved : stillSaved(state).toList()) {
+      if (known.stream().noneMatch(new HostPathMount(saved.getName(), true, false)::overlaps)) {
+        List<String> removedStacks =
+            saved.getStacksList().stream()
+                .filter(stack -> !StackVolumes.isDeployed(state, stack))
+                .toList();
+        copies.add(PathCopy.unmounted(saved.getName(), saved.getNodeId(), removedStacks));
+      }
+    }
+    return copies;
   }
 
   /**
@@ -192,10 +200,10 @@ final class PathCoverage {
 
   /** Returns the host path that has a volume's data. Only a plain volume can have a mark. */
   static Optional<String> boundPath(Snapshot state, NodeVolume copy) {
+    if (copy.mark().getDataId() != 0 || state.featureLevel() < FeatureLevel.PROJECT_STATE) {
+      return Optional.empty();
+    }
     return Volumes.users(state, copy.name()).stream()
-        .filter(
-            user ->
-                copy.mark().getDataId() == 0 && state.featureLevel() >= FeatureLevel.PROJECT_STATE)
         .flatMap(user -> HostData.boundPath(user.mount()).stream())
         .findFirst();
   }
@@ -242,15 +250,14 @@ final class PathCoverage {
 
   /** Returns why a node can neither save nor restore a host path. */
   static Optional<String> nodeObstacle(Snapshot state, NodeId id) {
-    return VolumeGroup.nodeObstacle(state, id)
-        .or(
-            () ->
-                state
-                    .nodes()
-                    .find(id)
-                    .filter(
-                        node -> node.description().getFeatureLevel() < FeatureLevel.PROJECT_STATE)
-                    .map(
-                        node -> "node %s runs an older daemon; upgrade it".formatted(node.name())));
+    Optional<String> obstacle = VolumeGroup.nodeObstacle(state, id);
+    Node node = state.nodes().get(id);
+    if (obstacle.isPresent() || node == null) {
+      return obstacle;
+    }
+    if (node.description().getFeatureLevel() < FeatureLevel.PROJECT_STATE) {
+      return Optional.of("node %s runs an older daemon; upgrade it".formatted(node.name()));
+    }
+    return Optional.empty();
   }
 }

@@ -9,6 +9,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.Volumes;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,12 +26,6 @@ final class StackVolumes {
     if (state.featureLevel() < FeatureLevel.PROJECT_STATE) {
       return List.of();
     }
-    if (HostData.isPath(name)) {
-      return PathCoverage.all(state).stream()
-          .filter(copy -> copy.path().equals(name) && copy.isSaved())
-          .flatMap(copy -> copy.stacks().stream())
-          .toList();
-    }
     List<VolumeUsers.User> users = Volumes.users(state, name);
     boolean written = users.stream().anyMatch(VolumeUsers.User::writes);
     return Stream.concat(
@@ -42,6 +37,17 @@ final class StackVolumes {
         .distinct()
         .sorted()
         .toList();
+  }
+
+  /** Returns a test for the names of a stack's volumes and saved host paths. */
+  static Predicate<String> belongsTo(Snapshot state, String stack) {
+    List<String> paths =
+        PathCoverage.all(state).stream()
+            .filter(copy -> copy.isSaved() && copy.stacks().contains(stack))
+            .map(PathCopy::path)
+            .toList();
+    return name ->
+        HostData.isPath(name) ? paths.contains(name) : stacksOf(state, name).contains(stack);
   }
 
   private static String stackOf(Service service) {

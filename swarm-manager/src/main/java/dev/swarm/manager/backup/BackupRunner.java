@@ -126,13 +126,14 @@ public final class BackupRunner implements CommitListener {
         .whenComplete(
             (done, unrecorded) ->
                 events.schedule(
-                    unrecorded == null ? Duration.ZERO : RETRY_DELAY,
-                    () -> {
-                      if (current == run) {
-                        stop();
-                        check();
-                      }
-                    }));
+                    unrecorded == null ? Duration.ZERO : RETRY_DELAY, () -> ended(run)));
+  }
+
+  private void ended(PhaseRun run) {
+    if (current == run) {
+      stop();
+      check();
+    }
   }
 
   /** A step that was not committed is repeated, by this leader or the next. */

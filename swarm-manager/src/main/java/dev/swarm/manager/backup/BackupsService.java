@@ -7,6 +7,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.IdSource;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.tls.RequestIds;
 import dev.swarm.v1.BackupOperation;
@@ -24,6 +25,7 @@ import dev.swarm.v1.RunBackupRequest;
 import io.grpc.stub.StreamObserver;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 
@@ -88,34 +90,29 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase {
   @Override
   public void getBackups(GetBackupsRequest request, StreamObserver<BackupStatus> observer) {
     Replies.answer(
-        requests
-            .read()
-            .thenApply(state -> BackupReport.status(state, request.getVolume()))
-            .thenApply(
-                status ->
-                    status.hasOperation()
-                        ? status.toBuilder()
-                            .setOperation(withProgress.apply(status.getOperation()))
-                            .build()
-                        : status),
-        observer);
+        requests.read().thenApply(state -> status(state, request.getVolume())), observer);
+  }
+
+  private BackupStatus status(Snapshot state, String volume) {
+    BackupStatus status = BackupReport.status(state, volume);
+    if (!status.hasOperation()) {
+      return status;
+    }
+    return status.toBuilder().setOperation(withProgress.apply(status.getOperation())).build();
   }
 
   @Override
   public void getBackupOperation(
       BackupOperationId request, StreamObserver<BackupOperation> observer) {
-    Replies.answer(
-        requests
-            .read()
-            .thenApply(
-                state ->
-                    BackupCatalog.operation(state, request.getId())
-                        .map(operation -> withProgress.apply(BackupReport.shown(operation)))
-                        .orElseThrow(
-                            () ->
-                                new CompletionException(
-                                    new Rejection.RejectedException(
-                                        Refuse.notFound("backup operation", request.getId()))))),
-        observer);
+    Replies.answer(requests.read().thenApply(state -> operation(state, request.getId())), observer);
+  }
+
+  private BackupOperation operation(Snapshot state, String id) {
+    Optional<BackupOperation> operation = BackupCatalog.operation(state, id);
+    if (operation.isEmpty()) {
+      throw new CompletionException(
+          new Rejection.RejectedException(Refuse.notFound("backup operation", id)));
+    }
+    return withProgress.apply(BackupReport.shown(operation.get()));
   }
 }
