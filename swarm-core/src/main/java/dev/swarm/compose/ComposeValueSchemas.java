@@ -244,10 +244,12 @@ final class ComposeValueSchemas {
 
   private static ComposeSchema pairs(boolean allowNone) {
     ComposeSchema entry =
-        (yamlValue, composeWarnings) ->
-            !YamlValue.isNull(yamlValue)
-                ? word(yamlValue)
-                : allowNone ? (Scalar) yamlValue : Scalar.text(yamlValue.position(), "");
+        (yamlValue, composeWarnings) -> {
+          if (!YamlValue.isNull(yamlValue)) {
+            return word(yamlValue);
+          }
+          return allowNone ? (Scalar) yamlValue : Scalar.text(yamlValue.position(), "");
+        };
     ComposeSchema mapping = map(entry);
     return (yamlValue, composeWarnings) ->
         mapping.read(

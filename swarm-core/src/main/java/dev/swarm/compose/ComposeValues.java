@@ -53,28 +53,21 @@ final class ComposeValues {
 
   /** Reads an enum value, such as {@code ON_FAILURE} from {@code on-failure}. */
   static <E extends Enum<E>> Optional<E> choice(Mapping from, String key, Class<E> type) {
+    Scalar given = from.scalar(key).orElse(null);
+    if (given == null || given.text().isEmpty()) {
+      return Optional.empty();
+    }
     List<E> values =
         Stream.of(type.getEnumConstants())
             .filter(value -> !value.name().equals("UNRECOGNIZED"))
             .toList();
-    return from.scalar(key)
-        .filter(given -> !given.text().isEmpty())
-        .map(
-            given ->
-                values.stream()
-                    .filter(value -> word(value).equalsIgnoreCase(given.text()))
-                    .findAny()
-                    .orElseThrow(
-                        () ->
-                            given
-                                .position()
-                                .error(
-                                    "\"%s\" must be one of %s"
-                                        .formatted(
-                                            given.text(),
-                                            values.stream()
-                                                .map(ComposeValues::word)
-                                                .collect(Collectors.joining(", "))))));
+    for (E value : values) {
+      if (word(value).equalsIgnoreCase(given.text())) {
+        return Optional.of(value);
+      }
+    }
+    String words = values.stream().map(ComposeValues::word).collect(Collectors.joining(", "));
+    throw given.position().error("\"%s\" must be one of %s".formatted(given.text(), words));
   }
 
   private static String word(Enum<?> value) {

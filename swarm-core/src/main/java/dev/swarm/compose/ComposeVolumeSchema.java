@@ -187,7 +187,10 @@ final class ComposeVolumeSchema {
     if (option.startsWith("size=") || option.startsWith("mode=")) {
       return option.substring(0, option.indexOf('=') + 1);
     }
-    return PROPAGATIONS.contains(option) ? "private" : option.equals("rw") ? "ro" : option;
+    if (PROPAGATIONS.contains(option)) {
+      return "private";
+    }
+    return option.equals("rw") ? "ro" : option;
   }
 
   private static void ignore(YamlValue value, String reason, ComposeWarnings warnings) {

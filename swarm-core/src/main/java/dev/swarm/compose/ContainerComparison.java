@@ -30,6 +30,39 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
    */
   Map<String, String> matchVolumes() {
     List<AdoptedContainer> replaced = deploy.origin().replaced();
+    requireNoOtherContainers(replaced);
+    Map<String, String> volumes = new LinkedHashMap<>();
+    Map<String, Integer> replicas = new HashMap<>();
+    for (AdoptedContainer container : replaced) {
+      ServiceSpec service = serviceOf(container);
+      int replica = replicas.merge(container.service(), 1, Integer::sum);
+      long replicasMax =
+          Math.max(
+              service.getReplicated().getReplicas(),
+              service.getReplicatedJob().getTotalCompletions());
+      if (replica > Math.max(1, replicasMax)) {
+        throw refusal(
+            "service %1$s has more containers than replicas; set deploy.replicas, or pass --scale %1$s=N"
+                .formatted(container.service()));
+      }
+      for (Map.Entry<String, String> written : container.written().entrySet()) {
+        String target = written.getKey();
+        String source = written.getValue();
+        Mount mount = mountAt(service, target);
+        if (ProjectLabels.isAnonymous(mount) && container.anonymousVolumes().containsKey(target)) {
+          volumes.put(source, AnonymousVolumes.nameFor(service, mount, replica));
+        } else if (!isSame(source, mount)) {
+          String planned = mount.getSource().isEmpty() ? "other files" : mount.getSource();
+          throw refusal(
+              "container %s has %s at %s, but its task would have %s; use the directory, files and variables that Docker Compose had, or apply the change with 'docker compose up -d' first"
+                  .formatted(container.name(), source, target, planned));
+        }
+      }
+    }
+    return volumes;
+  }
+
+  private void requireNoOtherContainers(List<AdoptedContainer> replaced) {
     for (AdoptedContainer container : deploy.origin().containers()) {
       if (container.isOneOff() && container.isRunning()) {
         throw refusal(
@@ -44,41 +77,6 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
                 .formatted(container.service(), container.name()));
       }
     }
-    Map<String, String> volumes = new LinkedHashMap<>();
-    Map<String, Integer> replicas = new HashMap<>();
-    for (AdoptedContainer container : replaced) {
-      ServiceSpec service = serviceOf(container);
-      int replica = replicas.merge(container.service(), 1, Integer::sum);
-      if (replica
-          > Math.max(
-              1,
-              Math.max(
-                  service.getReplicated().getReplicas(),
-                  service.getReplicatedJob().getTotalCompletions()))) {
-        throw refusal(
-            "service %1$s has more containers than replicas; set deploy.replicas, or pass --scale %1$s=N"
-                .formatted(container.service()));
-      }
-      container
-          .written()
-          .forEach(
-              (target, source) -> {
-                Mount mount = mountAt(service, target);
-                if (ProjectLabels.isAnonymous(mount)
-                    && container.anonymousVolumes().containsKey(target)) {
-                  volumes.put(source, AnonymousVolumes.nameFor(service, mount, replica));
-                } else if (!isSame(source, mount)) {
-                  throw refusal(
-                      "container %s has %s at %s, but its task would have %s; use the directory, files and variables that Docker Compose had, or apply the change with 'docker compose up -d' first"
-                          .formatted(
-                              container.name(),
-                              source,
-                              target,
-                              mount.getSource().isEmpty() ? "other files" : mount.getSource()));
-                }
-              });
-    }
-    return volumes;
   }
 
   private static Mount mountAt(ServiceSpec service, String target) {
@@ -126,15 +124,7 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
     }
     Map<String, Long> needed =
         deploy.origin().replaced().stream()
-            .filter(
-                container ->
-                    container.written().keySet().stream()
-                        .map(target -> mountAt(serviceOf(container), target))
-                        .anyMatch(
-                            mount ->
-                                ProjectLabels.isAnonymous(mount)
-                                    ? withAnonymous
-                                    : hasData(serviceOf(container), mount, plan)))
+            .filter(container -> needsItsNode(container, plan, withAnonymous))
             .collect(
                 Collectors.groupingBy(
                     container -> stack.scope(container.service()), Collectors.counting()));
@@ -153,18 +143,29 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
         });
   }
 
+  private boolean needsItsNode(AdoptedContainer container, StackPlan plan, boolean withAnonymous) {
+    for (String target : container.written().keySet()) {
+      ServiceSpec service = serviceOf(container);
+      Mount mount = mountAt(service, target);
+      boolean tied =
+          ProjectLabels.isAnonymous(mount) ? withAnonymous : hasData(service, mount, plan);
+      if (tied) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static boolean hasData(ServiceSpec service, Mount mount, StackPlan plan) {
-    return mount.getType() == Mount.Type.BIND
-        ? HostPathMount.of(service).stream()
-            .anyMatch(
-                path ->
-                    path.writes()
-                        && (Files.isDirectory(Path.of(path.path()))
-                            || Files.isRegularFile(Path.of(path.path()))))
-        : plan.getVolumesList().stream()
-            .anyMatch(
-                volume ->
-                    volume.getName().equals(mount.getSource()) && !volume.getNodesList().isEmpty());
+    if (mount.getType() == Mount.Type.BIND) {
+      return HostPathMount.of(service).stream()
+          .filter(HostPathMount::writes)
+          .map(bind -> Path.of(bind.path()))
+          .anyMatch(path -> Files.isDirectory(path) || Files.isRegularFile(path));
+    }
+    return plan.getVolumesList().stream()
+        .filter(volume -> volume.getName().equals(mount.getSource()))
+        .anyMatch(volume -> !volume.getNodesList().isEmpty());
   }
 
   /** Names the variables that the tasks get with other values, but never the values. */

@@ -60,30 +60,34 @@ final class EjectedImages {
   private void add(ServiceSpec service) throws IOException {
     String name = stack.descope(service.getAnnotations().getName());
     String localName = names.localName(name);
-    Optional<String> tag =
-        ProjectControl.imageOf(service)
-            .map(KeptImage::getTag)
-            .or(() -> Optional.of(localName).filter(unused -> names.isPushed(name)));
+    Optional<String> tag = ProjectControl.imageOf(service).map(KeptImage::getTag);
+    if (tag.isEmpty() && names.isPushed(name)) {
+      tag = Optional.of(localName);
+    }
     Optional<Inspected> image =
         find(
             service.getTask().getContainer().getImage(),
             localName,
             service.getAnnotations().containsLabels(ProjectLabels.TAG));
-    image.ifPresent(found -> tag.ifPresent(text -> idsByTag.put(text, found.text("Id"))));
+    if (image.isPresent() && tag.isPresent()) {
+      idsByTag.put(tag.get(), image.get().text("Id"));
+    }
     for (Mount mount : service.getTask().getContainer().getMountsList()) {
       if (ProjectLabels.isAnonymous(mount)) {
         Inspected holder =
             image
                 .or(() -> Inspected.image(cluster, localName))
-                .orElseThrow(
-                    () ->
-                        new IOException(
-                            "this node lacks the image of service %s; run 'docker compose build' or 'docker compose pull' first"
-                                .formatted(name)));
+                .orElseThrow(() -> missingImage(name));
         requireInherited(name, mount.getTarget(), holder);
         idsByService.put(name, holder.text("Id"));
       }
     }
+  }
+
+  private static IOException missingImage(String name) {
+    return new IOException(
+        "this node lacks the image of service %s; run 'docker compose build' or 'docker compose pull' first"
+            .formatted(name));
   }
 
   /**
@@ -145,31 +149,29 @@ final class EjectedImages {
   /** Names the tags that move, and the other containers that Docker Compose would then replace. */
   private void describeMoves() throws IOException {
     for (Map.Entry<String, String> tag : idsByTag.entrySet()) {
-      if (Inspected.image(cluster, tag.getKey())
-          .filter(now -> !now.text("Id").equals(tag.getValue()))
-          .isEmpty()) {
-        continue;
+      Optional<Inspected> present = Inspected.image(cluster, tag.getKey());
+      if (present.isPresent() && !present.get().text("Id").equals(tag.getValue())) {
+        warnings.add(describeMove(tag.getKey()));
       }
-      List<String> others =
-          cluster
-              .docker(
-                  List.of(
-                      "ps",
-                      "--all",
-                      "--format={{.Names}}",
-                      "--filter=ancestor=" + tag.getKey(),
-                      "--filter=label=" + AdoptedContainer.LABEL + "config-hash"))
-              .lines()
-              .toList();
-      warnings.add(
-          "Tag %s moves to the image that the tasks ran.%s"
-              .formatted(
-                  tag.getKey(),
-                  others.isEmpty()
-                      ? ""
-                      : " The next 'docker compose up' of %s would change its version too; first give that project its own tag or a digest."
-                          .formatted(String.join(", ", others))));
     }
+  }
+
+  private String describeMove(String tag) throws IOException {
+    List<String> query =
+        List.of(
+            "ps",
+            "--all",
+            "--format={{.Names}}",
+            "--filter=ancestor=" + tag,
+            "--filter=label=" + AdoptedContainer.LABEL + "config-hash");
+    List<String> others = cluster.docker(query).lines().toList();
+    String move = "Tag %s moves to the image that the tasks ran.".formatted(tag);
+    if (others.isEmpty()) {
+      return move;
+    }
+    return move
+        + " The next 'docker compose up' of %s would change its version too; first give that project its own tag or a digest."
+            .formatted(String.join(", ", others));
   }
 
   /** Returns the image of a service that has anonymous volumes. */

@@ -65,8 +65,8 @@ final class FileOwnership {
         : !deletes && local.git(path) == GitStatus.TRACKED && sent.getGit() != GitStatus.IGNORED;
   }
 
-  /** Returns the edits that must be held back. */
-  Set<String> heldBack(List<String> edits) {
+  /** Returns the edits that must not be sent. */
+  Set<String> withheld(List<String> edits) {
     Set<String> protectedPaths = new HashSet<>(edits);
     protectedPaths.removeIf(this::mayChange);
     Set<String> around = VolumePaths.parents(protectedPaths);
@@ -98,6 +98,6 @@ final class FileOwnership {
     return VolumePaths.parents(path).stream()
         .filter(volume.sent()::containsKey)
         .findFirst()
-        .orElse("");
+        .orElse(VolumePaths.ROOT);
   }
 }

@@ -1,6 +1,7 @@
 package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.core.deploy.StackNamespace;
 import java.io.File;
 import java.io.IOException;
@@ -104,18 +105,16 @@ final class LocalBinds {
    * $PWD/data}.
    */
   Optional<Path> source(Mapping mount) {
-    return mount
-        .scalar("source")
-        .filter(source -> mount.text("type").orElse("").equals("bind") && !source.text().isEmpty())
-        .flatMap(
-            source ->
-                Optional.of(ComposePathResolver.resolve(loader.folder(), source).normalize())
-                    .map(this::throughLink)
-                    .filter(
-                        path ->
-                            loader.shared().relativeBinds.containsKey(source.text())
-                                || (path.startsWith(loader.folder())
-                                    && loader.folder().getNameCount() > 0)));
+    Scalar source = mount.scalar("source").orElse(null);
+    if (source == null
+        || !mount.text("type").orElse("").equals("bind")
+        || source.text().isEmpty()) {
+      return Optional.empty();
+    }
+    Path path = throughLink(ComposePathResolver.resolve(loader.folder(), source).normalize());
+    boolean relative = loader.shared().relativeBinds.containsKey(source.text());
+    boolean inProject = path.startsWith(loader.folder()) && loader.folder().getNameCount() > 0;
+    return relative || inProject ? Optional.of(path) : Optional.empty();
   }
 
   /** If the project's directory is a link, {@code $(pwd -P)/data} is in it too. */
@@ -155,14 +154,12 @@ final class LocalBinds {
   void requireInVolumes(ProjectOptions options, Set<String> mounted) {
     for (Path path : Stream.concat(options.send().stream(), options.skip().stream()).toList()) {
       if (volumeOf(path).map(this::volumeName).filter(mounted::contains).isEmpty()) {
-        throw new ComposeError(
-            "cannot send or skip %s: %s"
-                .formatted(
-                    shown(path),
-                    staysInPlace(path)
-                        ? "the project's files stay in %s; change them there"
-                            .formatted(inPlace.orElseThrow().location())
-                        : "it is not in a writable bind mount of the services"));
+        String why =
+            staysInPlace(path)
+                ? "the project's files stay in %s; change them there"
+                    .formatted(inPlace.orElseThrow().location())
+                : "it is not in a writable bind mount of the services";
+        throw new ComposeError("cannot send or skip %s: %s".formatted(shown(path), why));
       }
     }
   }

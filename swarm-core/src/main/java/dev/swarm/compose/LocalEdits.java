@@ -38,7 +38,7 @@ final class LocalEdits {
     this.skip = skip;
     ownership = new FileOwnership(local, volume);
     held =
-        ownership.heldBack(
+        ownership.withheld(
             volume.paths().stream().filter(path -> isEdit(path) && !isForced(path)).toList());
     for (String path : volume.paths()) {
       if (isForced(path)
@@ -104,7 +104,7 @@ final class LocalEdits {
         .toList();
   }
 
-  Set<String> heldBack() {
+  Set<String> withheld() {
     return held;
   }
 

@@ -87,7 +87,7 @@ final class LocalFiles implements LocalTree.Visitor {
   }
 
   private static String pathInVolume(LocalBinds binds, Path source) {
-    return binds.isFile(source) ? LocalBinds.FILE_IN_VOLUME : "";
+    return binds.isFile(source) ? LocalBinds.FILE_IN_VOLUME : VolumePaths.ROOT;
   }
 
   /** Writes a whole source as a tar archive. */
@@ -186,7 +186,7 @@ final class LocalFiles implements LocalTree.Visitor {
 
   /** Whether not even the source itself can be read. */
   boolean isUnreadable() {
-    return unreadable.contains("");
+    return unreadable.contains(VolumePaths.ROOT);
   }
 
   boolean isEmpty() {

@@ -73,15 +73,7 @@ public final class ProjectAdoption {
   public List<String> notes() {
     List<String> notes = new ArrayList<>();
     for (AdoptedContainer container : deploy.origin().containers()) {
-      notes.add(
-          deploy.origin().replaced().contains(container)
-              ? "%s: a task replaces it, with %s"
-                  .formatted(
-                      container.name(),
-                      deploy.images().builderOf(container.service()).isPresent()
-                          ? "its volumes and a new build of its image"
-                          : "its volumes and its image")
-              : container.name() + ": is stopped, and is removed");
+      notes.add(container.name() + ": " + outcomeOf(container));
     }
     if (deploy.request().getSpec().getConfigsCount() + deploy.request().getSpec().getSecretsCount()
         > 0) {
@@ -93,6 +85,16 @@ public final class ProjectAdoption {
     notes.add(
         "The containers' logs, and their files outside of volumes and directories, are not kept.");
     return notes;
+  }
+
+  private String outcomeOf(AdoptedContainer container) {
+    if (!deploy.origin().replaced().contains(container)) {
+      return "is stopped, and is removed";
+    }
+    if (deploy.images().builderOf(container.service()).isPresent()) {
+      return "a task replaces it, with its volumes and a new build of its image";
+    }
+    return "a task replaces it, with its volumes and its image";
   }
 
   /**

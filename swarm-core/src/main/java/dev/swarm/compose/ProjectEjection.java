@@ -176,16 +176,15 @@ public final class ProjectEjection {
       if (mounted.contains(Path.of(path.getPath()))
           && !ids.isEmpty()
           && !ids.contains(node.idText())) {
+        String home =
+            nodes.stream()
+                .filter(other -> ids.contains(other.idText()))
+                .map(Node::name)
+                .findFirst()
+                .orElse(ids.getFirst());
         throw refusal(
             "the data in %s is on node %s; run the command there, or stop the project, copy the directory here, and deploy it with the constraint node.hostname==%s"
-                .formatted(
-                    path.getPath(),
-                    nodes.stream()
-                        .filter(other -> ids.contains(other.idText()))
-                        .map(Node::name)
-                        .findFirst()
-                        .orElse(ids.getFirst()),
-                    node.hostname()));
+                .formatted(path.getPath(), home, node.hostname()));
       }
     }
   }

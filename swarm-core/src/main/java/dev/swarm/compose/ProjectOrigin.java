@@ -154,13 +154,12 @@ final class ProjectOrigin {
 
   private void keepInPlace(List<Node> nodes) {
     if (inPlace.isPresent()) {
-      inPlace
-          .filter(files -> !files.isHere())
-          .ifPresent(
-              files ->
-                  warnings.add(
-                      "The project's files stay in %s. To use this directory instead, run 'swarm compose down --forget' first."
-                          .formatted(files.location())));
+      InPlaceFiles files = inPlace.get();
+      if (!files.isHere()) {
+        warnings.add(
+            "The project's files stay in %s. To use this directory instead, run 'swarm compose down --forget' first."
+                .formatted(files.location()));
+      }
       return;
     }
     Node node = ClientNode.require(listing, nodes, "keep the project's files in place");

@@ -88,17 +88,16 @@ public final class ProjectPull {
   public List<String> notes() {
     return tagsByService.entrySet().stream()
         .filter(each -> !lookup(each.getValue()).getDigest().isEmpty())
-        .map(
-            each ->
-                each.getKey()
-                    + service(each.getKey())
-                        .map(
-                            spec ->
-                                differs(spec, each.getValue())
-                                    ? ": the next 'up' rolls out a newer image"
-                                    : ": up to date")
-                        .orElse(": the next 'up' uses the newest image"))
+        .map(each -> each.getKey() + ": " + outcomeOf(each.getKey(), each.getValue()))
         .toList();
+  }
+
+  private String outcomeOf(String name, String tag) {
+    Optional<ServiceSpec> spec = service(name);
+    if (spec.isEmpty()) {
+      return "the next 'up' uses the newest image";
+    }
+    return differs(spec.get(), tag) ? "the next 'up' rolls out a newer image" : "up to date";
   }
 
   /** Returns a line for each other service. */

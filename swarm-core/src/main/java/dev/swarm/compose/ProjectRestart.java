@@ -117,10 +117,10 @@ public final class ProjectRestart {
     for (SourceVolume volume : volumes) {
       volume.sendEdits();
       volume.warnings().forEach(cluster::warn);
-      if (!volume.note().isEmpty()) {
+      if (volume.note().isPresent()) {
         cluster.report(
             "%s: volume %s; %s"
-                .formatted(local.shown(volume.source()), volume.name(), volume.note()));
+                .formatted(local.shown(volume.source()), volume.name(), volume.note().get()));
       }
     }
     return specs;

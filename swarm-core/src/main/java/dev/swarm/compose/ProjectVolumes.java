@@ -106,15 +106,13 @@ final class ProjectVolumes {
 
   String note(SourceVolume volume) {
     List<String> nodes = nodesWith(volume.name());
+    List<String> facts = new ArrayList<>();
+    if (!nodes.isEmpty()) {
+      facts.add("exists on " + String.join(", ", nodes));
+    }
+    volume.note().ifPresent(facts::add);
     return "%s: volume %s, %s"
-        .formatted(
-            local.shown(volume.source()),
-            volume.name(),
-            nodes.isEmpty()
-                ? volume.note()
-                : "exists on "
-                    + String.join(", ", nodes)
-                    + (volume.note().isEmpty() ? "" : "; " + volume.note()));
+        .formatted(local.shown(volume.source()), volume.name(), String.join("; ", facts));
   }
 
   List<String> notes() {
@@ -125,19 +123,17 @@ final class ProjectVolumes {
     List<String> warnings = new ArrayList<>(listing.getWarningsList());
     Stream.concat(created.stream(), existing.stream())
         .forEach(volume -> warnings.addAll(volume.warnings()));
-    local
-        .formerVolumes()
-        .forEach(
-            (source, volume) ->
-                warnings.add(
-                    "%s: %s and not what they wrote to volume %s; remove that volume if it is obsolete"
-                        .formatted(
-                            local.shown(source),
-                            local.staysInPlace(source)
-                                ? "it stays in place, so tasks get the node's files"
-                                : "it is read-only, so tasks get the local files",
-                            volume)));
+    local.formerVolumes().forEach((source, volume) -> warnings.add(describeFormer(source, volume)));
     return warnings;
+  }
+
+  private String describeFormer(Path source, String volume) {
+    String instead =
+        local.staysInPlace(source)
+            ? "it stays in place, so tasks get the node's files"
+            : "it is read-only, so tasks get the local files";
+    return "%s: %s and not what they wrote to volume %s; remove that volume if it is obsolete"
+        .formatted(local.shown(source), instead, volume);
   }
 
   /** Returns the sources whose volumes do not exist yet. */

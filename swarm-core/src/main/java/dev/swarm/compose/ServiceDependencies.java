@@ -82,37 +82,31 @@ public final class ServiceDependencies {
         }
       }
       case Mapping entries ->
-          entries
-              .entries()
-              .forEach(
-                  (name, value) -> {
-                    Mapping options = (Mapping) LONG_SYNTAX.read(value, new ComposeWarnings());
-                    boolean required = options.get("required").isEmpty() || options.on("required");
-                    if (required || services.entries().containsKey(name)) {
-                      Goal goal =
-                          options
-                              .scalar("condition")
-                              .map(ServiceDependencies::goal)
-                              .orElse(Goal.STARTED);
-                      add(into, name, goal, entries.keys().getOrDefault(name, value.position()));
-                    }
-                  });
+          entries.entries().forEach((name, value) -> readLongSyntax(into, name, value, entries));
       case Scalar other ->
           throw other.position().error("must be a list or a mapping, not " + other.typeName());
     }
   }
 
+  private void readLongSyntax(
+      StackService.Builder into, String name, YamlValue value, Mapping entries) {
+    Mapping options = (Mapping) LONG_SYNTAX.read(value, new ComposeWarnings());
+    boolean required = options.get("required").isEmpty() || options.on("required");
+    if (required || services.entries().containsKey(name)) {
+      Goal goal = options.scalar("condition").map(ServiceDependencies::goal).orElse(Goal.STARTED);
+      add(into, name, goal, entries.keys().getOrDefault(name, value.position()));
+    }
+  }
+
   private static Goal goal(Scalar given) {
-    return CONDITIONS.keySet().stream()
-        .filter(goal -> condition(goal).equals(given.text()))
-        .findAny()
-        .orElseThrow(
-            () ->
-                given
-                    .position()
-                    .error(
-                        "must be service_started, service_healthy or"
-                            + " service_completed_successfully"));
+    for (Goal goal : CONDITIONS.keySet()) {
+      if (condition(goal).equals(given.text())) {
+        return goal;
+      }
+    }
+    throw given
+        .position()
+        .error("must be service_started, service_healthy or service_completed_successfully");
   }
 
   private void add(StackService.Builder into, String name, Goal goal, SourcePosition position) {

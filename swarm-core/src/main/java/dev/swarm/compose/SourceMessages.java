@@ -59,7 +59,7 @@ record SourceMessages(String source, String volume, boolean isFile) {
         .formatted(volume, names(paths), replacement());
   }
 
-  String heldBack(Collection<String> paths) {
+  String withheld(Collection<String> paths) {
     return "%s: held back the changes to %s: files outside git may be live data, and those in volume %s came from another checkout, or from before this one was cleaned. To overwrite or delete a file, or to send build output, pass --send PATH. For a database, %s."
         .formatted(source, names(paths), volume, replacement());
   }
@@ -106,7 +106,11 @@ record SourceMessages(String source, String volume, boolean isFile) {
 
   String plan(int sent, List<String> deleted) {
     String gets = "gets %d changed %s".formatted(sent, sent == 1 ? "file" : "files");
-    return deleted.isEmpty() ? gets : (sent == 0 ? "" : gets + "; ") + "deletes " + names(deleted);
+    if (deleted.isEmpty()) {
+      return gets;
+    }
+    String deletes = "deletes " + names(deleted);
+    return sent == 0 ? deletes : gets + "; " + deletes;
   }
 
   String replaced(String kept) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the volume of one writable bind mount up to date with the mount's source on the client.
@@ -38,7 +39,7 @@ final class SourceVolume {
   private OptionalInt replacement = OptionalInt.empty();
   private boolean differs;
   private boolean begun;
-  private String note = "";
+  private @Nullable String note;
 
   SourceVolume(Path source, LocalBinds local, ProjectOptions options, ProjectCluster cluster) {
     this.source = source;
@@ -62,7 +63,7 @@ final class SourceVolume {
 
   /** Returns the path of the whole source in the volume. */
   private String whole() {
-    return local.isFile(source) ? LocalBinds.FILE_IN_VOLUME : "";
+    return local.isFile(source) ? LocalBinds.FILE_IN_VOLUME : VolumePaths.ROOT;
   }
 
   String shown() {
@@ -77,9 +78,9 @@ final class SourceVolume {
     return local.volumeName(source);
   }
 
-  /** Says what a deploy does with the source. */
-  String note() {
-    return note;
+  /** Says what a deploy does with the source, if anything. */
+  Optional<String> note() {
+    return Optional.ofNullable(note);
   }
 
   List<String> warnings() {
@@ -234,16 +235,21 @@ final class SourceVolume {
     } else if (!send.isEmpty()) {
       throw error(
           "its volume has no record of sent files; pass --send " + shown() + " to send them all");
-    } else if (last.getOrigin().isEmpty() && !skip.contains(whole())) {
+    } else if (isMissing(last) && !skip.contains(whole())) {
       warnOfDifference(messages.noRecord());
     } else {
       note = "it holds data, so local files are not sent";
-      if (last.getOrigin().isEmpty()) {
+      if (isMissing(last)) {
         record = Optional.of(recordOf(List.of()));
       }
       compare(last)
           .ifPresent(difference -> warnOfDifference(difference + messages.notSent(shown())));
     }
+  }
+
+  /** A volume without a record returns an empty one. */
+  private static boolean isMissing(SentFiles record) {
+    return record.getOrigin().isEmpty();
   }
 
   private boolean isEmptyDirectory() {
@@ -346,8 +352,8 @@ final class SourceVolume {
     if (!planned.overwritten().isEmpty()) {
       warnings.add(messages.overwrite(planned.overwritten()));
     }
-    if (!planned.heldBack().isEmpty()) {
-      warnOfDifference(messages.heldBack(planned.heldBack()));
+    if (!planned.withheld().isEmpty()) {
+      warnOfDifference(messages.withheld(planned.withheld()));
     }
     List<String> rest = planned.differences();
     if (!rest.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,19 +75,17 @@ final class StackDifferences implements VariableInterpolator.UnsetListener {
           ComposePathResolver.resolve(folder, file.scalar("path").orElseThrow()).normalize());
     }
     for (Mapping mount : service.mappings("volumes")) {
-      ComposePathResolver.relativeBind(mount)
-          .ifPresent(
-              source ->
-                  warnings.differs(
-                      source.position().toString(),
-                      source
-                          .position()
-                          .describe(
-                              "a stack does not send "
-                                  + source.text()
-                                  + " to the nodes, so each node needs the same absolute path as"
-                                  + " this machine; to send it, use 'swarm compose up'")));
+      ComposePathResolver.relativeBind(mount).ifPresent(this::warnOfRelativeBind);
     }
+  }
+
+  private void warnOfRelativeBind(Scalar source) {
+    String difference =
+        "a stack does not send "
+            + source.text()
+            + " to the nodes, so each node needs the same absolute path as"
+            + " this machine; to send it, use 'swarm compose up'";
+    warnings.differs(source.position().toString(), source.position().describe(difference));
   }
 
   private void checkEnvFile(Path file) {
@@ -95,16 +94,20 @@ final class StackDifferences implements VariableInterpolator.UnsetListener {
       Matcher line = DECORATED.matcher(lines.get(i));
       if (line.matches()) {
         SourcePosition position = new SourcePosition(file.toString(), i + 1, 1, line.group(1));
-        String kept =
-            line.group(2) != null
-                ? "quotes"
-                : line.group(3) != null ? "comments" : "surrounding spaces";
+        String kept = decoration(line);
         warnings.differs(
             position.toString(),
             position.describe(
                 "a stack keeps " + kept + " in the value; remove them, or use 'swarm compose up'"));
       }
     }
+  }
+
+  private static String decoration(Matcher line) {
+    if (line.group(2) != null) {
+      return "quotes";
+    }
+    return line.group(3) != null ? "comments" : "surrounding spaces";
   }
 
   /** A pipe can be read only once, and a check must not fail a deploy. */

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Operations on paths in a volume. A character is one byte, and the empty path is the root. */
+/** Operations on paths in a volume. A character is one byte. */
 final class VolumePaths {
+  static final String ROOT = "";
+
   private VolumePaths() {}
 
   static String decode(ByteString path) {
@@ -29,7 +31,7 @@ final class VolumePaths {
   /** Returns the length of the innermost of {@code parents} that has the path, or -1. */
   static int longestMatch(String path, List<String> parents) {
     return parents.stream()
-        .filter(parent -> parent.isEmpty() || (path + "/").startsWith(parent + "/"))
+        .filter(parent -> parent.equals(ROOT) || (path + "/").startsWith(parent + "/"))
         .mapToInt(String::length)
         .max()
         .orElse(-1);
@@ -41,7 +43,7 @@ final class VolumePaths {
     for (int end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
       parents.add(path.substring(0, end));
     }
-    parents.add("");
+    parents.add(ROOT);
     return parents;
   }
 
