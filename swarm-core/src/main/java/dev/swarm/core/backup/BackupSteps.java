@@ -40,11 +40,6 @@ public record BackupSteps(String id, Phase phase) {
   private static final int NOTES_MAX = 100;
   private static final int MESSAGE_BYTES_MAX = 2000;
 
-  /** Each run verifies about this much data, but at least a thirtieth. */
-  private static final long VERIFIED_BYTES = 1L << 30;
-
-  private static final int PARTS_MAX = 30;
-
   /**
    * Below feature level 10, a new repository replaces the catalog, so the restores must come first.
    */
@@ -160,54 +155,48 @@ public record BackupSteps(String id, Phase phase) {
   /** Gives each failed volume its last snapshot in the operation's repository. */
   public Decision<Snapshot> volumesSaved(List<VolumeBackup> results) {
     return step(
-        (draft, context, operation) -> {
-          List<String> failures =
-              results.stream()
-                  .filter(volume -> !volume.getError().isEmpty())
-                  .map(
-                      volume ->
-                          "cannot back up %s on node %s: %s"
-                              .formatted(
-                                  HostData.describe(volume.getName()),
-                                  volume.getNodeName(),
-                                  volume.getError()))
-                  .toList();
-          String gaps = summary(failures);
-          BackupPlan plan = BackupCatalog.plan(draft);
-          Map<String, List<VolumeBackup>> older = BackupCatalog.snapshots(draft);
-          boolean sameRepository =
-              BackupTargets.isFor(plan.getTarget(), target(draft, operation.build()).getSettings());
-          if (!sameRepository
-              && draft.featureLevel() < FeatureLevel.PROJECT_STATE
-              && plan.getEnabled()
-              && results.stream()
-                  .filter(volume -> !volume.getError().isEmpty())
-                  .anyMatch(volume -> BackupCatalog.lastOf(volume, older).isPresent())) {
-            return failure(draft, operation, gaps + LOST_NODE_REMEDY, context.now());
-          }
-          BackupWork.Builder work =
-              operation.setPhase(Phase.SAVING_STATE).getWorkBuilder().setGaps(gaps);
-          for (VolumeBackup volume : results) {
-            work.addSaved(
-                BackupCatalog.lastOf(volume, older)
-                    .filter(last -> sameRepository && !volume.getError().isEmpty())
-                    .map(
-                        last ->
-                            volume.toBuilder()
-                                .setSnapshot(last.getSnapshot().toBuilder().clearAddedBytes())
-                                .setTakenAt(last.getTakenAt())
-                                .setLacksEarlierData(last.getLacksEarlierData())
-                                .build())
-                    .orElse(volume));
-          }
-          if (draft.featureLevel() < FeatureLevel.PROJECT_STATE) {
-            work.getSavedBuilderList().stream()
-                .filter(volume -> volume.getMode() == Mode.STOP)
-                .forEach(volume -> volume.setMode(Mode.PAUSE));
-          }
-          // An earlier leader may have stopped the tasks of a group that has changed since.
-          return VolumeRestores.release(draft, id);
-        });
+        (draft, context, operation) -> recordVolumes(draft, operation, results, context.now()));
+  }
+
+  private List<Change> recordVolumes(
+      Snapshot draft, BackupOperation.Builder operation, List<VolumeBackup> results, Instant now) {
+    List<VolumeBackup> failed =
+        results.stream().filter(volume -> !volume.getError().isEmpty()).toList();
+    String gaps = summary(failed.stream().map(BackupSteps::describeFailure).toList());
+    BackupPlan plan = BackupCatalog.plan(draft);
+    Map<String, List<VolumeBackup>> older = BackupCatalog.snapshots(draft);
+    boolean sameRepository =
+        BackupTargets.isFor(plan.getTarget(), target(draft, operation.build()).getSettings());
+    boolean belowLevel10 = draft.featureLevel() < FeatureLevel.PROJECT_STATE;
+    boolean replacesCatalog = belowLevel10 && plan.getEnabled() && !sameRepository;
+    if (replacesCatalog
+        && failed.stream().anyMatch(volume -> BackupCatalog.lastOf(volume, older).isPresent())) {
+      return failure(draft, operation, gaps + LOST_NODE_REMEDY, now);
+    }
+    BackupWork.Builder work = operation.setPhase(Phase.SAVING_STATE).getWorkBuilder().setGaps(gaps);
+    for (VolumeBackup volume : results) {
+      VolumeBackup.Builder saved = volume.toBuilder();
+      if (sameRepository && !volume.getError().isEmpty()) {
+        BackupCatalog.lastOf(volume, older).ifPresent(last -> copySnapshot(last, saved));
+      }
+      if (belowLevel10 && volume.getMode() == Mode.STOP) {
+        saved.setMode(Mode.PAUSE);
+      }
+      work.addSaved(saved);
+    }
+    // An earlier leader may have stopped the tasks of a group that has changed since.
+    return VolumeRestores.release(draft, id);
+  }
+
+  private static String describeFailure(VolumeBackup volume) {
+    return "cannot back up %s on node %s: %s"
+        .formatted(HostData.describe(volume.getName()), volume.getNodeName(), volume.getError());
+  }
+
+  private static void copySnapshot(VolumeBackup from, VolumeBackup.Builder to) {
+    to.setSnapshot(from.getSnapshot().toBuilder().clearAddedBytes())
+        .setTakenAt(from.getTakenAt())
+        .setLacksEarlierData(from.getLacksEarlierData());
   }
 
   /** Shortens a list of failures to its first ones. */
@@ -247,31 +236,12 @@ public record BackupSteps(String id, Phase phase) {
   public Decision<Snapshot> stateSaved(Instant at, ResticSnapshot saved, List<String> lostImages) {
     return step(
         (draft, context, operation) -> {
-          String failure =
-              lostImages.isEmpty()
-                  ? ""
-                  : "the last backup lacks pushed images that no reachable manager has: "
-                      + summary(lostImages);
+          String failure = noteLostImages(operation, lostImages);
           List<Change> changes = recorded(draft, operation, at, saved, failure);
-          lostImages.forEach(
-              image ->
-                  note(
-                      operation,
-                      "The backup lacks image %s, which no reachable manager has."
-                          .formatted(image)));
           if (operation.getKind() == Kind.ENABLE) {
             BackupGaps.note(BackupCatalog.after(draft, changes), operation);
-            String gaps = operation.getWork().getGaps();
-            return concat(
-                changes,
-                end(
-                    draft,
-                    operation,
-                    Phase.DONE,
-                    gaps.isEmpty()
-                        ? "Backups are enabled: the first backup and its trial restore succeeded."
-                        : "backups are enabled, but the first backup is incomplete: " + gaps,
-                    context.now()));
+            String outcome = outcomeOfEnabling(operation.getWork().getGaps());
+            return concat(changes, end(draft, operation, Phase.DONE, outcome, context.now()));
           }
           BackupWork.Builder work =
               operation.setPhase(Phase.VERIFYING).getWorkBuilder().clearSaved();
@@ -280,6 +250,25 @@ public record BackupSteps(String id, Phase phase) {
           }
           return changes;
         });
+  }
+
+  /** Returns the failure for the plan, which is empty if no image is lost. */
+  private static String noteLostImages(BackupOperation.Builder operation, List<String> images) {
+    if (images.isEmpty()) {
+      return "";
+    }
+    for (String image : images) {
+      note(
+          operation, "The backup lacks image %s, which no reachable manager has.".formatted(image));
+    }
+    return "the last backup lacks pushed images that no reachable manager has: " + summary(images);
+  }
+
+  private static String outcomeOfEnabling(String gaps) {
+    if (gaps.isEmpty()) {
+      return "Backups are enabled: the first backup and its trial restore succeeded.";
+    }
+    return "backups are enabled, but the first backup is incomplete: " + gaps;
   }
 
   private static List<Change> recorded(
@@ -295,6 +284,7 @@ public record BackupSteps(String id, Phase phase) {
       if (!BackupTargets.isFor(plan.getTarget(), target.getSettings())) {
         changes.addAll(BackupHistory.leave(draft, plan, target));
         plan.clearDamage().clearExpiredSnapshots();
+        ReadBackRotation.begin(draft, plan, at);
       }
       plan.setEnabled(true).setTarget(target).clearCandidate();
       plan.setFailures(operation.getWork().getGaps().isEmpty() ? 0 : 1);
@@ -311,32 +301,27 @@ public record BackupSteps(String id, Phase phase) {
     return changes;
   }
 
-  /** Returns the part of the data to verify, such as "2/7". Only all data can disprove damage. */
+  /** Returns the part of the data to verify, such as "2/7", or an empty string if none is due. */
   public static String partToVerify(Snapshot state, BackupOperation operation) {
-    BackupPlan plan = BackupCatalog.plan(state);
-    long bytes =
-        BackupCatalog.latest(state)
-            .map(latest -> BackupReport.summary(latest).getSizeBytes())
-            .orElse(0L);
-    int parts =
-        operation.getWork().getRun().getVerifyAll() || !plan.getDamage().isEmpty()
-            ? 1
-            : Math.clamp(bytes / VERIFIED_BYTES, 1, PARTS_MAX);
-    return (Math.floorMod(plan.getVerifications(), parts) + 1) + "/" + parts;
+    return new ReadBackRotation(state, operation).part();
   }
 
-  /** No backup expires while the repository is damaged. */
+  /**
+   * The phase repeats while more data is due. No backup expires while the repository is damaged.
+   */
   public Decision<Snapshot> verified(BackupJobStatus result) {
     return step(
         (draft, context, operation) -> {
           BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
-          if (!result.getLocked()) {
-            plan.setDamage(result.getDamage()).setVerifications(plan.getVerifications() + 1);
+          if (result.getLocked()) {
+            return finish(draft, operation, plan, true, context.now());
           }
-          if (result.getLocked() || !result.getDamage().isEmpty()) {
-            return finish(draft, operation, plan, result.getLocked(), context.now());
+          plan.setDamage(result.getDamage());
+          if (!result.getDamage().isEmpty()) {
+            return finish(draft, operation, plan, false, context.now());
           }
-          operation.setPhase(Phase.EXPIRING);
+          boolean moreIsDue = new ReadBackRotation(draft, operation.build()).recordIntact(plan);
+          operation.setPhase(moreIsDue ? Phase.VERIFYING : Phase.EXPIRING);
           return List.of(BackupCatalog.put(plan));
         });
   }
@@ -354,12 +339,10 @@ public record BackupSteps(String id, Phase phase) {
     return step(
         (draft, context, operation) -> {
           BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
-          return finish(
-              draft,
-              operation,
-              locked ? plan : plan.clearExpiredSnapshots(),
-              locked,
-              context.now());
+          if (!locked) {
+            plan.clearExpiredSnapshots();
+          }
+          return finish(draft, operation, plan, locked, context.now());
         });
   }
 
@@ -375,11 +358,7 @@ public record BackupSteps(String id, Phase phase) {
           "Another restic process has locked the repository, so the next backup verifies it and"
               + " removes old backups.");
     }
-    String gaps = operation.getWork().getGaps();
-    String problem =
-        !plan.getDamage().isEmpty()
-            ? "the repository is damaged: " + plan.getDamage()
-            : gaps.isEmpty() ? "" : "the backup is incomplete: " + gaps;
+    String problem = problem(plan.getDamage(), operation.getWork().getGaps());
     plan.setAttemptedAt(Durations.toWire(now))
         .setFailures(problem.isEmpty() ? 0 : plan.getFailures() + 1);
     return concat(
@@ -387,6 +366,13 @@ public record BackupSteps(String id, Phase phase) {
         problem.isEmpty()
             ? end(draft, operation, Phase.DONE, "The backup is complete.", now)
             : end(draft, operation, Phase.FAILED, problem, now));
+  }
+
+  private static String problem(String damage, String gaps) {
+    if (!damage.isEmpty()) {
+      return "the repository is damaged: " + damage;
+    }
+    return gaps.isEmpty() ? "" : "the backup is incomplete: " + gaps;
   }
 
   public Decision<Snapshot> fail(String why) {
@@ -401,14 +387,8 @@ public record BackupSteps(String id, Phase phase) {
         switch (operation.getKind()) {
           case BACKUP -> {
             plan.setAttemptedAt(Durations.toWire(now)).setFailures(plan.getFailures() + 1);
-            boolean saved =
-                operation.getPhase() == Phase.VERIFYING || operation.getPhase() == Phase.EXPIRING;
-            yield plan.setFailure(
-                    (saved
-                            ? "the backup was saved, but the repository's upkeep failed: "
-                            : "the backup failed: ")
-                        + why)
-                .getFailure();
+            plan.setFailure(describeFailedBackup(operation.getPhase(), why));
+            yield plan.getFailure();
           }
           case ENABLE -> {
             plan.setCandidate(withoutSettings(plan.getCandidate()));
@@ -422,6 +402,13 @@ public record BackupSteps(String id, Phase phase) {
         };
     return concat(
         List.of(BackupCatalog.put(plan)), end(draft, operation, Phase.FAILED, message, now));
+  }
+
+  private static String describeFailedBackup(Phase phase, String why) {
+    if (phase == Phase.VERIFYING || phase == Phase.EXPIRING) {
+      return "the backup was saved, but the repository's upkeep failed: " + why;
+    }
+    return "the backup failed: " + why;
   }
 
   static BackupTarget withoutSettings(BackupTarget target) {
