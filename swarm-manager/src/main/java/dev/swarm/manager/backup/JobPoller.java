@@ -34,6 +34,11 @@ import java.util.function.Supplier;
 final class JobPoller {
   private static final Duration POLL_DELAY = Duration.ofMillis(200);
 
+  /**
+   * A node delays its answer while the job runs. After so late an answer, a poll needs no delay.
+   */
+  private static final Duration LONG_POLL = Duration.ofMillis(500);
+
   /** No node is connected just after an election, or while its daemon restarts. */
   private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
 
@@ -64,50 +69,82 @@ final class JobPoller {
 
   /** Completes when the job is done, or has downloaded what it may not install yet. */
   CompletionStage<BackupJobStatus> run(NodeId node, BackupJob job) {
-    CompletableFuture<BackupJobStatus> result = new CompletableFuture<>();
-    later(Duration.ZERO, () -> poll(node, job, clock.nanoTime(), result));
-    return result.whenComplete((status, failure) -> progress.remove(node.value()));
+    PolledJob polled = new PolledJob(node, job);
+    later(Duration.ZERO, polled::poll);
+    return polled.result.whenComplete((status, failure) -> progress.remove(node.value()));
   }
 
-  private void poll(
-      NodeId node, BackupJob job, long answeredNanos, CompletableFuture<BackupJobStatus> result) {
-    String name = state.get().nodeName(node);
-    if (state.get().nodes().find(node).map(Node::isDown).orElse(true)) {
-      result.completeExceptionally(new IOException("node %s is Down".formatted(name)));
-      return;
+  /** One job on one node. Used on the event loop. */
+  private final class PolledJob {
+    private final NodeId node;
+    private final BackupJob job;
+    private final CompletableFuture<BackupJobStatus> result = new CompletableFuture<>();
+
+    /** When the oldest request without an answer was sent. */
+    private long askedNanos;
+
+    PolledJob(NodeId node, BackupJob job) {
+      this.node = node;
+      this.job = job;
     }
-    host.ask(node, job)
-        .whenComplete(
-            (status, failure) ->
-                later(
-                    Duration.ZERO,
-                    () -> {
-                      if (failure != null) {
-                        if (isOutage(failure)
-                            && clock.nanoTime() - answeredNanos < OUTAGE_MAX.toNanos()) {
-                          later(POLL_DELAY, () -> poll(node, job, answeredNanos, result));
-                        } else {
-                          result.completeExceptionally(
-                              new IOException(
-                                  "node %s: %s".formatted(name, TransferBroker.explain(failure))));
-                        }
-                        return;
-                      }
-                      String message =
-                          Printable.of(
-                              Excerpt.of(status.getMessage(), AgentMethod.ERROR_BYTES_MAX));
-                      if (status.getState() == State.FAILED) {
-                        result.completeExceptionally(new IOException(message));
-                      } else if (status.getState() == State.DONE
-                          || (status.getState() == State.DOWNLOADED && !job.getInstall())) {
-                        result.complete(status);
-                      } else {
-                        progress.compute(
-                            node.value(),
-                            (key, old) -> message.isEmpty() ? old : name + ": " + message);
-                        later(POLL_DELAY, () -> poll(node, job, clock.nanoTime(), result));
-                      }
-                    }));
+
+    void poll() {
+      askedNanos = clock.nanoTime();
+      send();
+    }
+
+    private void send() {
+      if (state.get().nodes().find(node).map(Node::isDown).orElse(true)) {
+        fail("node %s is Down".formatted(nodeName()));
+        return;
+      }
+      host.ask(node, job)
+          .whenComplete(
+              (status, failure) -> {
+                if (failure == null) {
+                  later(Duration.ZERO, () -> answered(status));
+                } else {
+                  later(Duration.ZERO, () -> unanswered(failure));
+                }
+              });
+    }
+
+    private void answered(BackupJobStatus status) {
+      String message = Printable.of(Excerpt.of(status.getMessage(), AgentMethod.ERROR_BYTES_MAX));
+      if (status.getState() == State.FAILED) {
+        fail(message);
+        return;
+      }
+      boolean awaitsInstall = status.getState() == State.DOWNLOADED && !job.getInstall();
+      if (status.getState() == State.DONE || awaitsInstall) {
+        result.complete(status);
+        return;
+      }
+      if (!message.isEmpty()) {
+        progress.put(node.value(), nodeName() + ": " + message);
+      }
+      later(hasWaited(LONG_POLL) ? Duration.ZERO : POLL_DELAY, this::poll);
+    }
+
+    private void unanswered(Throwable failure) {
+      if (isOutage(failure) && !hasWaited(OUTAGE_MAX)) {
+        later(POLL_DELAY, this::send);
+        return;
+      }
+      fail("node %s: %s".formatted(nodeName(), TransferBroker.explain(failure)));
+    }
+
+    private boolean hasWaited(Duration time) {
+      return clock.nanoTime() - askedNanos >= time.toNanos();
+    }
+
+    private String nodeName() {
+      return state.get().nodeName(node);
+    }
+
+    private void fail(String why) {
+      result.completeExceptionally(new IOException(why));
+    }
   }
 
   private static boolean isOutage(Throwable failure) {

@@ -24,14 +24,17 @@ import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.UnsavedData;
 import dev.swarm.v1.VolumeRestore;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /**
  * Does the work of one phase of a backup operation, and records its step. A new leader repeats the
@@ -171,23 +174,25 @@ final class PhaseRun {
             .toList();
     return jobs.each(groups, GroupBackup::nodeId, GroupBackup::run)
         .thenCompose(results -> findUnsaved().thenApply(done -> results))
-        .thenCompose(
-            results -> record(steps.volumesSaved(results.stream().flatMap(List::stream).toList())));
+        .thenCompose(results -> record(steps.volumesSaved(flatten(results))));
+  }
+
+  private CompletionStage<Snapshot> findUnsaved() {
+    List<NodeId> nodes = BackupGaps.nodesToAsk(requests.snapshot());
+    return jobs.each(nodes, NodeId::value, this::findUnsavedOn)
+        .thenCompose(answers -> record(BackupGaps.record(steps, flatten(answers))));
   }
 
   /** This job needs no credentials, and its failure costs no backup. */
-  private CompletionStage<Snapshot> findUnsaved() {
+  private CompletionStage<List<UnsavedData>> findUnsavedOn(NodeId node) {
     BackupJob job = job(Kind.FIND_UNSAVED).setName("unsaved").clearRepository().build();
-    return jobs.each(
-            BackupGaps.nodesToAsk(requests.snapshot()),
-            NodeId::value,
-            node ->
-                jobs.run(node, job)
-                    .thenApply(BackupJobStatus::getUnsavedList)
-                    .exceptionally(failure -> List.of()))
-        .thenCompose(
-            answers ->
-                record(BackupGaps.record(steps, answers.stream().flatMap(List::stream).toList())));
+    return jobs.run(node, job)
+        .thenApply(BackupJobStatus::getUnsavedList)
+        .exceptionally(failure -> List.of());
+  }
+
+  private static <T> List<T> flatten(List<List<T>> lists) {
+    return lists.stream().flatMap(List::stream).toList();
   }
 
   /** The state comes last, because it lists the snapshots that count. */
@@ -196,26 +201,41 @@ final class PhaseRun {
     // Waits for a new leader's first decision, which ends the backup in a forced new cluster.
     return record(steps.advance(Phase.SAVING_STATE))
         .thenCompose(state -> host.write(steps.stateToSave(state, at), stateKey()))
-        .thenCompose(
-            files ->
-                here(job(Kind.SAVE_DIRECTORY)
-                        .setDirectory(files.directory())
-                        .setTime(Durations.toWire(at)))
-                    .thenCompose(saved -> confirm(saved.getSnapshot()))
-                    .thenCompose(saved -> record(steps.stateSaved(at, saved, files.lostImages()))));
+        .thenCompose(files -> uploadState(files, at));
+  }
+
+  private CompletionStage<Snapshot> uploadState(BackupHost.StateFiles files, Instant at) {
+    BackupJob.Builder save =
+        job(Kind.SAVE_DIRECTORY).setDirectory(files.directory()).setTime(Durations.toWire(at));
+    return here(save)
+        .thenCompose(saved -> confirm(saved.getSnapshot()))
+        .thenCompose(saved -> record(steps.stateSaved(at, saved, files.lostImages())));
   }
 
   private CompletionStage<ResticSnapshot> confirm(ResticSnapshot saved) {
-    return here(job(Kind.LIST))
+    return listAfter(saved)
         .thenCompose(
-            listing ->
-                BackupSteps.unlisted(operation, saved, listing.getListedMap())
-                    .map(PhaseRun::<ResticSnapshot>failed)
-                    .orElseGet(
-                        () ->
-                            isFirst()
-                                ? restoreState(saved).thenApply(done -> saved)
-                                : CompletableFuture.completedStage(saved)));
+            listed -> {
+              Optional<String> missing = BackupSteps.unlisted(operation, saved, listed);
+              if (missing.isPresent()) {
+                return failed(missing.get());
+              }
+              if (isFirst()) {
+                return restoreState(saved).thenApply(done -> saved);
+              }
+              return CompletableFuture.completedStage(saved);
+            });
+  }
+
+  /**
+   * Lists the repository's snapshots. The node keeps a job's result for 30 s, so one listing serves
+   * both the confirmation and the expiry if the verification between them is short. A repeated
+   * expiry gets a new listing, because the first one has emptied the tag.
+   */
+  private CompletionStage<Map<String, Boolean>> listAfter(ResticSnapshot savedState) {
+    BackupJob.Builder list = job(Kind.LIST);
+    list.setName("list/%s/%s".formatted(savedState.getId(), list.getTag()));
+    return jobs.run(host.self(), list.build()).thenApply(BackupJobStatus::getListedMap);
   }
 
   private CompletionStage<?> restoreState(ResticSnapshot saved) {
@@ -233,19 +253,20 @@ final class PhaseRun {
   }
 
   private CompletionStage<?> expire() {
-    return here(job(Kind.LIST))
-        .thenCompose(listing -> record(steps.expire(listing.getListedMap())))
-        .thenCompose(
-            state -> {
-              BackupJob.Builder forget = job(Kind.FORGET);
-              BackupCatalog.plan(state)
-                  .getExpiredSnapshotsList()
-                  .forEach(id -> forget.addSnapshotsBuilder().setId(id));
-              return forget.getSnapshotsCount() == 0
-                  ? CompletableFuture.completedStage(BackupJobStatus.getDefaultInstance())
-                  : here(forget);
-            })
-        .thenCompose(result -> record(steps.expired(result.getLocked())));
+    StoredBackup latest = BackupCatalog.latest(start).orElse(StoredBackup.getDefaultInstance());
+    return listAfter(latest.getState())
+        .thenCompose(listed -> record(steps.expire(listed)))
+        .thenCompose(this::forgetExpired);
+  }
+
+  private CompletionStage<Snapshot> forgetExpired(Snapshot state) {
+    List<String> expired = BackupCatalog.plan(state).getExpiredSnapshotsList();
+    if (expired.isEmpty()) {
+      return record(steps.expired(false));
+    }
+    BackupJob.Builder forget = job(Kind.FORGET);
+    expired.forEach(id -> forget.addSnapshotsBuilder().setId(id));
+    return here(forget).thenCompose(result -> record(steps.expired(result.getLocked())));
   }
 
   private List<VolumeRestore> restores() {
@@ -269,45 +290,38 @@ final class PhaseRun {
     return jobs.each(
         LeftoverVolumes.of(requests.snapshot(), operation),
         volumes -> volumes.getFirst().getNodeId(),
-        volumes ->
-            jobs.run(
-                    new NodeId(volumes.getFirst().getNodeId()),
-                    job(Kind.RESTORE_VOLUMES)
-                        .setName("leftovers")
-                        .addAllRestores(volumes)
-                        .setInstall(true)
-                        .build())
-                .thenCompose(
-                    status -> record(LeftoverVolumes.moved(steps, volumes, status.getKeptList()))));
+        this::moveAside);
+  }
+
+  private CompletionStage<Snapshot> moveAside(List<VolumeRestore> volumes) {
+    NodeId node = new NodeId(volumes.getFirst().getNodeId());
+    BackupJob.Builder move =
+        job(Kind.RESTORE_VOLUMES).setName("leftovers").addAllRestores(volumes).setInstall(true);
+    return jobs.run(node, move.build())
+        .thenCompose(status -> record(LeftoverVolumes.moved(steps, volumes, status.getKeptList())));
   }
 
   /** One volume's failure does not keep the others from being restored. */
   private CompletionStage<?> installAll() {
-    return jobs.each(
-            restores(),
-            VolumeRestore::getNodeId,
-            restore ->
-                install(List.of(restore))
-                    .handle(
-                        (done, failure) ->
-                            Stream.ofNullable(failure)
-                                .map(
-                                    cause ->
-                                        "cannot restore %s: %s"
-                                            .formatted(
-                                                HostData.describe(restore.getName()),
-                                                Reason.of(cause)))
-                                .toList()))
-        .thenCompose(results -> moveLeftoversAside().thenApply(done -> results))
-        .thenCompose(
-            results -> {
-              List<String> failures = results.stream().flatMap(List::stream).toList();
-              return failures.isEmpty()
-                  ? record(steps.advance(Phase.RESUMING))
-                  : failed(
-                      BackupSteps.summary(failures)
-                          + "; repeat the command, or start the other tasks with 'swarm restore"
-                          + " --finish'");
-            });
+    return jobs.each(restores(), VolumeRestore::getNodeId, this::tryInstalling)
+        .thenCompose(errors -> moveLeftoversAside().thenCompose(done -> endInstalling(errors)));
+  }
+
+  /** Returns the error, if there is one. */
+  private CompletionStage<Optional<String>> tryInstalling(VolumeRestore restore) {
+    String prefix = "cannot restore %s: ".formatted(HostData.describe(restore.getName()));
+    return install(List.of(restore))
+        .thenApply(done -> Optional.<String>empty())
+        .exceptionally(failure -> Optional.of(prefix + Reason.of(failure)));
+  }
+
+  private CompletionStage<Snapshot> endInstalling(List<Optional<String>> errors) {
+    List<String> failures = errors.stream().flatMap(Optional::stream).toList();
+    if (failures.isEmpty()) {
+      return record(steps.advance(Phase.RESUMING));
+    }
+    return failed(
+        BackupSteps.summary(failures)
+            + "; repeat the command, or start the other tasks with 'swarm restore --finish'");
   }
 }

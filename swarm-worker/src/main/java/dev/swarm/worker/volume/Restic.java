@@ -162,13 +162,20 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
 
   /** Fails soon if the store cannot be reached, and pulls restic's image. */
   void reach() throws IOException {
-    var unused = new Run(REACH_LIMIT, List.of(), List.of("cat", "config", "--no-lock")).result();
+    var unused = hasLocks();
+  }
+
+  private boolean hasLocks() throws IOException {
+    Run listing = new Run(REACH_LIMIT, List.of(), List.of("list", "locks", "--no-lock"));
+    var unused = listing.result();
+    return listing.output.hasPrinted();
   }
 
   /** Tries to remove stale locks. Most locks prevent only the upkeep, which then reports them. */
   void open() throws IOException {
-    reach();
-    var unused = run("unlock");
+    if (hasLocks()) {
+      var unused = run("unlock");
+    }
   }
 
   /** Creates the repository and its bucket, unless they exist. */
@@ -341,8 +348,9 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
 
   /** Checks the repository's structure and a part of its data, and describes any damage. */
   Optional<String> verify(String part) throws IOException {
-    Run check =
-        new Run(MAINTENANCE_TIMEOUT, List.of(), List.of("check", "--read-data-subset", part));
+    List<String> command =
+        part.isEmpty() ? List.of("check") : List.of("check", "--read-data-subset", part);
+    Run check = new Run(MAINTENANCE_TIMEOUT, List.of(), command);
     // restic also counts a lock and a failed download as errors.
     Optional<String> damage = check.output.first(Symptom.WRONG_DATA);
     if (damage.isPresent()) {

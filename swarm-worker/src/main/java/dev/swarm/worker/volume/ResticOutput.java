@@ -73,6 +73,7 @@ final class ResticOutput {
   private JsonNode result = JSON.missingNode();
   private String lastCounts = "";
   private boolean retrying;
+  private boolean printed;
 
   ResticOutput(BackupRepository repository, Consumer<String> progress) {
     this.repository = repository;
@@ -81,6 +82,7 @@ final class ResticOutput {
 
   /** Takes a line of standard output, and returns whether it shows progress. */
   synchronized boolean output(String line) {
+    printed = true;
     JsonNode json = parse(line);
     String type = json.path("message_type").asText();
     // restic counts the bytes that it has read, whether or not the store accepts them.
@@ -160,6 +162,11 @@ final class ResticOutput {
     } catch (JsonProcessingException e) {
       return JSON.missingNode();
     }
+  }
+
+  /** Whether standard output had any line. */
+  synchronized boolean hasPrinted() {
+    return printed;
   }
 
   boolean has(Symptom symptom) {

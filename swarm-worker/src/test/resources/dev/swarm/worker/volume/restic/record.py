@@ -20,7 +20,7 @@ BUSY = 503, "ServiceUnavailable", "Please reduce your request rate."
 FULL = 507, "XMinioStorageFull", "Storage backend has reached its minimum free drive threshold."
 REVOKED = 403, "InvalidAccessKeyId", "The AWS Access Key Id you provided does not exist in our records."
 NO_BUCKET = 404, "NoSuchBucket", "The specified bucket does not exist"
-PROBE, CHECK, BACKUP = "cat config --no-lock", "check --read-data-subset 1/1", "backup . --force"
+PROBE, CHECK, BACKUP = "list locks --no-lock", "check --read-data-subset 1/1", "backup . --force"
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -112,7 +112,8 @@ class Store(http.server.ThreadingHTTPServer):
 
 
 CASES = {
-    "probe": (PROBE, lambda store: None),
+    "probe": (PROBE, Store.leave_lock),
+    "probe-no-locks": (PROBE, lambda store: None),
     "probe-no-repository": (PROBE, lambda store: store.objects.clear()),
     "probe-no-bucket": (PROBE, lambda store: store.refuse("", NO_BUCKET)),
     "probe-revoked-key": (PROBE, lambda store: store.refuse("", REVOKED)),
