@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Records when a host's engine creates, starts, pauses and removes containers during a backup. */
 public final class HelperTimeline implements AutoCloseable {
-  private final Instant began = Instant.now();
+  private final Instant began;
   private final DockerApi api;
   private final Process events;
 
@@ -20,6 +20,7 @@ public final class HelperTimeline implements AutoCloseable {
 
   private HelperTimeline(Host host) throws IOException {
     api = new DockerApi(host.engine().url());
+    began = Instant.now();
     events =
         new ProcessBuilder(
                 ContainerEngineProcess.CLIENT,
