@@ -9,6 +9,7 @@ import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.worker.engine.BackupTools;
 import dev.swarm.worker.engine.BackupTools.Bind;
 import dev.swarm.worker.volume.ResticOutput.Symptom;
+import dev.swarm.worker.volume.files.ParentSnapshot;
 import dev.swarm.worker.volume.files.TreeCount;
 import dev.swarm.worker.volume.files.TreeSize;
 import java.io.IOException;
@@ -39,6 +40,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   private static final String STATE_TAG = "state";
 
   static final int ID_CHARS = 20;
+  private static final int SHOWN_ID_CHARS = 8;
   private static final int FILES_SKIPPED = 3;
   private static final int NO_REPOSITORY = 10;
   private static final int LOCKED = 11;
@@ -194,9 +196,37 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
 
   /** Saves a directory that nothing else writes. */
   ResticSnapshot save(Path directory, List<String> options) throws IOException {
-    TreeCount expected = TreeCount.of(directory);
-    ResticSnapshot saved = save(List.of(new Bind(directory, "/swarm", false)), options);
-    requireEqual("saved", saved, expected);
+    return checked(save(List.of(new Bind(directory, "/swarm", false)), options), directory);
+  }
+
+  /**
+   * Saves a directory that nothing else writes. A file that has the same size and modification time
+   * in the parent snapshot gets its content from there.
+   *
+   * @param unread the number of files for which that must happen
+   */
+  ResticSnapshot saveChanges(Path directory, String parent, long unread, List<String> options)
+      throws IOException {
+    Run run =
+        backUp(
+            List.of(new Bind(directory, "/swarm", false)),
+            List.of("--parent", parent, "--ignore-inode"),
+            options);
+    boolean namesParent = run.output.details().contains(parent.substring(0, SHOWN_ID_CHARS));
+    if (run.exitCode == FILES_SKIPPED || (run.exitCode != 0 && namesParent)) {
+      throw new ParentSnapshot.UnusableException("restic cannot read it" + run.output.details());
+    }
+    ResticSnapshot saved = snapshotOf(run.result());
+    long unmodified = run.result().path("files_unmodified").asLong();
+    if (unmodified != unread) {
+      throw new ParentSnapshot.UnusableException(
+          "restic took %d files from it instead of %d".formatted(unmodified, unread));
+    }
+    return checked(saved, directory);
+  }
+
+  private static ResticSnapshot checked(ResticSnapshot saved, Path directory) throws IOException {
+    requireEqual("saved", saved, TreeCount.of(directory));
     return saved.toBuilder().setDiskBytes(TreeSize.of(directory).bytes()).build();
   }
 
@@ -232,19 +262,29 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
 
   /** Reads every file, because a write through a memory mapping need not change its times. */
   private ResticSnapshot save(List<Bind> binds, List<String> options) throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "backup", ".", "--force", "--retry-lock", "2m", "--host", repository.getSwarmId()));
+    return snapshotOf(backUp(binds, List.of("--force"), options).result());
+  }
+
+  private Run backUp(List<Bind> binds, List<String> changeDetection, List<String> options)
+      throws IOException {
+    List<String> command = new ArrayList<>(List.of("backup", "."));
+    command.addAll(changeDetection);
+    Collections.addAll(command, "--retry-lock", "2m", "--host", repository.getSwarmId());
     command.addAll(options);
-    JsonNode summary = new Run(STALL_LIMIT, binds, command).result();
+    return new Run(STALL_LIMIT, binds, command);
+  }
+
+  private static ResticSnapshot snapshotOf(JsonNode summary) throws IOException {
     if (summary.path("snapshot_id").asText().length() < ID_CHARS) {
       throw new IOException("restic reported no snapshot");
     }
     return ResticSnapshot.newBuilder()
         .setId(shortId(summary.path("snapshot_id")))
         .setFiles(summary.path("total_files_processed").asLong())
-        .setDirectories(summary.path("dirs_new").asLong())
+        .setDirectories(
+            summary.path("dirs_new").asLong()
+                + summary.path("dirs_changed").asLong()
+                + summary.path("dirs_unmodified").asLong())
         .setSizeBytes(summary.path("total_bytes_processed").asLong())
         .setAddedBytes(summary.path("data_added_packed").asLong())
         .build();

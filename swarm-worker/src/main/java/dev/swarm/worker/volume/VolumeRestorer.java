@@ -46,17 +46,25 @@ final class VolumeRestorer implements AutoCloseable {
     this.restic = restic;
   }
 
-  /** Does a trial restore. Only a paused volume's node must have room for a second copy. */
+  /** Does a trial restore. It stores only a paused volume's files, and only if they fit. */
   void test(List<VolumeRestore> restores) throws IOException {
     for (VolumeRestore restore : restores) {
-      if (restore.getBackup().getMode() != VolumeBackup.Mode.PAUSE) {
-        restic.reach();
+      restic.reach();
+      if (restore.getBackup().getMode() != VolumeBackup.Mode.PAUSE || !downloadIfItFits(restore)) {
         restic.progress().accept("reading back " + restore.getName());
         restic.readBack(restore.getBackup().getSnapshot());
-      } else {
-        restic.reach();
-        downloadVolume(restore);
       }
+    }
+  }
+
+  private boolean downloadIfItFits(VolumeRestore restore) throws IOException {
+    try (NodeVolumes.Staging staging = volumes.reserve(restore.getName(), 0)) {
+      long bytes = restore.getBackup().getSnapshot().getDiskBytes();
+      if (!new StagingSpace(staging.scratch()).fits(restore.getName(), bytes)) {
+        return false;
+      }
+      downloadTo(staging.scratch(), restore);
+      return true;
     }
   }
 

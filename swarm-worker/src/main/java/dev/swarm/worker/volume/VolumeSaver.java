@@ -1,22 +1,19 @@
 package dev.swarm.worker.volume;
 
-import com.google.protobuf.ByteString;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
-import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.VolumeBackupLabel;
+import dev.swarm.core.text.Printable;
 import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeBackup.Mode;
-import dev.swarm.v1.VolumeProperties;
 import dev.swarm.worker.engine.BackupTools;
 import dev.swarm.worker.engine.VolumeStore.Volume;
 import dev.swarm.worker.volume.MarkFiles.MarkFile;
-import dev.swarm.worker.volume.files.TreeCopy;
-import dev.swarm.worker.volume.files.TreeSize;
+import dev.swarm.worker.volume.files.ParentSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -26,28 +23,33 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Backs up a group of volumes as of one instant. It copies them to staging while their tasks run,
- * pauses the writers for the last pass, and only then uses the network. A volume whose tasks the
- * leader has stopped needs no copy. Used once; blocks.
+ * Backs up a group of volumes as of one instant. It copies their changes to staging while their
+ * tasks run, pauses the writers for the last pass, and uploads after they have resumed. A volume
+ * whose tasks the leader has stopped needs no copy. Used once; blocks.
  */
 final class VolumeSaver implements AutoCloseable {
   /** The file beside a volume's data in its snapshot. */
   static final String PROPERTIES = "properties";
 
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeSaver.class);
+  private static final int ATTEMPTS_WITH_PARENTS = 2;
   private static final int LIVE_PASSES_MAX = 4;
   private static final Duration SHORT_PASS = Duration.ofMillis(500);
-
-  /** Staging must not fill the disk on which the tasks write. */
-  private static final long SPARE_BYTES = 128 << 20;
 
   private final NodeVolumes volumes;
   private final Restic restic;
@@ -55,12 +57,9 @@ final class VolumeSaver implements AutoCloseable {
   private final Clock clock;
   private final Executor threads;
   private final Deque<Runnable> releases = new ArrayDeque<>();
-  private final List<TreeCopy> copies = new ArrayList<>();
+  private final Map<String, StagedVolume> copies = new LinkedHashMap<>();
   private Duration paused = Duration.ZERO;
   private boolean pausedHealthCheck;
-
-  private record Staged(
-      Volume volume, Path data, Mode mode, boolean singleFile, NodeVolumes.Staging staging) {}
 
   VolumeSaver(NodeVolumes volumes, Restic restic, BackupJob job, Clock clock, Executor threads) {
     this.volumes = volumes;
@@ -70,93 +69,74 @@ final class VolumeSaver implements AutoCloseable {
     this.threads = threads;
   }
 
+  /** If a parent snapshot is unusable, the whole group starts again, to stay at one instant. */
   List<VolumeBackup> save() throws IOException {
-    List<VolumeBackup> results = new ArrayList<>();
-    List<Staged> staged = new ArrayList<>();
-    long bytes = 0;
-    for (VolumeBackup wanted : job.getVolumesList()) {
-      Volume volume =
-          (HostData.isPath(wanted.getName()) ? findPath(wanted) : find(wanted)).orElse(null);
-      Mode mode =
-          volume == null
-              ? Mode.OFF
-              : wanted.getMode() == Mode.BY_LABEL
-                  ? VolumeBackupLabel.of(volume.labels()).orElse(Mode.PAUSE)
-                  : wanted.getMode();
-      if (volume == null || mode == Mode.OFF) {
-        results.add(wanted.toBuilder().setMode(Mode.OFF).build());
-        continue;
+    for (int attempt = 0; attempt < ATTEMPTS_WITH_PARENTS; attempt++) {
+      try {
+        return saveGroup(true);
+      } catch (ParentSnapshot.UnusableException e) {
+        LOG.info(
+            "backup job {} starts again: {}",
+            Printable.of(job.getName()),
+            Printable.of(Reason.of(e)));
+        close();
       }
-      Path data = NodeVolumes.directory(volume);
-      boolean singleFile = Files.isRegularFile(data);
-      if (singleFile) {
-        mode = Mode.PAUSE; // restic reads only a directory in place
-        bytes += Files.size(data);
-      } else if (mode == Mode.PAUSE) {
-        bytes += TreeSize.of(data).bytes();
-      }
-      staged.add(
-          new Staged(
-              volume,
-              data,
-              mode,
-              singleFile,
-              reserve(volume.name(), mode == Mode.PAUSE ? bytes + bytes / 10 + SPARE_BYTES : 0)));
     }
-    if (staged.isEmpty()) {
-      return results;
-    }
-    restic.reach();
-    Instant instant = copy(staged.stream().filter(one -> one.mode() == Mode.PAUSE).toList());
-    for (Staged one : staged) {
-      String name = one.volume().name();
-      Restic uploader =
-          new Restic(
-              restic.tools(),
-              restic.repository(),
-              done -> restic.progress().accept("uploading %s: %s".formatted(name, done)));
-      List<String> tags = List.of("--tag", job.getTag(), "--tag", "volume=" + name);
-      boolean live = one.mode() == Mode.LIVE;
-      if (live) {
-        writeProperties(one);
-      }
-      ResticSnapshot snapshot =
-          live
-              ? uploader.saveLive(one.staging().scratch(), one.data(), tags)
-              : one.mode() == Mode.STOP
-                  ? saveStopped(one, uploader, tags)
-                  : uploader.save(one.staging().scratch(), tags);
-      results.add(
-          VolumeBackup.newBuilder()
-              .setName(name)
-              .setMode(one.mode())
-              .setSnapshot(snapshot)
-              .setTakenAt(Durations.toWire(live ? clock.now() : instant))
-              .setPaused(Durations.toWire(one.mode() == Mode.PAUSE ? paused : Duration.ZERO))
-              .build());
-    }
-    return results;
+    return saveGroup(false);
   }
 
   boolean pausedHealthCheck() {
     return pausedHealthCheck;
   }
 
-  /** The pause covers the writers that are not tasks, which the leader cannot stop. */
-  private ResticSnapshot saveStopped(Staged one, Restic uploader, List<String> tags)
-      throws IOException {
-    String name = one.volume().name();
-    releases.push(volumes.lock(name));
-    writeProperties(one);
-    Duration limit = Durations.toJava(job.getPauseLimit());
-    try (BackupTools.Pause pause =
-        restic
-            .tools()
-            .pauseWriters(restic.repository().getImage(), Set.of(name), limit, lasted -> {})) {
-      ResticSnapshot saved = uploader.saveStopped(one.staging().scratch(), one.data(), tags);
-      pause.verify();
-      return saved;
+  private List<VolumeBackup> saveGroup(boolean withParents) throws IOException {
+    List<VolumeBackup> results = new ArrayList<>();
+    List<BackupSource> sources = new ArrayList<>();
+    for (VolumeBackup wanted : job.getVolumesList()) {
+      open(wanted)
+          .ifPresentOrElse(
+              sources::add, () -> results.add(wanted.toBuilder().setMode(Mode.OFF).build()));
     }
+    if (sources.isEmpty()) {
+      return results;
+    }
+    restic.reach();
+    List<BackupSource> staged = sources.stream().filter(one -> one.mode() == Mode.PAUSE).toList();
+    createCopies(staged, new StagingSpace(sources.getFirst().staging().scratch()));
+    makeRoom(withParents);
+    Instant instant = copy(staged);
+    for (BackupSource source : sources) {
+      results.add(upload(source, instant));
+    }
+    return results;
+  }
+
+  /** Returns empty if there is nothing to save. */
+  private Optional<BackupSource> open(VolumeBackup wanted) throws IOException {
+    String name = wanted.getName();
+    Volume volume = (HostData.isPath(name) ? findPath(wanted) : find(wanted)).orElse(null);
+    if (volume == null || modeOf(wanted, volume) == Mode.OFF) {
+      return Optional.empty();
+    }
+    Path data = NodeVolumes.directory(volume);
+    boolean singleFile = Files.isRegularFile(data);
+    // restic reads only a directory in place.
+    Mode mode = singleFile ? Mode.PAUSE : modeOf(wanted, volume);
+    NodeVolumes.Staging staging = volumes.reserve(name, 0);
+    releases.push(staging::close);
+    Restic uploader =
+        new Restic(
+            restic.tools(),
+            restic.repository(),
+            done -> restic.progress().accept("uploading %s: %s".formatted(name, done)));
+    return Optional.of(
+        new BackupSource(volume, data, mode, singleFile, staging, uploader, job.getTag()));
+  }
+
+  private static Mode modeOf(VolumeBackup wanted, Volume volume) {
+    return wanted.getMode() == Mode.BY_LABEL
+        ? VolumeBackupLabel.of(volume.labels()).orElse(Mode.PAUSE)
+        : wanted.getMode();
   }
 
   /** Returns empty for a volume that has no data on the node's disk, and should have none. */
@@ -181,118 +161,158 @@ final class VolumeSaver implements AutoCloseable {
     return Optional.empty();
   }
 
-  private NodeVolumes.Staging reserve(String name, long bytes) throws IOException {
-    try {
-      NodeVolumes.Staging staging = volumes.reserve(name, bytes);
-      releases.push(staging::close);
-      return staging;
-    } catch (IOException e) {
-      throw new IOException(
-          "cannot stage a copy: %s; free some space, or set the label %s=stop, which stops its tasks during the upload (live does not, but corrupts the backup of a database)"
-              .formatted(
-                  Reason.of(e),
-                  HostData.isPath(name)
-                      ? BackupPathsLabel.KEY + "=" + name
-                      : VolumeBackupLabel.KEY),
-          e);
+  private void createCopies(List<BackupSource> group, StagingSpace space) throws IOException {
+    for (BackupSource source : group) {
+      if (source.singleFile()) {
+        space.claim(source.name(), Files.size(source.data()));
+        continue;
+      }
+      space.require(source.name(), 0);
+      StagedVolume copy = new StagedVolume(source, space, clock, threads);
+      releases.push(copy::close);
+      copies.put(source.name(), copy);
+    }
+  }
+
+  /** The small copies get their space first, because a large one gains more from a seed. */
+  private void makeRoom(boolean withParents) throws IOException {
+    List<StagedVolume> bySize = new ArrayList<>(copies.values());
+    for (StagedVolume copy : bySize) {
+      if (!withParents) {
+        copy.forgetParent();
+      }
+      copy.estimate();
+    }
+    bySize.sort(Comparator.comparingLong(StagedVolume::estimatedBytes));
+    for (StagedVolume copy : bySize) {
+      if (withParents && copy.needsSeed()) {
+        copy.seed();
+      }
+      copy.claimSpace(copy.estimatedBytes());
     }
   }
 
   /** Returns the instant that the copies are from. */
-  private Instant copy(List<Staged> group) throws IOException {
-    restic
-        .progress()
-        .accept(
-            "copying "
-                + group.stream().map(one -> one.volume().name()).collect(Collectors.joining(", ")));
-    for (Staged one : group.stream().filter(each -> !each.singleFile()).toList()) {
-      TreeCopy copy =
-          new TreeCopy(
-              one.data(),
-              one.staging().data(),
-              NodeVolumes.parent(one.staging().scratch()),
-              clock,
-              threads);
-      releases.push(copy::close);
-      copies.add(copy);
-    }
-    // A pass is worth repeating while it gets much shorter.
-    long previous = Long.MAX_VALUE;
-    for (int passes = 0; passes < LIVE_PASSES_MAX; passes++) {
-      long start = clock.nanoTime();
-      for (TreeCopy copy : copies) {
-        copy.pass(false);
-        copy.await();
-      }
-      long took = clock.nanoTime() - start;
-      if (took < SHORT_PASS.toNanos() || took > previous / 2) {
-        break;
-      }
-      previous = took;
-    }
-    Instant instant = lastPass(group);
-    for (TreeCopy copy : copies) {
-      copy.await();
+  private Instant copy(List<BackupSource> group) throws IOException {
+    String names = group.stream().map(BackupSource::name).collect(Collectors.joining(", "));
+    restic.progress().accept("copying " + names);
+    livePasses();
+    Instant instant = lockedLastPass(group);
+    for (StagedVolume copy : copies.values()) {
+      copy.finish();
     }
     return instant;
   }
 
-  private Instant lastPass(List<Staged> group) throws IOException {
-    Set<String> names = group.stream().map(one -> one.volume().name()).collect(Collectors.toSet());
+  /** A pass is worth repeating while it gets much shorter. */
+  private void livePasses() throws IOException {
+    long previous = Long.MAX_VALUE;
+    for (int passes = 0; passes < LIVE_PASSES_MAX; passes++) {
+      long start = clock.nanoTime();
+      for (StagedVolume copy : copies.values()) {
+        copy.livePass();
+      }
+      long took = clock.nanoTime() - start;
+      if (took < SHORT_PASS.toNanos() || took > previous / 2) {
+        return;
+      }
+      previous = took;
+    }
+  }
+
+  private Instant lockedLastPass(List<BackupSource> group) throws IOException {
     List<Runnable> locks = new ArrayList<>();
     try {
-      for (Staged one : group) {
-        locks.add(volumes.lock(one.volume().name()));
-        writeProperties(one);
+      for (BackupSource source : group) {
+        locks.add(volumes.lock(source.name()));
+        source.writeProperties();
       }
-      try (BackupTools.Pause pause =
-          restic
-              .tools()
-              .pauseWriters(
-                  restic.repository().getImage(),
-                  names,
-                  Durations.toJava(job.getPauseLimit()),
-                  lasted -> paused = lasted)) {
-        pausedHealthCheck = pause.affectsHealth();
-        try {
-          for (TreeCopy copy : copies) {
-            copy.pass(true);
-          }
-          for (Staged one : group.stream().filter(Staged::singleFile).toList()) {
-            Files.copy(
-                one.data(),
-                one.staging().data().resolve(HostFiles.FILE),
-                StandardCopyOption.COPY_ATTRIBUTES,
-                LinkOption.NOFOLLOW_LINKS);
-          }
-        } catch (IOException e) {
-          pause.verify(); // explains a file that has changed
-          throw e;
-        }
-        pause.verify();
-        return clock.now();
-      }
+      return pausedLastPass(group);
     } finally {
       locks.forEach(Runnable::run);
     }
   }
 
-  private static void writeProperties(Staged one) throws IOException {
-    Files.write(
-        one.staging().scratch().resolve(PROPERTIES),
-        VolumeProperties.newBuilder()
-            .putAllLabels(one.volume().labels())
-            .setSentFiles(
-                HostData.isPath(one.volume().name())
-                    ? ByteString.EMPTY
-                    : new SentRecord(one.data()).read())
-            .setSingleFile(one.singleFile())
-            .build()
-            .toByteArray());
+  private Instant pausedLastPass(List<BackupSource> group) throws IOException {
+    try (BackupTools.Pause pause = pauseWriters(group, lasted -> paused = lasted)) {
+      pausedHealthCheck = pause.affectsHealth();
+      try {
+        lastPass(group);
+      } catch (IOException e) {
+        pause.verify(); // explains a file that has changed
+        throw e;
+      }
+      pause.verify();
+      return clock.now();
+    }
+  }
+
+  private void lastPass(List<BackupSource> group) throws IOException {
+    for (StagedVolume copy : copies.values()) {
+      copy.lastPass();
+    }
+    for (BackupSource source : group.stream().filter(BackupSource::singleFile).toList()) {
+      Files.copy(
+          source.data(),
+          source.staging().data().resolve(HostFiles.FILE),
+          StandardCopyOption.COPY_ATTRIBUTES,
+          LinkOption.NOFOLLOW_LINKS);
+    }
+  }
+
+  private BackupTools.Pause pauseWriters(List<BackupSource> group, Consumer<Duration> lasted)
+      throws IOException {
+    Set<String> names = group.stream().map(BackupSource::name).collect(Collectors.toSet());
+    Duration limit = Durations.toJava(job.getPauseLimit());
+    return restic.tools().pauseWriters(restic.repository().getImage(), names, limit, lasted);
+  }
+
+  private VolumeBackup upload(BackupSource source, Instant instant) throws IOException {
+    ResticSnapshot snapshot =
+        switch (source.mode()) {
+          case LIVE -> saveLive(source);
+          case STOP -> saveStopped(source);
+          default -> saveStaged(source);
+        };
+    return VolumeBackup.newBuilder()
+        .setName(source.name())
+        .setMode(source.mode())
+        .setSnapshot(snapshot)
+        .setTakenAt(Durations.toWire(source.mode() == Mode.LIVE ? clock.now() : instant))
+        .setPaused(Durations.toWire(source.mode() == Mode.PAUSE ? paused : Duration.ZERO))
+        .build();
+  }
+
+  private ResticSnapshot saveStaged(BackupSource source) throws IOException {
+    return source.singleFile()
+        ? source.restic().save(source.staging().scratch(), source.backupTags())
+        : Objects.requireNonNull(copies.get(source.name())).upload();
+  }
+
+  private static ResticSnapshot saveLive(BackupSource source) throws IOException {
+    source.writeProperties();
+    return source.restic().saveLive(source.staging().scratch(), source.data(), source.backupTags());
+  }
+
+  /** The pause covers the writers that are not tasks, which the leader cannot stop. */
+  private ResticSnapshot saveStopped(BackupSource source) throws IOException {
+    releases.push(volumes.lock(source.name()));
+    source.writeProperties();
+    try (BackupTools.Pause pause = pauseWriters(List.of(source), lasted -> {})) {
+      ResticSnapshot saved =
+          source
+              .restic()
+              .saveStopped(source.staging().scratch(), source.data(), source.backupTags());
+      pause.verify();
+      return saved;
+    }
   }
 
   @Override
   public void close() {
-    releases.forEach(Runnable::run);
+    copies.clear();
+    while (!releases.isEmpty()) {
+      releases.pop().run();
+    }
   }
 }

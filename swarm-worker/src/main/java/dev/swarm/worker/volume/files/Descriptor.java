@@ -35,6 +35,7 @@ final class Descriptor implements AutoCloseable {
   private static final int SEEK_HOLE = 4;
   private static final int FALLOC_FL_PUNCH_HOLE_KEEP_SIZE = 3;
   private static final int SYNC_FILE_RANGE_WRITE = 2;
+  private static final int FICLONE = 0x40049409;
   private static final long UTIME_OMIT = (1 << 30) - 2;
   private static final int LISTING_BYTES = 16 << 10;
 
@@ -72,6 +73,22 @@ final class Descriptor implements AutoCloseable {
   /** Refers to a child without opening it: opening a device or a FIFO has side effects. */
   Descriptor pin(String name) throws IOException {
     return open(name, O_PATH);
+  }
+
+  /** Pins an entry at any depth below this directory. */
+  Descriptor pinPath(String relative) throws IOException {
+    int slash = relative.indexOf('/');
+    if (slash < 0) {
+      return pin(relative);
+    }
+    try (Descriptor directory = openDirectory(relative.substring(0, slash))) {
+      return directory.pinPath(relative.substring(slash + 1));
+    }
+  }
+
+  /** Returns a path to this inode, which is valid until the descriptor is closed. */
+  Path asPath() {
+    return Path.of("/proc/self/fd/" + fd);
   }
 
   Descriptor openDirectory(String name) throws IOException {
@@ -195,6 +212,11 @@ final class Descriptor implements AutoCloseable {
     } else {
       check("write", path, result);
     }
+  }
+
+  /** Makes this file a reflink: it shares the source's blocks until either file is written. */
+  void cloneFrom(Descriptor source) throws IOException {
+    check("clone", path, linux.call(Call.IOCTL, fd, FICLONE, source.fd, 0, 0));
   }
 
   void resize(long size) throws IOException {

@@ -8,9 +8,9 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +25,6 @@ final class FileStamps implements AutoCloseable {
   /** ext4 and XFS, whose handling of mapped pages was tested. tmpfs never cleans a page. */
   private static final Set<Long> TRUSTED_FILE_SYSTEMS = Set.of(0xef53L, 0x58465342L);
 
-  /** A newer ctime may be shared by a later write, or belong to a write that is in progress. */
-  private static final Duration SETTLED_AGE = Duration.ofSeconds(2);
-
   /** Reading a smaller file again costs less than a flush of its own. */
   private static final long OWN_FLUSH_BYTES_MIN = 1 << 20;
 
@@ -38,8 +35,7 @@ final class FileStamps implements AutoCloseable {
   private @Nullable DataInputStream in;
   private @Nullable DataOutputStream out;
   private @Nullable Stamp head;
-  private long device;
-  private Instant flushed = Instant.MIN;
+  private Flush flush = new Flush(0, Instant.MIN);
 
   private record Stamp(String path, long inode, long size, long changeNanos, long blocks) {
     static Stamp of(String path, Status status, long blocks) {
@@ -70,23 +66,11 @@ final class FileStamps implements AutoCloseable {
     out = null;
     in = previous == null ? null : previous.input(0, Linux.BUFFER_BYTES);
     advance();
-    if (!last && flush(volume)) {
+    Optional<Flush> flushed = last ? Optional.empty() : Flush.of(volume, clock);
+    if (flushed.isPresent()) {
+      flush = flushed.get();
       next = new ScratchFile(scratchDirectory);
       out = new DataOutputStream(new BufferedOutputStream(next.output(), Linux.BUFFER_BYTES));
-    }
-  }
-
-  private boolean flush(Path volume) throws IOException {
-    try (Descriptor root = Descriptor.root(volume)) {
-      if (!trusts(root)) {
-        return false;
-      }
-      device = root.status().device();
-      flushed = clock.instant();
-      root.syncFileSystem();
-      return true;
-    } catch (Linux.Failure e) {
-      return false; // a volume must be able to leave a disk that fails writes
     }
   }
 
@@ -99,7 +83,7 @@ final class FileStamps implements AutoCloseable {
       advance();
     }
     return head != null
-            && status.device() == device
+            && status.device() == flush.device()
             && head.equals(Stamp.of(path, status, head.blocks))
         ? OptionalLong.of(head.blocks)
         : OptionalLong.empty();
@@ -108,14 +92,13 @@ final class FileStamps implements AutoCloseable {
   /** Returns whether any write from now on changes the file's stamp. Must precede the read. */
   boolean watch(TreeWalker.Source file) throws IOException {
     Status status = file.status();
-    if (out == null || status.device() != device) {
+    if (out == null || status.device() != flush.device()) {
       return false;
     }
-    Instant settled = Instant.EPOCH.plusNanos(status.changeNanos()).plus(SETTLED_AGE);
-    if (settled.isBefore(flushed)) {
+    if (flush.covers(status)) {
       return true;
     }
-    if (status.size() < OWN_FLUSH_BYTES_MIN || !settled.isBefore(clock.instant())) {
+    if (status.size() < OWN_FLUSH_BYTES_MIN || !Flush.settledAt(status).isBefore(clock.instant())) {
       return false;
     }
     try {

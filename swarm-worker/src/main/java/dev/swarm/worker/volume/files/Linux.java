@@ -46,6 +46,7 @@ final class Linux {
     FTRUNCATE(77, 46),
     GETDENTS64(217, 61),
     GETXATTR(191, 8),
+    IOCTL(16, 29),
     LINKAT(265, 37),
     LISTXATTR(194, 11),
     LSEEK(8, 62),

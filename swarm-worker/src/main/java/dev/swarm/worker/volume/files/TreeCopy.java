@@ -38,6 +38,14 @@ public final class TreeCopy implements AutoCloseable {
     }
   }
 
+  void filterWith(ContentFilter filter) {
+    sender.filterWith(filter);
+  }
+
+  TreeWriter writer() {
+    return receiver.writer();
+  }
+
   /** Returns once the volume has been read. Call {@link #await} before the next pass. */
   public void pass(boolean last) throws IOException {
     Pipe pipe = Pipe.open();

@@ -65,6 +65,11 @@ public final class TreeReceiver implements AutoCloseable {
         directory, scratchDirectory, TreeWriter.overwrite(directory, scratchDirectory));
   }
 
+  /** For changes to the copy after the last pass. */
+  TreeWriter writer() {
+    return writer;
+  }
+
   void hashWith(BlockHash hash) {
     manifest.hashWith(hash);
   }

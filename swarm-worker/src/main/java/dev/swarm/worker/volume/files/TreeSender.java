@@ -33,6 +33,7 @@ public final class TreeSender implements AutoCloseable {
   private final Manifest manifest;
 
   private final FileStamps stamps;
+  private ContentFilter filter = new ContentFilter() {};
   private boolean receiverSkips;
 
   TreeSender(Path volume, Path scratchDirectory, InstantSource clock) {
@@ -46,6 +47,10 @@ public final class TreeSender implements AutoCloseable {
   public static TreeSender open(Path volume, Path scratchDirectory) throws IOException {
     Descriptor.root(volume).close();
     return new TreeSender(volume, scratchDirectory, new SystemClock()::now);
+  }
+
+  void filterWith(ContentFilter chosen) {
+    filter = chosen;
   }
 
   void hashWith(BlockHash hash) {
@@ -127,22 +132,32 @@ public final class TreeSender implements AutoCloseable {
 
     private void visit(Entry entry, TreeWalker.Source source) throws IOException {
       sendEntry(entry);
+      if (entry.kind() == Kind.HARD_LINK) {
+        filter.linked(entry, source.status());
+      }
       if (entry.kind() != Kind.FILE) {
         return;
       }
+      if (!filter.omits(entry, source.status())) {
+        sendContent(entry, source);
+      }
+      while (manifest.atBlock()) {
+        removeBlock();
+      }
+    }
+
+    private void sendContent(Entry entry, TreeWalker.Source source) throws IOException {
       OptionalLong unchanged = stamps.unchanged(entry.path(), source.status());
       if (unchanged.isPresent()) {
+        filter.kept(entry, source.status());
         keepBlocks(unchanged.getAsLong());
         stamps.add(entry.path(), source.status(), unchanged.getAsLong());
         return;
       }
       boolean watched = stamps.watch(source);
-      long blocks = source.readBlocks(this::sendBlock);
+      long blocks = filter.copiesItself(entry, source) ? 0 : source.readBlocks(this::sendBlock);
       if (watched) {
         stamps.add(entry.path(), source.status(), blocks);
-      }
-      while (manifest.atBlock()) {
-        removeBlock();
       }
     }
 

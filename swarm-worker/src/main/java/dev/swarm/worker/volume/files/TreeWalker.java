@@ -97,6 +97,10 @@ final class TreeWalker {
       return status;
     }
 
+    Descriptor descriptor() {
+      return file;
+    }
+
     void syncData() throws IOException {
       file.syncData();
     }
@@ -277,9 +281,13 @@ final class TreeWalker {
   }
 
   private static IOException changed(Descriptor file) {
+    return changed(file.path);
+  }
+
+  static IOException changed(String path) {
     return new IOException(
         "cannot copy "
-            + Entry.quote(file.path)
+            + Entry.quote(path)
             + ": it changed during the last pass; stop all programs that write to the volume");
   }
 }

@@ -125,6 +125,10 @@ final class TreeWriter implements AutoCloseable {
       }
     }
 
+    void cloneFrom(Descriptor source) throws IOException {
+      file.cloneFrom(source);
+    }
+
     void erase(long offset, int length) throws IOException {
       if (offset >= entry.size()) {
         return;
@@ -177,6 +181,13 @@ final class TreeWriter implements AutoCloseable {
       }
       pinned.setMode(0600); // a process that is not root must make a read-only file writable
       return new Target(entry, pinned.reopen(descriptors, true), true);
+    }
+  }
+
+  /** Changes only the seconds of an entry's modification time. */
+  void setTime(Entry entry, long seconds) throws IOException {
+    try (Descriptor pinned = parentOf(entry).pin(nameOf(entry.path()))) {
+      pinned.setModificationTime(seconds, entry.nanos());
     }
   }
 

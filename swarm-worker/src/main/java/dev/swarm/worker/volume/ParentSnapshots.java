@@ -1,0 +1,55 @@
+package dev.swarm.worker.volume;
+
+import dev.swarm.core.Sha256;
+import dev.swarm.core.spec.HostData;
+import dev.swarm.v1.BackupRepository;
+import dev.swarm.worker.engine.BootId;
+import dev.swarm.worker.volume.files.ParentSnapshot;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Decides where a node keeps each {@link ParentSnapshot}, and how long that is valid. */
+final class ParentSnapshots {
+  private static final String SUFFIX = ".swarm-saved";
+  private static final Duration UNUSED_LIMIT = Duration.ofDays(60);
+
+  private ParentSnapshots() {}
+
+  /** A list ends with a reboot, because a power failure can keep a write but lose its ctime. */
+  static ParentSnapshot of(BackupSource source, Instant now) throws IOException {
+    BackupRepository repository = source.restic().repository();
+    String boot = BootId.read();
+    String scope =
+        String.join(
+            "\n",
+            boot.isEmpty() ? now.toString() : boot,
+            repository.getUrl(),
+            repository.getPassword());
+    return new ParentSnapshot(fileOf(source, now), Sha256.hex(scope));
+  }
+
+  /** A volume's list is removed with the volume. The lists of host paths lie beside the volumes. */
+  private static Path fileOf(BackupSource source, Instant now) throws IOException {
+    if (!HostData.isPath(source.name())) {
+      return source.data().resolveSibling(source.data().getFileName() + SUFFIX);
+    }
+    Path volumes = NodeVolumes.parent(source.scratchDirectory());
+    removeUnused(volumes, now.minus(UNUSED_LIMIT));
+    return volumes.resolve("." + Sha256.hex(source.name()) + SUFFIX);
+  }
+
+  /** No volume's name starts with a dot. */
+  private static void removeUnused(Path volumes, Instant before) throws IOException {
+    try (DirectoryStream<Path> lists = Files.newDirectoryStream(volumes, ".*" + SUFFIX)) {
+      for (Path list : lists) {
+        if (Files.getLastModifiedTime(list).toInstant().isBefore(before)) {
+          Files.deleteIfExists(list);
+        }
+      }
+    }
+  }
+}

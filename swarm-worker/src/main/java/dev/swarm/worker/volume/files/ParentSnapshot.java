@@ -1,0 +1,168 @@
+package dev.swarm.worker.volume.files;
+
+import dev.swarm.core.port.Reason;
+import dev.swarm.host.tar.Entry;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's list of the files in its last snapshot of a volume. The list is a cache: without it, a
+ * backup reads all files. Calls block.
+ */
+public final class ParentSnapshot {
+  private static final Logger LOG = LoggerFactory.getLogger(ParentSnapshot.class);
+  private static final int VERSION = 1;
+
+  /** The backup must start again without this parent. */
+  public static final class UnusableException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public UnusableException(String reason) {
+      super("cannot build on the previous snapshot: " + reason);
+    }
+  }
+
+  /** How a file relates to the snapshot. */
+  enum Match {
+    /** The snapshot has the file's content. */
+    UNCHANGED,
+    /** The content may differ, although restic could find the same size and modification time. */
+    LOOKALIKE,
+    DIFFERENT
+  }
+
+  private final Path file;
+  private final String scope;
+  private Optional<String> id = Optional.empty();
+
+  /** Ignores a list that is damaged, or was written with another {@code scope}. */
+  public ParentSnapshot(Path file, String scope) {
+    this.file = file;
+    this.scope = VERSION + " " + scope;
+    try (DataInputStream in = open()) {
+      String writtenScope = in.readUTF();
+      String writtenId = in.readUTF();
+      in.transferTo(OutputStream.nullOutputStream()); // verifies the checksum
+      id = Optional.of(writtenId).filter(unused -> writtenScope.equals(this.scope));
+    } catch (IOException e) {
+      LOG.debug("no usable list of saved files in {}: {}", file, Reason.of(e));
+    }
+  }
+
+  private DataInputStream open() throws IOException {
+    InputStream compressed = Files.newInputStream(file);
+    try {
+      return new DataInputStream(
+          new BufferedInputStream(new GZIPInputStream(compressed, Linux.BUFFER_BYTES)));
+    } catch (IOException e) {
+      compressed.close();
+      throw e;
+    }
+  }
+
+  public Optional<String> id() {
+    return id;
+  }
+
+  public void forget() throws IOException {
+    id = Optional.empty();
+    Files.deleteIfExists(file);
+  }
+
+  /**
+   * Lists another snapshot.
+   *
+   * @param files the encoded {@link SavedFile}s, in the order of a walk
+   * @param exact false if the snapshot may have other files too, or other versions of these
+   */
+  void replace(String snapshot, Spool files, boolean exact) throws IOException {
+    forget();
+    Files.createFile(
+        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    try (OutputStream compressed = Files.newOutputStream(file);
+        DataOutputStream out =
+            new DataOutputStream(
+                new BufferedOutputStream(new GZIPOutputStream(compressed, Linux.BUFFER_BYTES)))) {
+      out.writeUTF(scope);
+      out.writeUTF(snapshot);
+      out.writeBoolean(exact);
+      files.forEach(
+          record -> {
+            out.writeInt(record.length);
+            out.write(record);
+          });
+      out.writeInt(0);
+    } catch (IOException e) {
+      forget();
+      throw e;
+    }
+    id = Optional.of(snapshot);
+  }
+
+  Cursor cursor() throws IOException {
+    Cursor cursor =
+        new Cursor(id.isPresent() ? open() : new DataInputStream(InputStream.nullInputStream()));
+    try {
+      if (id.isPresent()) {
+        cursor.start(scope, id.get());
+      }
+      return cursor;
+    } catch (IOException e) {
+      cursor.close();
+      throw e;
+    }
+  }
+
+  /** Looks up files in the order of a walk. */
+  static final class Cursor implements AutoCloseable {
+    private final DataInputStream in;
+    private boolean exact = true;
+    private @Nullable SavedFile head;
+
+    private Cursor(DataInputStream in) {
+      this.in = in;
+    }
+
+    private void start(String scope, String id) throws IOException {
+      if (!in.readUTF().equals(scope) || !in.readUTF().equals(id)) {
+        throw new UnusableException("another job has replaced the list of its files");
+      }
+      exact = in.readBoolean();
+      advance();
+    }
+
+    Match match(String path, Status status) throws IOException {
+      while (head != null && Entry.compare(head.path(), path) < 0) {
+        advance();
+      }
+      if (head == null || !head.path().equals(path) || !head.looksLike(status)) {
+        return exact ? Match.DIFFERENT : Match.LOOKALIKE;
+      }
+      return head.proven() && head.hasStatus(status) ? Match.UNCHANGED : Match.LOOKALIKE;
+    }
+
+    private void advance() throws IOException {
+      int length = in.readInt();
+      head = length == 0 ? null : SavedFile.decode(in.readNBytes(length));
+    }
+
+    @Override
+    public void close() throws IOException {
+      in.close();
+    }
+  }
+}

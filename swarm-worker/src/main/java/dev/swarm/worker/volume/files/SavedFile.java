@@ -1,0 +1,67 @@
+package dev.swarm.worker.volume.files;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.nio.ByteBuffer;
+
+/**
+ * One name of a regular file in a snapshot, with the status of its original.
+ *
+ * @param proven whether the original has the saved content for as long as it has this status
+ */
+record SavedFile(
+    String path,
+    long device,
+    long inode,
+    long size,
+    long changeNanos,
+    long seconds,
+    int nanos,
+    boolean proven) {
+  private static final int FIXED_BYTES = 5 * Long.BYTES + Integer.BYTES + 1;
+
+  static SavedFile of(String path, Status status, boolean proven) {
+    return new SavedFile(
+        path,
+        status.device(),
+        status.inode(),
+        status.size(),
+        status.changeNanos(),
+        status.seconds(),
+        status.nanos(),
+        proven);
+  }
+
+  boolean hasStatus(Status status) {
+    return looksLike(status)
+        && device == status.device()
+        && inode == status.inode()
+        && changeNanos == status.changeNanos();
+  }
+
+  /** Compares what restic compares with {@code --ignore-inode}. */
+  boolean looksLike(Status status) {
+    return size == status.size() && seconds == status.seconds() && nanos == status.nanos();
+  }
+
+  byte[] encode() {
+    ByteBuffer record = ByteBuffer.allocate(FIXED_BYTES + path.length());
+    record.putLong(device).putLong(inode).putLong(size).putLong(changeNanos);
+    record.putLong(seconds).putInt(nanos).put((byte) (proven ? 1 : 0));
+    return record.put(path.getBytes(ISO_8859_1)).array();
+  }
+
+  static SavedFile decode(byte[] record) {
+    String path = new String(record, FIXED_BYTES, record.length - FIXED_BYTES, ISO_8859_1);
+    ByteBuffer in = ByteBuffer.wrap(record);
+    return new SavedFile(
+        path,
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        in.getInt(),
+        in.get() == 1);
+  }
+}
