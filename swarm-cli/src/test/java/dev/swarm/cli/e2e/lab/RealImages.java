@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Builds images from the Caddy, Traefik, nginx, Postgres and restic installed on this machine, so
- * that no registry is needed. Each image is configured like the official one, as far as the example
- * stack needs.
+ * Builds images from the Caddy, Traefik, nginx, Postgres, Python and restic installed on this
+ * machine, so that no registry is needed. Each image is configured like the official one, as far as
+ * the example stack needs.
  */
 public final class RealImages {
   /** Starts a script that fills the directory $root, with a shell in it. */
@@ -57,6 +57,13 @@ public final class RealImages {
       events {}
       http { access_log off; include /etc/nginx/conf.d/*.conf; }
       END
+      """;
+
+  private static final String PYTHON =
+      """
+      locate() { /usr/bin/python3 -c "import $1; print(getattr($1, '__file__', ''))"; }
+      add_with_libraries /usr/bin/python3 $(locate mmap)
+      cp -rL --parents "$(locate os)" "$(dirname "$(locate encodings)")" "$root"
       """;
 
   private static final String POSTGRES =
@@ -119,6 +126,11 @@ public final class RealImages {
         .filter(Files::isExecutable)
         .max(Comparator.naturalOrder())
         .orElse(versions.toPath().resolve("VERSION/bin/postgres"));
+  }
+
+  /** Has only the built-in modules and mmap, so run {@code python3 -S}. */
+  public static void python(String tag, List<Host> hosts) {
+    build(tag, hosts, PYTHON, "", "ENV PATH=/bin:/usr/bin");
   }
 
   public static void traefik(String tag, List<Host> hosts) {

@@ -70,7 +70,7 @@ final class RepositoryRestoreIT {
       bank
       """;
 
-  private static final String ACCOUNTS =
+  static final String ACCOUNTS =
       """
       create table accounts as select n id, 100 balance, repeat('x', 200) pad from generate_series(1, 20000) n;
       create index on accounts (id);

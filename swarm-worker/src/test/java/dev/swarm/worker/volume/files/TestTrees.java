@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Builds and compares trees, with the JDK's file API wherever it suffices. */
-final class TestTrees {
-  static final boolean ROOT = "root".equals(System.getProperty("user.name"));
+public final class TestTrees {
+  public static final boolean ROOT = "root".equals(System.getProperty("user.name"));
   private static final LinkOption NOFOLLOW = LinkOption.NOFOLLOW_LINKS;
 
   private TestTrees() {}
@@ -49,7 +49,7 @@ final class TestTrees {
   }
 
   /** Describes everything that a copy must keep, except for holes. */
-  static String describe(Path root) throws IOException {
+  public static String describe(Path root) throws IOException {
     StringBuilder text = new StringBuilder();
     Map<Object, Integer> inodes = new HashMap<>();
     for (Path path : list(root)) {
@@ -88,7 +88,7 @@ final class TestTrees {
     }
   }
 
-  static void write(Path file, long offset, int length, Random random) throws IOException {
+  public static void write(Path file, long offset, int length, Random random) throws IOException {
     byte[] data = new byte[length];
     random.nextBytes(data);
     try (FileChannel channel =
@@ -104,7 +104,7 @@ final class TestTrees {
   }
 
   /** Fills a directory with one of everything that this user can create. */
-  static void populate(Path root) throws Exception {
+  public static void populate(Path root) throws Exception {
     Random random = new Random(1);
     Path deep = Files.createDirectories(root.resolve("d".repeat(90)).resolve("e".repeat(90)));
     write(deep.resolve("long"), 0, 70_000, random);
@@ -148,7 +148,7 @@ final class TestTrees {
     assertTrue(bytes < 600_000, bytes + " bytes on disk");
   }
 
-  static void run(Path directory, String... command) throws Exception {
+  public static void run(Path directory, String... command) throws Exception {
     Process process =
         new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
