@@ -37,6 +37,7 @@ final class BackupJobs {
   private final Clock clock;
   private final Executor threads;
   private final Runnable changed;
+  private final StoreContact contact;
   private final Map<String, Job> jobs = new HashMap<>(); // guarded by this
 
   /** {@code changed} runs after a job that may have changed a volume. */
@@ -47,6 +48,7 @@ final class BackupJobs {
     this.clock = clock;
     this.threads = threads;
     this.changed = changed;
+    contact = new StoreContact(clock);
   }
 
   /** Starts a job unless it exists, and returns its status after at most a second. Blocks. */
@@ -128,6 +130,7 @@ final class BackupJobs {
         if (runOn(Thread.currentThread())) {
           tools.removeLeftovers();
           result = work().setState(State.DONE);
+          contact.jobSucceeded(request, result.build());
         }
       } catch (IOException | RuntimeException | InterruptedException e) {
         result.setMessage(Excerpt.of(Reason.of(e), AgentMethod.ERROR_BYTES_MAX));
@@ -175,6 +178,9 @@ final class BackupJobs {
         }
         case SAVE_VOLUMES -> {
           try (VolumeSaver saver = new VolumeSaver(volumes, restic, request, clock, threads)) {
+            if (contact.takeRecent(request)) {
+              saver.skipProbe();
+            }
             result.addAllVolumes(saver.save()).setPausedHealthCheck(saver.pausedHealthCheck());
           }
         }

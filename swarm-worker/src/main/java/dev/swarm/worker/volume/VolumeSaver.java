@@ -60,6 +60,7 @@ final class VolumeSaver implements AutoCloseable {
   private final Map<String, StagedVolume> copies = new LinkedHashMap<>();
   private Duration paused = Duration.ZERO;
   private boolean pausedHealthCheck;
+  private boolean probesStore = true;
 
   VolumeSaver(NodeVolumes volumes, Restic restic, BackupJob job, Clock clock, Executor threads) {
     this.volumes = volumes;
@@ -85,6 +86,11 @@ final class VolumeSaver implements AutoCloseable {
     return saveGroup(false);
   }
 
+  /** For a node that has restic's image, and has just reached the store. */
+  void skipProbe() {
+    probesStore = false;
+  }
+
   boolean pausedHealthCheck() {
     return pausedHealthCheck;
   }
@@ -100,7 +106,10 @@ final class VolumeSaver implements AutoCloseable {
     if (sources.isEmpty()) {
       return results;
     }
-    restic.reach();
+    if (probesStore) {
+      restic.reach();
+    }
+    probesStore = true; // a second attempt may follow a failure of the store
     List<BackupSource> staged = sources.stream().filter(one -> one.mode() == Mode.PAUSE).toList();
     createCopies(staged, new StagingSpace(sources.getFirst().staging().scratch()));
     makeRoom(withParents);

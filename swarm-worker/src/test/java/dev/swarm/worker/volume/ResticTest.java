@@ -185,6 +185,20 @@ class ResticTest {
   }
 
   @Test
+  void openUnlocksOnlyARepositoryWithLocks() throws IOException {
+    replay("probe-no-locks").open();
+    assertEquals(1, commands.size());
+    replay("probe", "unlock").open();
+    assertEquals(3, commands.size());
+  }
+
+  @Test
+  void checkWithoutAPartReadsNoData() throws IOException {
+    assertEquals(Optional.empty(), replay("check").verify(""));
+    assertFalse(commands.getFirst().contains("--read-data"));
+  }
+
+  @Test
   void lockIsNoDamageAndOnlyASummaryProvesHealth() throws IOException {
     assertThrows(Restic.LockedException.class, () -> replay("check-locked", "lock").verify("1/1"));
     assertEquals(Optional.empty(), replay("check").verify("1/1"));
