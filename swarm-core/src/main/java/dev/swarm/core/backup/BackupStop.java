@@ -42,8 +42,8 @@ public final class BackupStop {
     return !names.isEmpty();
   }
 
-  /** Returns the record that holds the tasks, which the operator or a node failure can remove. */
-  public Optional<VolumeOperation> hold(Snapshot state) {
+  /** Returns the record that stops the tasks, which the operator or a node failure can remove. */
+  public Optional<VolumeOperation> freeze(Snapshot state) {
     return VolumeOperations.find(state, id);
   }
 
@@ -64,21 +64,21 @@ public final class BackupStop {
     return Optional.empty();
   }
 
-  /** Changes nothing if there is an obstacle, such as an earlier leader's hold. */
+  /** Changes nothing if there is an obstacle, such as an earlier leader's freeze. */
   public Decision<Snapshot> begin() {
-    VolumeOperation hold =
+    VolumeOperation freeze =
         VolumeOperation.of(id, names, node, NodeId.NONE, VolumeOperation.Phase.FROZEN);
     return steps.step(
         (draft, context, operation) ->
             obstacle(draft).isPresent()
                 ? List.of()
-                : List.of(new Change.Put<>(StoredKinds.VOLUME_OPERATIONS, hold)));
+                : List.of(new Change.Put<>(StoredKinds.VOLUME_OPERATIONS, freeze)));
   }
 
   public Decision<Snapshot> end() {
     return steps.step(
         (draft, context, operation) ->
-            hold(draft).isPresent()
+            freeze(draft).isPresent()
                 ? List.of(new Change.Remove(StoredKinds.VOLUME_OPERATIONS, id))
                 : List.of());
   }

@@ -56,7 +56,7 @@ final class GroupBackup {
   }
 
   boolean holdsTasks(Snapshot state) {
-    return stop.hold(state).isPresent();
+    return stop.freeze(state).isPresent();
   }
 
   /** Returns each volume with its snapshot or its error. */
@@ -94,54 +94,56 @@ final class GroupBackup {
   }
 
   private CompletionStage<List<VolumeBackup>> save(String prefix) {
-    return send(job(Kind.SAVE_VOLUMES, prefix))
-        .thenCompose(
-            status -> {
-              List<VolumeBackup> results =
-                  BackupCoverage.results(
-                      group, status, Durations.toJava(operation.getStartedAt()), clock.now());
-              return isFirst() && status.getPausedHealthCheck()
-                  ? requests
-                      .submit(BackupSteps.of(operation).pausedHealthCheck(results))
-                      .thenApply(done -> results)
-                  : CompletableFuture.completedStage(results);
-            });
+    return send(job(Kind.SAVE_VOLUMES, prefix)).thenCompose(this::readResults);
+  }
+
+  private CompletionStage<List<VolumeBackup>> readResults(BackupJobStatus status) {
+    List<VolumeBackup> results =
+        BackupCoverage.results(
+            group, status, Durations.toJava(operation.getStartedAt()), clock.now());
+    if (!isFirst() || !status.getPausedHealthCheck()) {
+      return CompletableFuture.completedStage(results);
+    }
+    return requests
+        .submit(BackupSteps.of(operation).pausedHealthCheck(results))
+        .thenApply(done -> results);
   }
 
   /** No task stops before the node has restic's image and reaches the store. */
   private CompletionStage<List<VolumeBackup>> saveStopped() {
     return send(job(Kind.OPEN, "open"))
         .thenCompose(done -> requests.submit(stop.begin()))
-        .thenCompose(
-            state ->
-                stop.hold(state)
-                    .map(this::saveHeld)
-                    .orElseGet(() -> PhaseRun.failed(stop.obstacle(state).orElse(RELEASED))));
+        .thenCompose(this::saveOnceStopped);
   }
 
-  /** The job is named after the hold, because its result counts only if one hold spans it. */
-  private CompletionStage<List<VolumeBackup>> saveHeld(VolumeOperation hold) {
+  private CompletionStage<List<VolumeBackup>> saveOnceStopped(Snapshot state) {
+    VolumeOperation freeze = stop.freeze(state).orElse(null);
+    if (freeze == null) {
+      return PhaseRun.failed(stop.obstacle(state).orElse(RELEASED));
+    }
     long deadline = clock.nanoTime() + STOP_LIMIT.toNanos();
-    return jobs.until(
-            () ->
-                Optional.of("waiting for the tasks to stop")
-                    .filter(
-                        text ->
-                            holdsTasks(requests.snapshot())
-                                && !isQuiet(hold)
-                                && clock.nanoTime() - deadline < 0))
-        .thenCompose(
-            done ->
-                isQuiet(hold)
-                    ? save("save-" + hold.meta().version())
-                    : PhaseRun.failed("its tasks did not stop"))
+    return jobs.until(() -> waitReason(freeze, deadline)).thenCompose(done -> saveFrozen(freeze));
+  }
+
+  private Optional<String> waitReason(VolumeOperation freeze, long deadline) {
+    boolean waits =
+        holdsTasks(requests.snapshot()) && !isQuiet(freeze) && clock.nanoTime() - deadline < 0;
+    return waits ? Optional.of("waiting for the tasks to stop") : Optional.empty();
+  }
+
+  /** The job is named after the freeze, because its result counts only if one freeze spans it. */
+  private CompletionStage<List<VolumeBackup>> saveFrozen(VolumeOperation freeze) {
+    if (!isQuiet(freeze)) {
+      return PhaseRun.failed("its tasks did not stop");
+    }
+    return save("save-" + freeze.meta().version())
         .thenApply(
             results ->
                 holdsTasks(requests.snapshot()) ? results : BackupCoverage.failed(group, RELEASED));
   }
 
-  private boolean isQuiet(VolumeOperation hold) {
-    return VolumeOperations.isQuiet(requests.snapshot(), hold);
+  private boolean isQuiet(VolumeOperation freeze) {
+    return VolumeOperations.isQuiet(requests.snapshot(), freeze);
   }
 
   private CompletionStage<List<VolumeBackup>> tryRestoring(List<VolumeBackup> results) {
@@ -149,14 +151,13 @@ final class GroupBackup {
     results.stream()
         .filter(VolumeBackup::hasSnapshot)
         .forEach(volume -> trial.addRestoresBuilder().setName(volume.getName()).setBackup(volume));
-    return trial.getRestoresCount() == 0
-        ? CompletableFuture.completedStage(results)
-        : send(trial)
-            .handle(
-                (done, failure) ->
-                    failure == null
-                        ? results
-                        : BackupCoverage.failed(
-                            group, "the trial restore failed: " + Reason.of(failure)));
+    if (trial.getRestoresCount() == 0) {
+      return CompletableFuture.completedStage(results);
+    }
+    return send(trial).handle((done, failure) -> failure == null ? results : trialFailed(failure));
+  }
+
+  private List<VolumeBackup> trialFailed(Throwable failure) {
+    return BackupCoverage.failed(group, "the trial restore failed: " + Reason.of(failure));
   }
 }
