@@ -402,7 +402,7 @@ class ArchitectureTest {
       List.of(
           // adapters
           "dev.swarm.host.SystemClock",
-"dev.swarm.host.SystemRandom",
+          "dev.swarm.host.SystemRandom",
           "dev.swarm.host.NodeThreads",
           "dev.swarm.worker.network.NftEvents", // blocks in a system call
           "dev.swarm.host.ThreadEventLoop",
