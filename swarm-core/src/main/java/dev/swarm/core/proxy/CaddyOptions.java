@@ -60,7 +60,12 @@ final class CaddyOptions {
       CaddyAccessLog.add(root, handlers, backend);
     }
     if (!options.headers().isEmpty()) {
-      setHeaders(handlers, options.headers());
+      // Deferred changes replace the backend's headers.
+      setHeaders(handlers, options.headers()).put("deferred", true);
+      if (options.passwords().isPresent()) {
+        // Caddy skips deferred changes when it rejects a password.
+        var unused = setHeaders(handlers, options.headers());
+      }
     }
     protectOtherPaths(handlers, backend.route());
     if (!options.allowed().isEmpty()) {
@@ -105,10 +110,8 @@ final class CaddyOptions {
     }
   }
 
-  private static void setHeaders(ArrayNode handlers, Map<String, String> headers) {
-    // Deferred changes replace the backend's headers.
-    ObjectNode response =
-        CaddyHandlers.add(handlers, "headers").putObject("response").put("deferred", true);
+  private static ObjectNode setHeaders(ArrayNode handlers, Map<String, String> headers) {
+    ObjectNode response = CaddyHandlers.add(handlers, "headers").putObject("response");
     headers.forEach(
         (name, value) -> {
           if (value.isEmpty()) {
@@ -117,6 +120,7 @@ final class CaddyOptions {
             response.withObject("/set").putArray(name).add(value);
           }
         });
+    return response;
   }
 
   private static void stripPrefix(ArrayNode handlers, String prefix) {

@@ -106,6 +106,21 @@ class CaddyOptionsTest {
   }
 
   @Test
+  void rejectedAndAcceptedLoginsGetTheRoutesHeadersOnce() throws IOException {
+    shop.rotate("ann:" + HASH + "\n");
+    shop.serve("web", "a.test:8000", "basic-auth=users", "header.X-Frame-Options=DENY");
+    start();
+
+    for (String login : List.of("ann:wrong", "ann:secret")) {
+      String response = get("a.test/", "-i", "-u", login);
+      assertEquals(
+          List.of("x-frame-options: DENY"),
+          response.lines().filter(line -> line.startsWith("x-frame-options")).toList(),
+          response);
+    }
+  }
+
+  @Test
   void optionsChangeRequestsAndResponses() throws IOException {
     shop.serve(
         "web",
