@@ -204,7 +204,7 @@ class BackupJobsTest {
   void writersResumeBeforeAnUploadThatFailsAndARestartRepeatsIt() throws Exception {
     failing = "backup";
     assertEquals(0, assertEnds(State.FAILED, job(Kind.SAVE_VOLUMES)).getVolumesCount());
-    assertEquals(List.of("cat", "pause", "verify", "resume", "backup"), steps);
+    assertEquals(List.of("list", "pause", "verify", "resume", "backup"), steps);
     restart();
     assertTrue(assertEnds(State.DONE, job(Kind.SAVE_VOLUMES)).getVolumes(0).hasSnapshot());
   }
@@ -226,7 +226,7 @@ class BackupJobsTest {
   void brokenPauseUploadsNothing() throws Exception {
     failing = "verify";
     assertEnds(State.FAILED, job(Kind.SAVE_VOLUMES));
-    assertEquals(List.of("cat", "pause", "verify", "resume"), steps);
+    assertEquals(List.of("list", "pause", "verify", "resume"), steps);
   }
 
   @Test

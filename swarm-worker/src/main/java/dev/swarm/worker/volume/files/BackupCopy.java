@@ -4,6 +4,7 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.host.tar.Entry;
 import dev.swarm.host.tar.Entry.Kind;
 import dev.swarm.worker.volume.files.ParentSnapshot.Match;
+import dev.swarm.worker.volume.files.SavedFile.Proof;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,7 +129,7 @@ public final class BackupCopy implements AutoCloseable {
   /** Compares a file that was too new for a stamp, so that the next backup need not copy it. */
   private static SavedFile prove(
       SavedFile file, Flush flush, Descriptor originals, Descriptor copies) {
-    if (file.proven() || file.size() > COMPARED_BYTES_MAX) {
+    if (file.proof() != Proof.NONE || file.size() > COMPARED_BYTES_MAX) {
       return file;
     }
     try (Descriptor original = originals.pinPath(file.path());
@@ -139,7 +140,7 @@ public final class BackupCopy implements AutoCloseable {
               && file.hasStatus(status)
               && flush.covers(status)
               && Files.mismatch(original.asPath(), copied.asPath()) < 0;
-      return same ? SavedFile.of(file.path(), status, true) : file;
+      return same ? SavedFile.of(file.path(), status, Proof.CONTENT) : file;
     } catch (IOException e) {
       return file; // a writer may have removed it
     }
@@ -173,6 +174,11 @@ public final class BackupCopy implements AutoCloseable {
         staged.addFile(file, status, Match.UNCHANGED, true);
       }
       return unchanged;
+    }
+
+    @Override
+    public boolean omitsUnopened(Entry file, Status status) throws IOException {
+      return saved.lacksXattrs(file.path()) && omits(file, status);
     }
 
     @Override

@@ -13,6 +13,11 @@ interface ContentFilter {
     return false;
   }
 
+  /** Like {@link #omits}, but only for a file that is known to have no extended attributes. */
+  default boolean omitsUnopened(Entry file, Status status) throws IOException {
+    return false;
+  }
+
   /** Reports a needed file whose stamp proves it unchanged since an earlier pass copied it. */
   default void kept(Entry file, Status status) throws IOException {}
 

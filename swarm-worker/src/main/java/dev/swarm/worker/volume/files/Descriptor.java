@@ -375,7 +375,7 @@ final class Descriptor implements AutoCloseable {
     return linux.text(name);
   }
 
-  private String pathOf(String name) {
+  String pathOf(String name) {
     return path.isEmpty() ? name : path + "/" + name;
   }
 

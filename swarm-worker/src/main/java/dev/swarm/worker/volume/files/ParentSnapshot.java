@@ -146,13 +146,25 @@ public final class ParentSnapshot {
     }
 
     Match match(String path, Status status) throws IOException {
+      SavedFile saved = find(path);
+      if (saved == null || !saved.looksLike(status)) {
+        return exact ? Match.DIFFERENT : Match.LOOKALIKE;
+      }
+      boolean proven = saved.proof() != SavedFile.Proof.NONE && saved.hasStatus(status);
+      return proven ? Match.UNCHANGED : Match.LOOKALIKE;
+    }
+
+    /** The answer holds only for an unchanged file. */
+    boolean lacksXattrs(String path) throws IOException {
+      SavedFile saved = find(path);
+      return saved != null && saved.proof() == SavedFile.Proof.CONTENT_AND_NO_XATTRS;
+    }
+
+    private @Nullable SavedFile find(String path) throws IOException {
       while (head != null && Entry.compare(head.path(), path) < 0) {
         advance();
       }
-      if (head == null || !head.path().equals(path) || !head.looksLike(status)) {
-        return exact ? Match.DIFFERENT : Match.LOOKALIKE;
-      }
-      return head.proven() && head.hasStatus(status) ? Match.UNCHANGED : Match.LOOKALIKE;
+      return head != null && head.path().equals(path) ? head : null;
     }
 
     private void advance() throws IOException {

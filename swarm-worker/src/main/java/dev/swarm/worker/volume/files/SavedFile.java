@@ -4,11 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.ByteBuffer;
 
-/**
- * One name of a regular file in a snapshot, with the status of its original.
- *
- * @param proven whether the original has the saved content for as long as it has this status
- */
+/** One name of a regular file in a snapshot, with the status of its original. */
 record SavedFile(
     String path,
     long device,
@@ -17,10 +13,32 @@ record SavedFile(
     long changeNanos,
     long seconds,
     int nanos,
-    boolean proven) {
+    Proof proof) {
+  /** What is known about the original for as long as it has this status. */
+  enum Proof {
+    NONE('n'),
+    /** The original has the saved content. */
+    CONTENT('c'),
+    /** The original also has no extended attributes, so a pass need not open it. */
+    CONTENT_AND_NO_XATTRS('x');
+
+    private final byte code;
+
+    Proof(char code) {
+      this.code = (byte) code;
+    }
+
+    static Proof of(byte code) {
+      if (code == CONTENT_AND_NO_XATTRS.code) {
+        return CONTENT_AND_NO_XATTRS;
+      }
+      return code == CONTENT.code ? CONTENT : NONE;
+    }
+  }
+
   private static final int FIXED_BYTES = 5 * Long.BYTES + Integer.BYTES + 1;
 
-  static SavedFile of(String path, Status status, boolean proven) {
+  static SavedFile of(String path, Status status, Proof proof) {
     return new SavedFile(
         path,
         status.device(),
@@ -29,7 +47,7 @@ record SavedFile(
         status.changeNanos(),
         status.seconds(),
         status.nanos(),
-        proven);
+        proof);
   }
 
   boolean hasStatus(Status status) {
@@ -47,7 +65,7 @@ record SavedFile(
   byte[] encode() {
     ByteBuffer record = ByteBuffer.allocate(FIXED_BYTES + path.length());
     record.putLong(device).putLong(inode).putLong(size).putLong(changeNanos);
-    record.putLong(seconds).putInt(nanos).put((byte) (proven ? 1 : 0));
+    record.putLong(seconds).putInt(nanos).put(proof.code);
     return record.put(path.getBytes(ISO_8859_1)).array();
   }
 
@@ -62,6 +80,6 @@ record SavedFile(
         in.getLong(),
         in.getLong(),
         in.getInt(),
-        in.get() == 1);
+        Proof.of(in.get()));
   }
 }

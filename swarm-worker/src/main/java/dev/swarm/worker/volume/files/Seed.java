@@ -30,7 +30,7 @@ public final class Seed implements AutoCloseable {
 
   private void add(Entry entry, Status status, Flush flush) throws IOException {
     if (status.kind() == Kind.FILE && flush.covers(status)) {
-      files.add(SavedFile.of(entry.path(), status, true).encode());
+      files.add(SavedFile.of(entry.path(), status, SavedFile.Proof.CONTENT).encode());
     } else if (entry.kind() == Kind.FILE) {
       busyBytes += status.allocated();
     }

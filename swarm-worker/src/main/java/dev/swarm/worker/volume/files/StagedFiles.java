@@ -1,7 +1,9 @@
 package dev.swarm.worker.volume.files;
 
 import dev.swarm.host.tar.Entry;
+import dev.swarm.host.tar.Entry.Kind;
 import dev.swarm.worker.volume.files.ParentSnapshot.Match;
+import dev.swarm.worker.volume.files.SavedFile.Proof;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -61,12 +63,18 @@ final class StagedFiles implements AutoCloseable {
   }
 
   private void addName(Entry entry, Status status, Match match, boolean proven) throws IOException {
-    files.add(SavedFile.of(entry.path(), status, proven).encode());
+    files.add(SavedFile.of(entry.path(), status, proven ? proofOf(entry) : Proof.NONE).encode());
     if (match == Match.UNCHANGED) {
       placeholders++;
     } else if (match == Match.LOOKALIKE) {
       lookalikes.add(entry.encode());
     }
+  }
+
+  /** The entry of a later name never has the inode's extended attributes. */
+  private static Proof proofOf(Entry entry) {
+    boolean lacksXattrs = entry.kind() == Kind.FILE && entry.xattrs().isEmpty();
+    return lacksXattrs ? Proof.CONTENT_AND_NO_XATTRS : Proof.CONTENT;
   }
 
   /** Returns the encoded {@link SavedFile}s. */

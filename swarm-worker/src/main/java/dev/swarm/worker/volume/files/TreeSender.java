@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.OptionalLong;
 
 /**
@@ -103,7 +104,7 @@ public final class TreeSender implements AutoCloseable {
   }
 
   /** Merges a walk with the previous manifest. */
-  private final class Pass {
+  private final class Pass implements TreeWalker.Visitor {
     private final DataOutputStream out;
     private final byte[] block = new byte[Manifest.BLOCK_BYTES];
     private final boolean last;
@@ -121,7 +122,7 @@ public final class TreeSender implements AutoCloseable {
           volume,
           scratchDirectory,
           last ? TreeWalker.Tolerance.NONE : TreeWalker.Tolerance.UNREADABLE,
-          this::visit);
+          this);
       while (!manifest.atEnd()) {
         remove(Entry.decode(manifest.head()));
       }
@@ -130,7 +131,19 @@ public final class TreeSender implements AutoCloseable {
       out.close();
     }
 
-    private void visit(Entry entry, TreeWalker.Source source) throws IOException {
+    @Override
+    public boolean visitUnopened(String path, Status status) throws IOException {
+      Entry entry = TreeWalker.entry(path, status, Kind.FILE, "", Collections.emptySortedMap());
+      if (!filter.omitsUnopened(entry, status)) {
+        return false;
+      }
+      sendEntry(entry);
+      removeOtherBlocks();
+      return true;
+    }
+
+    @Override
+    public void visit(Entry entry, TreeWalker.Source source) throws IOException {
       sendEntry(entry);
       if (entry.kind() == Kind.HARD_LINK) {
         filter.linked(entry, source.status());
@@ -141,6 +154,10 @@ public final class TreeSender implements AutoCloseable {
       if (!filter.omits(entry, source.status())) {
         sendContent(entry, source);
       }
+      removeOtherBlocks();
+    }
+
+    private void removeOtherBlocks() throws IOException {
       while (manifest.atBlock()) {
         removeBlock();
       }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.SortedMap;
 
 /**
  * Reads a volume that an untrusted container may be changing, in the order of {@link
@@ -28,6 +29,11 @@ final class TreeWalker {
 
   interface Visitor {
     void visit(Entry entry, Source source) throws IOException;
+
+    /** Offers a regular file before it is opened. Returns true if that completes its visit. */
+    default boolean visitUnopened(String path, Status status) throws IOException {
+      return false;
+    }
   }
 
   interface BlockVisitor {
@@ -212,6 +218,9 @@ final class TreeWalker {
         return;
       }
       boolean shared = kind != Kind.DIRECTORY && status.links() > 1;
+      if (kind == Kind.FILE && !shared && visitor.visitUnopened(pinned.path, status)) {
+        return;
+      }
       String target = shared ? hardLinks.find(status) : null;
       if (target != null) {
         kind = Kind.HARD_LINK;
@@ -251,6 +260,9 @@ final class TreeWalker {
     if (status.kind() != Kind.FILE || status.links() > 1 || status.isMountIn(parentStatus)) {
       return false;
     }
+    if (visitor.visitUnopened(parent.pathOf(name), status)) {
+      return true;
+    }
     try (Descriptor file = parent.openFile(name)) {
       visit(entry(file, status, Kind.FILE, ""), file, status, depth);
     }
@@ -265,8 +277,19 @@ final class TreeWalker {
   }
 
   private Entry entry(Descriptor file, Status status, Kind kind, String target) throws IOException {
-    return new Entry(
+    boolean readsXattrs = opensFiles && kind != Kind.HARD_LINK;
+    return entry(
         file.path,
+        status,
+        kind,
+        target,
+        readsXattrs ? file.xattrs() : Collections.emptySortedMap());
+  }
+
+  static Entry entry(
+      String path, Status status, Kind kind, String target, SortedMap<String, String> xattrs) {
+    return new Entry(
+        path,
         kind,
         status.mode() & 07777,
         status.uid(),
@@ -277,7 +300,7 @@ final class TreeWalker {
         status.major(),
         status.minor(),
         target,
-        kind == Kind.HARD_LINK || !opensFiles ? Collections.emptySortedMap() : file.xattrs());
+        xattrs);
   }
 
   private static IOException changed(Descriptor file) {

@@ -107,6 +107,15 @@ class BackupCopyTest {
   }
 
   @Test
+  void extendedAttributesAreStagedWhetherOldOrNew() throws IOException {
+    TestTrees.setXattr(volume.resolve("cold"), "user.old", "01");
+    backUp();
+    TestTrees.setXattr(volume.resolve("file"), "user.new", "02");
+    assertEquals(new Counts(1, 1), backUp());
+    assertEquals(TestTrees.xattrs(volume), TestTrees.xattrs(staged));
+  }
+
+  @Test
   void writeToAPageThatWasDirtyBeforeTheLastBackupIsStaged() throws IOException {
     ByteBuffer mapping = map().put(0, (byte) 'b');
     backUp();
