@@ -16,7 +16,7 @@ import java.util.function.BiPredicate;
 
 /** Runs one step for each of a project's services, several at a time. */
 final class ConcurrentSteps {
-  private static final int RUNNING_MAX = 4;
+  static final int RUNNING_MAX = 4;
 
   interface Step {
     String run(String service) throws IOException;

@@ -48,23 +48,41 @@ final class LocalCommands {
       PipedContent.Writer input,
       Consumer<String> output)
       throws IOException {
-    run(Stream.concat(Stream.of("docker"), arguments.stream()).toList(), variables, input, output);
+    docker(arguments, variables, input, output, process -> {});
+  }
+
+  /** Also passes the process to {@code started}, so that another thread can end it. */
+  static void docker(
+      List<String> arguments,
+      Map<String, String> variables,
+      PipedContent.Writer input,
+      Consumer<String> output,
+      Consumer<Process> started)
+      throws IOException {
+    run(
+        Stream.concat(Stream.of("docker"), arguments.stream()).toList(),
+        variables,
+        input,
+        output,
+        started);
   }
 
   /** Runs another program, which must have an argument. */
   static void run(PipedContent.Writer input, String... command) throws IOException {
-    run(List.of(command), Map.of(), input, line -> {});
+    run(List.of(command), Map.of(), input, line -> {}, process -> {});
   }
 
   private static void run(
       List<String> command,
       Map<String, String> variables,
       PipedContent.Writer input,
-      Consumer<String> output)
+      Consumer<String> output,
+      Consumer<Process> started)
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().putAll(variables);
     Process process = start(builder);
+    started.accept(process);
     Deque<String> last = new ArrayDeque<>();
     CompletableFuture<Optional<IOException>> written =
         CompletableFuture.supplyAsync(() -> write(process, input), NodeThreads::start);

@@ -6,7 +6,6 @@ import dev.swarm.core.image.ImageVolumeQuery;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.host.image.InspectedImage;
 import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployRequest.ImageInspection;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,6 +46,7 @@ public final class ProjectDeploy {
   private final Set<String> recreated = new HashSet<>();
   private final FileRestarts restarts = new FileRestarts();
   private ProjectTranslator translator;
+  private EarlyBuilds early = new EarlyBuilds();
 
   /** The stack without its anonymous volumes, which depend on the plan. */
   private StackSpec base;
@@ -373,7 +372,14 @@ public final class ProjectDeploy {
     ProjectTranslator translator =
         new ProjectTranslator(file.contents().asStored(listing, nodes), stack);
     return translator.build(
-        cluster, name -> translator.platformFor(name, nodes, listing, deployed, deployed));
+        cluster,
+        new EarlyBuilds(),
+        name -> translator.platformFor(name, nodes, listing, deployed, deployed));
+  }
+
+  /** Lets {@link #prepare} take the results of builds that have already started. */
+  public void use(EarlyBuilds builds) {
+    early = builds;
   }
 
   /** Builds and pushes the images, sends the files, and returns the request to deploy. */
@@ -396,7 +402,7 @@ public final class ProjectDeploy {
   }
 
   void prepareImages() throws IOException {
-    Map<String, String> built = translator.build(cluster, this::platformFor);
+    Map<String, String> built = translator.build(cluster, early, this::platformFor);
     built.keySet().retainAll(project.selection().all());
     for (Map.Entry<String, String> image : tags.localImages().entrySet()) {
       // An ejection needs the image here, even if its tasks run on other nodes.
@@ -407,7 +413,11 @@ public final class ProjectDeploy {
               EjectedImages.adoptedName(images().pushedName(image.getKey()))));
     }
     built.putAll(tags.localImages());
-    base = built.isEmpty() ? base : withImages(base, push(built));
+    base =
+        withImages(
+            base,
+            new ProjectPushes(stack, images(), plan, cluster)
+                .push(early.inspect(built, cluster), this::platformFor));
     pull();
   }
 
@@ -421,22 +431,6 @@ public final class ProjectDeploy {
     if (project.inPlace().isPresent()) {
       project.inPlace().get().store(origin.listing().getProject(), cluster);
     }
-  }
-
-  /** Pushes local images, and returns their references by service. */
-  private Map<String, String> push(Map<String, String> built) throws IOException {
-    List<String> names = built.keySet().stream().sorted().toList();
-    List<InspectedImage> images =
-        InspectedImage.all(names.stream().map(built::get).toList(), cluster.json());
-    Function<String, InspectedImage> image = name -> images.get(names.indexOf(name));
-    // Concurrent pushes would each send a common layer.
-    return ConcurrentSteps.run(
-        names,
-        (name, earlier) -> image.apply(name).sharesLayerWith(image.apply(earlier)),
-        name ->
-            cluster.push(
-                translator.images().pushedName(name),
-                image.apply(name).preferring(platformFor(name))));
   }
 
   /** Waits until a node has each service's image, and adds the image's volumes to the request. */

@@ -154,7 +154,8 @@ final class ProjectImages {
   }
 
   /** Builds each service's image for its platform, and returns the local names by service. */
-  Map<String, String> build(Map<String, String> platforms, LocalBinds binds, ProjectCluster cluster)
+  Map<String, String> build(
+      Map<String, String> platforms, LocalBinds binds, EarlyBuilds early, ProjectCluster cluster)
       throws IOException {
     List<String> names = List.copyOf(platforms.keySet());
     boolean several = names.size() > 1;
@@ -164,14 +165,32 @@ final class ProjectImages {
     }
     return ConcurrentSteps.run(
         names,
-        (name, earlier) -> mayUse(name, earlier) || (mayShareStep(name, earlier) && !hasBuildx()),
+        this::follows,
         name ->
             build(
                 name,
                 Objects.requireNonNull(platforms.get(name)),
                 binds,
+                early,
                 cluster,
                 line -> cluster.reportBuild(several ? name + " | " + line : line)));
+  }
+
+  /** Whether a service's build must wait for that of an earlier service. */
+  boolean follows(String name, String earlier) {
+    return mayUse(name, earlier) || (mayShareStep(name, earlier) && !hasBuildx());
+  }
+
+  /** Whether a service has a build that, without its tags, changes only the local build cache. */
+  boolean isRepeatable(String name) {
+    Mapping build = service(name).child("build");
+    try {
+      return !dockerfile(build).isEmpty()
+          && buildFlags().isEmpty()
+          && Stream.of("cache_to", "no_cache", "pull", "secrets", "ssh").noneMatch(build::has);
+    } catch (IOException | InvalidPathException remoteContext) {
+      return false;
+    }
   }
 
   /** Whether a service's build may read or replace an image that another service builds. */
@@ -231,7 +250,7 @@ final class ProjectImages {
         .toList();
   }
 
-  private List<String> tags(String name) {
+  List<String> tags(String name) {
     return Stream.concat(
             Stream.of(localName(name)),
             service(name).child("build").texts("tags").stream().map(ImageReference::normalized))
@@ -256,17 +275,19 @@ final class ProjectImages {
       String name,
       String nodePlatform,
       LocalBinds binds,
+      EarlyBuilds early,
       ProjectCluster cluster,
       Consumer<String> output) {
     Mapping service = service(name);
     String platform = "--platform=" + nodePlatform;
     try {
-      if (service.has("build") && isKept(name)) {
+      boolean unbuilt = service.has("build") && !early.finish(name, nodePlatform, output);
+      if (unbuilt && isKept(name)) {
         cluster.warn(
             name
                 + ": using the image that 'swarm compose build' built with flags; to build the"
                 + " current code without those flags, pass --build");
-      } else if (service.has("build")) {
+      } else if (unbuilt) {
         buildCode(name, platform, output);
       }
       if (embeddedIn(name).isEmpty()) {
@@ -303,11 +324,48 @@ final class ProjectImages {
     } catch (IOException missing) {
       return false;
     }
+    return marksKept(name, tags);
+  }
+
+  boolean marksKept(String name, List<String> tags) {
     return tags.stream().anyMatch(tag -> ("/" + tag).endsWith("/" + pushedName(name) + KEPT));
   }
 
   private void buildCode(String name, String platform, Consumer<String> output) throws IOException {
     Map<String, String> variables = new HashMap<>();
+    runBuild(name, arguments(name, platform, variables), variables, output, process -> {});
+    forgetKept(name);
+  }
+
+  /** Builds a service's code without tagging the image, and writes the image's ID to a file. */
+  void buildUntagged(
+      String name, String platform, Path idFile, Consumer<String> output, Consumer<Process> started)
+      throws IOException {
+    Map<String, String> variables = new HashMap<>();
+    List<String> words = new ArrayList<>(arguments(name, "--platform=" + platform, variables));
+    words.removeIf(word -> word.startsWith("--tag="));
+    words.add(1, "--iidfile=" + idFile);
+    runBuild(name, words, variables, output, started);
+  }
+
+  /**
+   * Completes {@link #buildUntagged}. Returns false if the engine does not know the builder's ID.
+   */
+  boolean tag(String name, String id) {
+    if (!tags(name).stream().allMatch(tag -> succeeds("tag", id, tag))) {
+      return false;
+    }
+    forgetKept(name);
+    return true;
+  }
+
+  private void runBuild(
+      String name,
+      List<String> arguments,
+      Map<String, String> variables,
+      Consumer<String> output,
+      Consumer<Process> started)
+      throws IOException {
     byte[] inline =
         service(name)
             .child("build")
@@ -315,8 +373,10 @@ final class ProjectImages {
             .orElse("")
             .getBytes(StandardCharsets.UTF_8);
     // A docker from a snap cannot read this process's temporary files.
-    LocalCommands.docker(
-        loading(arguments(name, platform, variables)), variables, in -> in.write(inline), output);
+    LocalCommands.docker(loading(arguments), variables, in -> in.write(inline), output, started);
+  }
+
+  private void forgetKept(String name) {
     if (project.loader().shared().rebuild.isPresent() && buildFlags().isEmpty()) {
       untag(pushedName(name) + KEPT);
     }

@@ -129,11 +129,12 @@ final class ProjectTranslator {
   }
 
   /** Builds the images that come from the client, and returns their local names by service. */
-  Map<String, String> build(ProjectCluster cluster, UnaryOperator<String> platformOf)
+  Map<String, String> build(
+      ProjectCluster cluster, EarlyBuilds early, UnaryOperator<String> platformOf)
       throws IOException {
     Map<String, String> platforms = new LinkedHashMap<>();
     images.services().forEach(name -> platforms.put(name, platformOf.apply(name)));
-    return images.build(platforms, binds.local(), cluster);
+    return images.build(platforms, binds.local(), early, cluster);
   }
 
   /** Chooses an image's platform. The mounts in {@code planned} show which data its tasks need. */

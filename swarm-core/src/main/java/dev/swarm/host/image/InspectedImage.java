@@ -52,6 +52,21 @@ public final class InspectedImage extends ImageSource {
         .toList();
   }
 
+  /** Returns the engine's ID of the image. */
+  public String id() {
+    return String.valueOf(details.get("Id"));
+  }
+
+  public List<String> tags() {
+    return SavedImage.list(details, "RepoTags").stream().map(String::valueOf).toList();
+  }
+
+  /** Whether a push for this platform would send {@code sourceId} as the image's ID. */
+  public boolean hasSourceId(String sourceId, String platform) {
+    return SavedImage.isPlatform(platform, details.get("Architecture"), details.get("Variant"))
+        && contentId(details).equals(sourceId);
+  }
+
   public boolean sharesLayerWith(InspectedImage other) {
     return !Collections.disjoint(layers(details), layers(other.details));
   }

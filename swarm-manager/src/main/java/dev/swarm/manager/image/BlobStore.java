@@ -113,6 +113,15 @@ final class BlobStore {
     return Optional.of(ImageBlob.newBuilder().setDigest(digest).setSize(size).build());
   }
 
+  /** Whether a blob is known to be intact. Does not read the blob. */
+  boolean isVerified(String digest) {
+    try {
+      return lists(digest) && Files.getLastModifiedTime(file(digest)).equals(verified.get(digest));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private boolean isIntact(String digest) throws IOException {
     try {
       FileTime modified = Files.getLastModifiedTime(file(digest));

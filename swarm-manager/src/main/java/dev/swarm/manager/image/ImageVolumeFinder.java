@@ -148,15 +148,28 @@ public record ImageVolumeFinder(AgentRequests agents, ImageStorage pushed, Execu
       return config.isEmpty()
           ? unknown("the managers do not have its image")
           : checked(
-              ImageVolumes.newBuilder()
-                  .setState(ImageVolumes.State.KNOWN)
-                  .addAllPaths(ImageConfig.volumes(config.get()))
-                  .addAllPorts(ImageConfig.ports(config.get()))
-                  .build(),
-              "");
+                  ImageVolumes.newBuilder()
+                      .setState(ImageVolumes.State.KNOWN)
+                      .addAllPaths(ImageConfig.volumes(config.get()))
+                      .addAllPorts(ImageConfig.ports(config.get()))
+                      .build(),
+                  "")
+              .toBuilder()
+              .setSourceId(
+                  needsNoPush(image.orElseThrow(), stack)
+                      ? image.orElseThrow().content().getSourceId()
+                      : "")
+              .build();
     } catch (IOException e) {
       return unknown("the leader cannot read its image");
     }
+  }
+
+  /** A push also makes an image its name's current version, and replaces lost layers. */
+  private boolean needsNoPush(PushedImage image, String stack) throws IOException {
+    return image.current()
+        && image.stack().equals(stack)
+        && ImageReplica.digests(image.content()).allMatch(pushed.open().store()::isVerified);
   }
 
   /** Neither nodes nor images are trusted. */

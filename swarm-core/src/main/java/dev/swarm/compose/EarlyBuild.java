@@ -1,0 +1,117 @@
+package dev.swarm.compose;
+
+import dev.swarm.core.port.Reason;
+import dev.swarm.host.NodeThreads;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One build without tags, which runs in the background and withholds its output. Thread-safe. */
+final class EarlyBuild {
+  private static final int CANCEL_SECONDS_MAX = 2;
+
+  private final String platform;
+  private final FutureTask<Optional<String>> imageId;
+  private final List<String> withheld = new ArrayList<>();
+  private Consumer<String> output = withheld::add;
+  private @Nullable Process docker;
+  private boolean cancelled;
+
+  EarlyBuild(ProjectImages images, String service, String platform) {
+    this.platform = platform;
+    imageId = new FutureTask<>(() -> run(images, service));
+    NodeThreads.start(imageId);
+  }
+
+  private Optional<String> run(ProjectImages images, String service) throws IOException {
+    Path directory;
+    try {
+      directory = Files.createTempDirectory("swarm-build");
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+
+    Path file = directory.resolve("id");
+    try {
+      images.buildUntagged(service, platform, file, this::print, this::started);
+      return Files.exists(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
+    } catch (IOException e) {
+      // A docker from a snap cannot write to this process's temporary files.
+      if (Reason.of(e).contains(String.valueOf(directory.getFileName()))) {
+        return Optional.empty();
+      }
+      throw e;
+    } finally {
+      Files.deleteIfExists(file);
+      Files.deleteIfExists(directory);
+    }
+  }
+
+  private synchronized void print(String line) {
+    output.accept(line);
+  }
+
+  private synchronized void started(Process process) {
+    docker = process;
+    if (cancelled) {
+      endProcess();
+    }
+  }
+
+  String platform() {
+    return platform;
+  }
+
+  /** Shows the build's output, and returns the image's ID if docker has reported one. */
+  Optional<String> await(Consumer<String> display) throws IOException {
+    synchronized (this) {
+      withheld.forEach(display);
+      withheld.clear();
+      output = display;
+    }
+    try {
+      return imageId.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the deploy was interrupted");
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
+      }
+      throw e.getCause() instanceof RuntimeException failure
+          ? failure
+          : new IllegalStateException(e);
+    }
+  }
+
+  /** Ends the build if it is still running. */
+  void cancel() {
+    endProcess();
+    try {
+      var unused = imageId.get(CANCEL_SECONDS_MAX, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      // The result is not needed.
+    }
+  }
+
+  private synchronized void endProcess() {
+    cancelled = true;
+    if (docker != null && docker.isAlive()) {
+      // An older docker does not forward the signal to its buildx plugin.
+      docker.descendants().forEach(ProcessHandle::destroy);
+      docker.toHandle().destroy();
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package dev.swarm.compose;
+
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.host.NodeThreads;
+import dev.swarm.host.image.InspectedImage;
+import dev.swarm.host.registry.JsonParser;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Rebuilds a project's images while the client connects and the managers plan the deploy. The
+ * images get their tags only after the plan is accepted, so a rejected project moves no tag.
+ *
+ * <p>The nodes are not yet known, so each build assumes the platform of the service's last local
+ * image. The deploy repeats a build whose platform was wrong.
+ */
+public final class EarlyBuilds implements AutoCloseable {
+  private record Started(ProjectImages images, InspectedImage previous, EarlyBuild build) {}
+
+  private final Map<String, Started> started = new ConcurrentHashMap<>();
+
+  /** The finished builds that have reproduced their previous image, by service. */
+  private final Map<String, Started> unchanged = new ConcurrentHashMap<>();
+
+  private CompletableFuture<?> starting = CompletableFuture.completedFuture(true);
+  private boolean closed;
+
+  /** Starts the builds that depend on no other build, and returns immediately. */
+  public void start(ComposeFile file, JsonParser json) {
+    starting =
+        CompletableFuture.runAsync(
+            () -> {
+              try {
+                startAll(
+                    file.contents(), StackNamespace.named(file.projectName().orElseThrow()), json);
+              } catch (IOException | ComposeError e) {
+                // An image has never been built, or the deploy will report the same error.
+              }
+            },
+            NodeThreads::start);
+  }
+
+  private void startAll(ComposeProject project, StackNamespace stack, JsonParser json)
+      throws IOException {
+    ProjectLimits.check(project.tree());
+    ProjectImages images = new ProjectImages(project, stack, List.of());
+    List<String> names = independent(images);
+    if (names.isEmpty()) {
+      return;
+    }
+
+    List<InspectedImage> local =
+        InspectedImage.all(names.stream().map(images::localName).toList(), json);
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      InspectedImage previous = local.get(i);
+      String platform =
+          project
+              .allServices()
+              .child(name)
+              .text("platform")
+              .orElse(previous.platform().replace("arm64/v8", "arm64"));
+      synchronized (this) {
+        if (!closed && !images.marksKept(name, previous.tags())) {
+          started.put(name, new Started(images, previous, new EarlyBuild(images, name, platform)));
+        }
+      }
+    }
+  }
+
+  private static List<String> independent(ProjectImages images) {
+    List<String> all = images.services();
+    return all.stream()
+        .filter(images::isRepeatable)
+        .filter(
+            name ->
+                all.subList(0, all.indexOf(name)).stream()
+                    .noneMatch(earlier -> images.follows(name, earlier)))
+        .limit(ConcurrentSteps.RUNNING_MAX)
+        .toList();
+  }
+
+  /** Waits for a service's build and tags its image. Returns false if the caller must build it. */
+  boolean finish(String name, String platform, Consumer<String> output) throws IOException {
+    starting.join();
+    Started early = started.get(name);
+    if (early == null) {
+      return false;
+    }
+    if (!early.build().platform().equals(platform)) {
+      early.build().cancel();
+      return false;
+    }
+
+    Optional<String> id = early.build().await(output);
+    if (id.isEmpty()) {
+      return false;
+    }
+    if (id.get().equals(early.previous().id())
+        && early.previous().tags().containsAll(early.images().tags(name))) {
+      unchanged.put(name, early);
+      return true;
+    }
+    return early.images().tag(name, id.get());
+  }
+
+  /**
+   * Describes the images with these local names, by service. Unchanged images are already known.
+   */
+  Map<String, InspectedImage> inspect(Map<String, String> localNames, ProjectCluster cluster)
+      throws IOException {
+    Map<String, InspectedImage> images = new HashMap<>();
+    unchanged.forEach(
+        (name, early) -> {
+          if (early.images().localName(name).equals(localNames.get(name))) {
+            images.put(name, early.previous());
+          }
+        });
+    if (images.size() == localNames.size()) {
+      return images;
+    }
+
+    // Another service's build may have moved the tag of an unchanged image.
+    List<String> names = localNames.keySet().stream().sorted().toList();
+    List<InspectedImage> current =
+        InspectedImage.all(names.stream().map(localNames::get).toList(), cluster.json());
+    for (int i = 0; i < names.size(); i++) {
+      images.put(names.get(i), current.get(i));
+    }
+    return images;
+  }
+
+  /** Ends the builds that are still running. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    started.values().forEach(early -> early.build().cancel());
+  }
+}
