@@ -107,7 +107,12 @@ public record ClientContext(
       for (SshLogin login : logins.values()) {
         if (login.target().equals(ssh.target())) {
           return new SshEndpoint(
-              ssh.executable(), ssh.target(), ssh.socket(), ssh.tunnel(), login.identity());
+              ssh.executable(),
+              ssh.target(),
+              ssh.socket(),
+              ssh.tunnel(),
+              login.identity(),
+              ssh.sharesLogin());
         }
       }
     }

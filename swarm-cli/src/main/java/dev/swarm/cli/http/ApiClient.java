@@ -8,12 +8,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Calls one daemon's Docker Engine API, on unversioned paths. Connects lazily and reuses
- * connections. Only a GET request is ever sent twice. Thread-safe.
+ * connections. Only {@link #get} and {@link #postIdempotent} ever send a request twice.
+ * Thread-safe.
  *
  * <p>Requests throw {@link DaemonUnreachableException} if the connection fails, {@link
  * DaemonErrorException} for a status of 400 or higher, and another {@link IOException} for other
@@ -30,12 +34,20 @@ public final class ApiClient implements Closeable {
   /** The time after which a GET request is sent to another manager, if one is left. */
   private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(15);
 
+  /** After this time, a router may have dropped an idle connection without notice. */
+  private static final Duration TRUSTED_IDLE_MAX = Duration.ofSeconds(30);
+
+  /** The requests must fit into the transport's buffers, because no response is read meanwhile. */
+  private static final int PIPELINED_MAX = 64;
+
   private static final int UNAVAILABLE = 503;
   private static final Duration FOREVER = Duration.ZERO;
   private static final int ERROR_BYTES_MAX = 1024 * 1024;
 
   private final Endpoint endpoint;
+  private final Map<String, JsonNode> prefetched = new ConcurrentHashMap<>();
   private @Nullable HttpConnection idle;
+  private @Nullable PendingConnection pending;
 
   public ApiClient(Endpoint endpoint) {
     this.endpoint = endpoint;
@@ -45,8 +57,58 @@ public final class ApiClient implements Closeable {
     return endpoint;
   }
 
+  /** Starts to connect to a remote daemon. The first request reports a failure. */
+  public synchronized void connectInBackground() {
+    if (endpoint.isRemote() && idle == null && pending == null) {
+      pending = new PendingConnection(endpoint, CONNECT_TIMEOUT);
+    }
+  }
+
+  /**
+   * Sends independent GET requests to a remote daemon in one round trip. Each successful response
+   * answers one call of {@link #get(RequestTarget)}, unless another request was sent in between.
+   */
+  public void prefetch(List<RequestTarget> targets) throws IOException {
+    if (!endpoint.isRemote() || targets.size() < 2) {
+      return;
+    }
+    HttpConnection kept = takeIdle();
+    HttpConnection connection = kept != null ? kept : endpoint.open(CONNECT_TIMEOUT);
+    boolean reusable = true;
+    for (int from = 0; reusable && from < targets.size(); from += PIPELINED_MAX) {
+      reusable =
+          pipeline(
+              connection, targets.subList(from, Math.min(targets.size(), from + PIPELINED_MAX)));
+    }
+    release(connection, reusable);
+  }
+
+  /** Returns whether the connection is still usable. {@link #get} repeats the failed requests. */
+  private boolean pipeline(HttpConnection connection, List<RequestTarget> targets) {
+    Duration timeout = endpoint.alternatives() > 0 ? FAILOVER_TIMEOUT : REPLY_TIMEOUT;
+    try {
+      connection.sendAll(targets, timeout);
+      for (RequestTarget target : targets) {
+        HttpReply reply = connection.receive(timeout);
+        if (reply.status() < 400) {
+          prefetched.put(target.toString(), Json.read(reply.body()));
+        } else {
+          var _ = reply.body().readNBytes(ERROR_BYTES_MAX);
+        }
+        // Without a leader, each further response could take as long as an election.
+        if (reply.status() == UNAVAILABLE || !connection.isReusableAfter(reply)) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   public JsonNode get(RequestTarget requestTarget) throws IOException {
-    return get(requestTarget, Map.of());
+    JsonNode response = prefetched.remove(requestTarget.toString());
+    return response != null ? response : get(requestTarget, Map.of());
   }
 
   public JsonNode get(RequestTarget requestTarget, Map<String, String> headers) throws IOException {
@@ -78,6 +140,42 @@ public final class ApiClient implements Closeable {
       RequestTarget requestTarget, @Nullable JsonNode body, Map<String, String> headers)
       throws IOException {
     return upload(requestTarget, body == null ? null : json(body), headers);
+  }
+
+  /** Like {@link #post}, for a request that may arrive twice. That saves the connection's check. */
+  public JsonNode postIdempotent(RequestTarget requestTarget, JsonNode body) throws IOException {
+    return postIdempotent(requestTarget, () -> json(body));
+  }
+
+  /** Like the other {@code postIdempotent}, with a body of any content type. */
+  public JsonNode postIdempotent(RequestTarget requestTarget, Supplier<@Nullable RequestBody> body)
+      throws IOException {
+    // With several managers, the check also detects one that has stopped responding or lost its
+    // leader.
+    HttpConnection kept = endpoint.isRemote() && endpoint.alternatives() == 0 ? takeIdle() : null;
+    if (kept != null && kept.sinceLastResponse().compareTo(TRUSTED_IDLE_MAX) > 0) {
+      release(kept, true);
+    } else if (kept != null) {
+      try {
+        return answer(kept, "POST", requestTarget, Map.of(), body.get(), REPLY_TIMEOUT);
+      } catch (DaemonErrorException e) {
+        throw e;
+      } catch (IOException lost) {
+        return repeat(requestTarget, body.get(), lost);
+      }
+    }
+    return upload(requestTarget, body.get(), Map.of());
+  }
+
+  private JsonNode repeat(RequestTarget requestTarget, @Nullable RequestBody body, IOException lost)
+      throws IOException {
+    try {
+      return upload(requestTarget, body, Map.of());
+    } catch (DaemonUnreachableException e) {
+      // That type would tell the caller that the request has not arrived.
+      lost.addSuppressed(e);
+      throw lost;
+    }
   }
 
   /** Like {@link #post}, for an operation that may take arbitrarily long. */
@@ -198,7 +296,14 @@ public final class ApiClient implements Closeable {
     return usable;
   }
 
-  private synchronized @Nullable HttpConnection takeIdle() {
+  /** Every request to a remote daemon begins here. */
+  private synchronized @Nullable HttpConnection takeIdle() throws IOException {
+    prefetched.clear();
+    PendingConnection opening = pending;
+    if (opening != null) {
+      pending = null;
+      return opening.await();
+    }
     HttpConnection kept = idle;
     idle = null;
     return kept;
@@ -268,7 +373,11 @@ public final class ApiClient implements Closeable {
   }
 
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
+    if (pending != null) {
+      pending.close();
+      pending = null;
+    }
     HttpConnection kept = takeIdle();
     if (kept != null) {
       kept.close();

@@ -2,6 +2,7 @@ package dev.swarm.cli.http;
 
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.http.HttpReply;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,13 +13,15 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/1.1 client connection that handles one request at a time. Every blocking call takes a
- * timeout, and zero means no timeout. Not thread-safe.
+ * An HTTP/1.1 client connection that has one user at a time. Every blocking call takes a timeout,
+ * and zero means no timeout. Not thread-safe.
  */
 public final class HttpConnection implements Closeable {
 
@@ -34,6 +37,8 @@ public final class HttpConnection implements Closeable {
   /** Whether the daemon answered before it had received all of the request. */
   private boolean answeredEarly;
 
+  private long answeredNanos = System.nanoTime();
+
   private HttpConnection(Endpoint endpoint, Link link) {
     this.endpoint = endpoint;
     this.link = link;
@@ -47,6 +52,7 @@ public final class HttpConnection implements Closeable {
    * @throws DaemonUnreachableException if the connection fails
    */
   static HttpConnection open(Endpoint endpoint, Connector connector) throws IOException {
+    RequestTrace.record("connect", endpoint);
     try {
       return new HttpConnection(endpoint, connector.connect());
     } catch (UnresolvedAddressException | UnknownHostException e) {
@@ -119,6 +125,10 @@ public final class HttpConnection implements Closeable {
     return !answeredEarly && reply.reusable() && reply.body().read() < 0;
   }
 
+  Duration sinceLastResponse() {
+    return Duration.ofNanos(System.nanoTime() - answeredNanos);
+  }
+
   Endpoint endpoint() {
     return endpoint;
   }
@@ -135,6 +145,37 @@ public final class HttpConnection implements Closeable {
       @Nullable RequestBody body,
       Duration timeout)
       throws IOException {
+    byte[] head = head(method, target, headers, body);
+    if (body == null) {
+      send(ByteBuffer.wrap(head), timeout);
+    } else if (body.length() < 0) {
+      send(ByteBuffer.wrap(head), timeout);
+      sendChunks(body.bytes(), timeout);
+    } else {
+      sendWhole(head, body.bytes(), timeout);
+    }
+    return receive(timeout);
+  }
+
+  /** Pipelines GET requests. The caller then calls {@link #receive} and reads the body for each. */
+  void sendAll(List<RequestTarget> targets, Duration timeout) throws IOException {
+    ByteArrayOutputStream heads = new ByteArrayOutputStream();
+    for (RequestTarget target : targets) {
+      heads.writeBytes(head("GET", target.toString(), Map.of(), null));
+    }
+    send(ByteBuffer.wrap(heads.toByteArray()), timeout);
+  }
+
+  HttpReply receive(Duration timeout) throws IOException {
+    HttpReply reply = HttpReply.read(input(timeout));
+    answeredNanos = System.nanoTime();
+    RequestTrace.record("response", reply.status());
+    return reply;
+  }
+
+  private byte[] head(
+      String method, String target, Map<String, String> headers, @Nullable RequestBody body) {
+    RequestTrace.record(method, target);
     StringBuilder head = new StringBuilder(256);
     head.append(method).append(' ').append(target).append(" HTTP/1.1\r\nHost: ");
     head.append(endpoint.hostHeader()).append("\r\nUser-Agent: swarm\r\nAccept: */*\r\n");
@@ -148,16 +189,17 @@ public final class HttpConnection implements Closeable {
       head.append("Content-Length: ").append(body == null ? 0 : body.length()).append("\r\n");
     }
     head.append("\r\n");
-    send(ByteBuffer.wrap(head.toString().getBytes(StandardCharsets.ISO_8859_1)), timeout);
-    if (body != null && body.length() < 0) {
-      sendChunks(body.bytes(), timeout);
-    } else if (body != null) {
-      byte[] piece = new byte[BUFFER_BYTES];
-      for (int count = body.bytes().read(piece); count >= 0; count = body.bytes().read(piece)) {
-        send(ByteBuffer.wrap(piece, 0, count), timeout);
-      }
+    return head.toString().getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /** After a separate write of the head, Nagle's algorithm would delay the body by a round trip. */
+  private void sendWhole(byte[] head, InputStream body, Duration timeout) throws IOException {
+    byte[] piece = Arrays.copyOf(head, head.length + BUFFER_BYTES);
+    int count = head.length + body.readNBytes(piece, head.length, BUFFER_BYTES);
+    while (count >= 0) {
+      send(ByteBuffer.wrap(piece, 0, count), timeout);
+      count = body.read(piece);
     }
-    return HttpReply.read(input(timeout));
   }
 
   /**

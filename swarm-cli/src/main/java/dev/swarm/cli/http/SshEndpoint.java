@@ -4,7 +4,9 @@ import dev.swarm.core.adopt.ShellWords;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,15 +19,33 @@ import java.util.Optional;
  * @param executable the ssh executable
  * @param socket the path of the daemon's socket on the host
  * @param identity a private key file; empty for ssh's default
+ * @param sharesLogin whether consecutive commands may use one login
  */
 public record SshEndpoint(
-    String executable, SshTarget target, String socket, Optional<Tunnel> tunnel, String identity)
+    String executable,
+    SshTarget target,
+    String socket,
+    Optional<Tunnel> tunnel,
+    String identity,
+    boolean sharesLogin)
     implements Endpoint {
   private static final String SCHEME = "ssh://";
   public static final String SOCKET = DEFAULT.substring("unix://".length());
 
   /** Long enough for a user to answer the prompts of ssh. */
   private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(2);
+
+  /** The time after which a shared login counts as dead, as it is after a reboot or a sleep. */
+  private static final Duration REUSE_TIMEOUT = Duration.ofSeconds(4);
+
+  public SshEndpoint(
+      String executable,
+      SshTarget target,
+      String socket,
+      Optional<Tunnel> tunnel,
+      String identity) {
+    this(executable, target, socket, tunnel, identity, false);
+  }
 
   public SshEndpoint(String executable, SshTarget target, String socket, Optional<Tunnel> tunnel) {
     this(executable, target, socket, tunnel, "");
@@ -46,7 +66,8 @@ public record SshEndpoint(
       throw new IllegalArgumentException("the path contains a control character");
     }
     SshTarget target = SshTarget.parse(text.substring(0, text.length() - path.length()));
-    return new SshEndpoint("ssh", target, path.length() > 1 ? path : SOCKET, Optional.empty());
+    return new SshEndpoint(
+        "ssh", target, path.length() > 1 ? path : SOCKET, Optional.empty(), "", true);
   }
 
   /**
@@ -59,19 +80,51 @@ public record SshEndpoint(
       throw new IllegalArgumentException(
           "cannot use a certificate with " + this + ": omit the socket's path");
     }
-    return new SshEndpoint(executable, target, socket, Optional.of(to), identity);
+    // Through a control master, ssh does not report why a tunnel was refused.
+    return new SshEndpoint(executable, target, socket, Optional.of(to), identity, false);
   }
 
   @Override
   public HttpConnection open(Duration timeout) throws IOException {
-    return HttpConnection.open(this, () -> connect(timeout)).awaitPing(LOGIN_TIMEOUT);
+    Optional<SshControlSocket> control =
+        sharesLogin
+            ? SshControlSocket.find(
+                words(timeout, List.of()),
+                System.getenv(),
+                Path.of(System.getProperty("java.io.tmpdir")))
+            : Optional.empty();
+    if (control.isEmpty()) {
+      return open(words(timeout, List.of()), LOGIN_TIMEOUT);
+    }
+    if (control.get().hasRecentMaster(Instant.now())) {
+      try {
+        return open(words(timeout, control.get().reuseOptions()), REUSE_TIMEOUT);
+      } catch (DaemonUnreachableException e) {
+        // Only a ping was sent. A new login also has the account's current groups.
+        if (Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+      }
+    }
+    return open(words(timeout, control.get().replaceMaster()), LOGIN_TIMEOUT);
   }
 
-  private Link connect(Duration timeout) throws IOException {
-    List<String> options =
-        new ArrayList<>(identity.isEmpty() ? List.of() : List.of("-i", identity));
+  private HttpConnection open(List<String> login, Duration pingTimeout) throws IOException {
+    return HttpConnection.open(this, () -> connect(login)).awaitPing(pingTimeout);
+  }
+
+  /** Returns the ssh command line up to the host. */
+  private List<String> words(Duration timeout, List<String> controlOptions) {
+    List<String> options = new ArrayList<>(controlOptions);
+    if (!identity.isEmpty()) {
+      options.addAll(List.of("-i", identity));
+    }
     tunnel.ifPresent(to -> options.addAll(List.of("-W", to.at().toString())));
-    List<String> words = target.words(executable, timeout, options);
+    return target.words(executable, timeout, options);
+  }
+
+  private Link connect(List<String> login) throws IOException {
+    List<String> words = new ArrayList<>(login);
     if (tunnel.isEmpty()) {
       // The socket is always named, so that the remote account's context cannot redirect it.
       words.add(

@@ -1,0 +1,24 @@
+package dev.swarm.cli.http;
+
+import java.time.Instant;
+
+/** With {@code SWARM_TRACE=1}, prints the time of each connection, request and response. */
+final class RequestTrace {
+  private static final boolean ENABLED = "1".equals(System.getenv("SWARM_TRACE"));
+
+  private RequestTrace() {}
+
+  /** Omits the subject's query, which may be confidential. */
+  @SuppressWarnings("SystemOut")
+  static void record(String event, Object subject) {
+    if (ENABLED) {
+      System.err.println(
+          String.join(
+              " ",
+              "trace",
+              Long.toString(Instant.now().toEpochMilli()),
+              event,
+              subject.toString().split("\\?", 2)[0]));
+    }
+  }
+}
