@@ -40,6 +40,7 @@ public final class CommandContext {
 
   private final ApiClient api;
   private final ClientEnvironment clientEnvironment;
+  private int knownFeatureLevel;
 
   public CommandContext(ApiClient api, ClientEnvironment clientEnvironment) {
     this.api = api;
@@ -117,16 +118,22 @@ public final class CommandContext {
    * @param operation completes the error message "cannot"
    */
   public void requireFeatureLevel(int level, String operation) throws IOException {
-    if (featureLevel() < level) {
+    if (!hasFeatureLevel(level)) {
       throw new IOException(
           "cannot %s: that requires Swarm managers with feature level %d; upgrade all managers"
               .formatted(operation, level));
     }
   }
 
+  /** Asks the daemon only if no earlier response has shown the level, which never decreases. */
+  public boolean hasFeatureLevel(int level) throws IOException {
+    return knownFeatureLevel >= level || featureLevel() >= level;
+  }
+
   /** Returns the swarm's feature level, which is 0 for Docker's managers. */
   public int featureLevel() throws IOException {
-    return swarmView().featureLevel();
+    knownFeatureLevel = swarmView().featureLevel();
+    return knownFeatureLevel;
   }
 
   public JsonNode service(String reference) throws IOException {

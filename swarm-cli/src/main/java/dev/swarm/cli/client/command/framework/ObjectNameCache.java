@@ -1,11 +1,16 @@
 package dev.swarm.cli.client.command.framework;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
+import dev.swarm.cli.json.ApiViews.TaskView;
+import dev.swarm.cli.json.RecordJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -20,6 +25,25 @@ public final class ObjectNameCache {
   public ObjectNameCache(CommandContext commandContext, boolean resolve) {
     this.commandContext = commandContext;
     this.resolve = resolve;
+  }
+
+  /** Requests the names of the tasks' services and nodes in one round trip. */
+  public void prefetch(Iterable<JsonNode> tasks) {
+    if (!resolve || !commandContext.api().endpoint().isRemote()) {
+      return;
+    }
+    Map<String, RequestTarget> targets = new LinkedHashMap<>();
+    for (JsonNode json : tasks) {
+      TaskView task = RecordJson.readResponse(TaskView.class, json);
+      targets.put(task.serviceId(), RequestTarget.of("services", task.serviceId()));
+      targets.put(task.nodeId(), RequestTarget.of("nodes", task.nodeId()));
+    }
+    targets.remove("");
+    try {
+      commandContext.api().prefetch(List.copyOf(targets.values()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   public String node(String id) {

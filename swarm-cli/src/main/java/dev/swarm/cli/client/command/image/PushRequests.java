@@ -13,7 +13,6 @@ import dev.swarm.v1.FinishPushResponse;
 import dev.swarm.v1.WriteLayerRequest;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Map;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterInputStream;
 
@@ -31,10 +30,11 @@ record PushRequests(ApiClient api) implements ImagePush.Connection {
             .with("sourceId", request.getSourceId());
     return PushedImageJsonMappings.BEGUN.readResponse(
         BeginPushResponse.class,
-        api.upload(
+        api.postIdempotent(
             target,
-            new RequestBody(BYTES, request.getConfig().size(), request.getConfig().newInput()),
-            Map.of()));
+            () ->
+                new RequestBody(
+                    BYTES, request.getConfig().size(), request.getConfig().newInput())));
   }
 
   @Override
@@ -57,7 +57,7 @@ record PushRequests(ApiClient api) implements ImagePush.Connection {
   public FinishPushResponse finish(FinishPushRequest request) throws IOException {
     return PushedImageJsonMappings.FINISHED.readResponse(
         FinishPushResponse.class,
-        api.post(step(request.getStack(), request.getPushId(), "finish"), null));
+        api.postIdempotent(step(request.getStack(), request.getPushId(), "finish"), () -> null));
   }
 
   private static RequestTarget step(String stack, String push, String step) {

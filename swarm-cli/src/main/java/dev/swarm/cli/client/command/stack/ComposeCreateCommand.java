@@ -57,8 +57,9 @@ public final class ComposeCreateCommand {
     ComposeFile file = compose.read(reader -> compose.select(reader, services));
     file.warnings().forEach(warning -> context.warn(Printable.lines(warning)));
     String stack = ComposeInvocation.nameOf(file);
-    context.requireFeatureLevel(FeatureLevel.COMPOSE_PROJECTS, "deploy a Compose project");
     RemoteProjectCluster cluster = new RemoteProjectCluster(context, stack, flags, false);
+    cluster.prefetch();
+    context.requireFeatureLevel(FeatureLevel.COMPOSE_PROJECTS, "deploy a Compose project");
     ProjectDeploy deploy =
         new ProjectDeploy(
             file,

@@ -179,6 +179,9 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
 
   /** Earlier versions named a project after its link's target. Such a project keeps that name. */
   ComposeFile read(Consumer<ProjectReader> options) throws IOException {
+    if (!readsStream()) {
+      context.api().connectInBackground();
+    }
     ComposeFile file = readLocally(directory(), options);
     if (directory().equals(Path.of(""))) {
       return file;
@@ -196,6 +199,12 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
         "Using project %1$s, which an earlier version named after the link's target. To keep it when the link changes, add \"name: '%1$s'\" to the Compose file."
             .formatted(former));
     return readLocally(directory(), options.andThen(reader -> reader.name(former)));
+  }
+
+  /** The writer of a stream, such as gpg, may be prompting on the terminal that ssh would use. */
+  private boolean readsStream() {
+    return Stream.concat(flags.all("file").stream(), flags.all("env-file").stream())
+        .anyMatch(file -> !Files.isRegularFile(Path.of(file)));
   }
 
   /** Reads the project for a command that, with {@code -p}, also works without its files. */
@@ -237,9 +246,15 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
 
   /** Returns the deployed services with these short names, or else all, sorted by name. */
   List<Service> services(String stack, List<String> names) throws IOException {
+    return servicesIn(fetcher(stack).all("services"), stack, names);
+  }
+
+  /** Like {@link #services}, for a response that lists the stack's services. */
+  static List<Service> servicesIn(JsonNode listed, String stack, List<String> names)
+      throws IOException {
     Map<String, Service> all = new TreeMap<>();
     ServiceJsonMappings.SERVICE
-        .readResponses(Service.class, fetcher(stack).all("services"))
+        .readResponses(Service.class, listed)
         .forEach(service -> all.put(new StackNamespace(stack).descope(nameOf(service)), service));
     for (String name : names) {
       if (!all.containsKey(name)) {
@@ -260,13 +275,17 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
   JsonNode tasks(String stack, List<Service> services, boolean all) throws IOException {
     ObjectNode filters = Json.object();
     services.forEach(service -> CommandContext.filter(filters, "service", service.getId()));
+    return services.isEmpty()
+        ? Json.object().arrayNode()
+        : context.api().get(tasksTarget(stack, filters, all));
+  }
+
+  RequestTarget tasksTarget(String stack, ObjectNode filters, boolean all) {
     if (!all) {
       CommandContext.filter(filters, "desired-state", "running");
       CommandContext.filter(filters, "desired-state", "ready");
     }
-    return services.isEmpty()
-        ? Json.object().arrayNode()
-        : context.api().get(fetcher(stack).target("tasks", filters));
+    return fetcher(stack).target("tasks", filters);
   }
 
   /** Applies {@link #timeoutFlag} to the next stop of the services' tasks. */

@@ -103,10 +103,10 @@ public final class ComposeProjectCommands {
                     reader.withoutDependencies();
                   }
                 });
-    var _ =
-        ProjectDeploy.build(
-            ComposeProject.withoutMounts(file),
-            new RemoteProjectCluster(context, ComposeInvocation.nameOf(file), flags, true));
+    RemoteProjectCluster cluster =
+        new RemoteProjectCluster(context, ComposeInvocation.nameOf(file), flags, true);
+    cluster.prefetch();
+    var _ = ProjectDeploy.build(ComposeProject.withoutMounts(file), cluster);
     return 0;
   }
 

@@ -175,6 +175,7 @@ public final class ComposeRunCommand {
       awaitRunningDeploy(context, stack);
     }
     RemoteProjectCluster cluster = new RemoteProjectCluster(context, stack, flags, false);
+    cluster.prefetch();
     ProjectDeploy deploy =
         new ProjectDeploy(
             file,

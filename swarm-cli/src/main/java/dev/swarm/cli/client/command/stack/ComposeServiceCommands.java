@@ -5,6 +5,9 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.service.ServiceLogPrinter;
 import dev.swarm.cli.client.command.task.TaskListPrinter;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.StackNamespace;
@@ -25,7 +28,7 @@ import java.util.stream.Collectors;
 public final class ComposeServiceCommands {
 
   private interface Action {
-    int run(ComposeInvocation compose, String stack, List<Service> services) throws IOException;
+    int run(ComposeInvocation compose, String stack, List<String> names) throws IOException;
   }
 
   private ComposeServiceCommands() {}
@@ -39,9 +42,9 @@ public final class ComposeServiceCommands {
         summary,
         ComposeInvocation.flags(own),
         (context, flags, names) -> {
+          DeployPreloader.start();
           ComposeInvocation compose = new ComposeInvocation(context, flags);
-          String stack = compose.stack();
-          return action.run(compose, stack, compose.services(stack, names));
+          return action.run(compose, compose.stack(), names);
         });
   }
 
@@ -65,16 +68,25 @@ public final class ComposeServiceCommands {
     return command("ps", "List a project's tasks", flags, ComposeServiceCommands::runPs);
   }
 
-  private static int runPs(ComposeInvocation compose, String stack, List<Service> services)
+  private static int runPs(ComposeInvocation compose, String stack, List<String> names)
       throws IOException {
     ParsedFlags flags = compose.flags();
     List<String> statuses = new ArrayList<>(flags.values("status", ComposeServiceCommands::status));
     statuses.addAll(flags.values("filter", text -> status(text.replaceFirst("^status=", ""))));
+
+    ApiClient api = compose.context().api();
+    RequestTarget tasks =
+        compose.tasksTarget(stack, Json.object(), flags.on("all") || !statuses.isEmpty());
+    api.prefetch(List.of(compose.fetcher(stack).target("services", Json.object()), tasks));
+    List<Service> services = compose.services(stack, names);
+    Set<String> selected = ids(services);
+
     List<JsonNode> listed = new ArrayList<>();
     Set<String> serviceIds = new HashSet<>();
-    for (JsonNode json : compose.tasks(stack, services, flags.on("all") || !statuses.isEmpty())) {
+    for (JsonNode json : api.get(tasks)) {
       Task task = TaskJsonMappings.TASK.readResponse(Task.class, json);
-      if (statuses.isEmpty() || statuses.contains(statusOf(task))) {
+      if (selected.contains(task.getServiceId())
+          && (statuses.isEmpty() || statuses.contains(statusOf(task)))) {
         listed.add(json);
         serviceIds.add(task.getServiceId());
       }
@@ -91,6 +103,10 @@ public final class ComposeServiceCommands {
       TaskListPrinter.print(compose.context(), flags, listed);
     }
     return 0;
+  }
+
+  private static Set<String> ids(List<Service> services) {
+    return services.stream().map(Service::getId).collect(Collectors.toSet());
   }
 
   private static String status(String text) {
@@ -112,11 +128,11 @@ public final class ComposeServiceCommands {
         "logs",
         "Fetch the logs of a project's services",
         ServiceLogPrinter.flags(),
-        (compose, stack, services) -> {
-          Set<String> ids = services.stream().map(Service::getId).collect(Collectors.toSet());
+        (compose, stack, names) -> {
+          JsonNode all = compose.fetcher(stack).all("services");
+          Set<String> ids = ids(ComposeInvocation.servicesIn(all, stack, names));
           if (!ids.isEmpty()) {
-            new ServiceLogPrinter(compose.context(), compose.flags())
-                .printStack(stack, compose.fetcher(stack).all("services"), ids);
+            new ServiceLogPrinter(compose.context(), compose.flags()).printStack(stack, all, ids);
           }
           return 0;
         });

@@ -4,9 +4,11 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DataPrompt;
+import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.EarlyBuilds;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectMode;
 import dev.swarm.compose.ProjectOptions;
@@ -117,14 +119,18 @@ public final class ComposeUpCommand {
     ComposeInvocation compose = new ComposeInvocation(context, flags);
     ComposeFile file = compose.read(reader -> compose.select(reader, services));
     Set<String> warnings = new LinkedHashSet<>(file.warnings());
-    try {
-      return deploy(compose, file, warnings);
+    try (EarlyBuilds builds = new EarlyBuilds()) {
+      if (!flags.on("dry-run") && !flags.on("adopt")) {
+        builds.start(file, Json::fields);
+      }
+      return deploy(compose, file, builds, warnings);
     } finally {
       warnings.forEach(warning -> context.warn(Printable.lines(warning)));
     }
   }
 
-  private static int deploy(ComposeInvocation compose, ComposeFile file, Set<String> warnings)
+  private static int deploy(
+      ComposeInvocation compose, ComposeFile file, EarlyBuilds builds, Set<String> warnings)
       throws IOException {
     CommandContext context = compose.context();
     ParsedFlags flags = compose.flags();
@@ -135,9 +141,10 @@ public final class ComposeUpCommand {
     flags
         .value("wait-timeout", NumberParser::uint)
         .ifPresent(seconds -> header.getTimeoutBuilder().setSeconds(seconds));
-    context.requireFeatureLevel(FeatureLevel.COMPOSE_PROJECTS, "deploy a Compose project");
     RemoteProjectCluster cluster =
         new RemoteProjectCluster(context, stack, flags, flags.on("verbose"));
+    cluster.prefetch();
+    context.requireFeatureLevel(FeatureLevel.COMPOSE_PROJECTS, "deploy a Compose project");
     ProjectDeploy deploy =
         new ProjectDeploy(
             file,
@@ -157,6 +164,7 @@ public final class ComposeUpCommand {
       deploy.planNotes().forEach(note -> context.line(Printable.of(note)));
       return StackPlanCommand.print(context, deploy.request(), deploy.plan(), "");
     }
+    deploy.use(builds);
     DataPrompt prompt = DataPrompt.of(context, flags);
     DeployRequest request = prepare(context, deploy, cluster, prompt);
     warnings.addAll(deploy.warnings());
@@ -169,7 +177,7 @@ public final class ComposeUpCommand {
     DeployWatcher watcher =
         new DeployWatcher(context, flags.on("quiet"), flags.on("detach"), !flags.on("verbose"));
     if (flags.on("wait") && !request.getRollbackOnFailure()) {
-      if (context.featureLevel() >= FeatureLevel.HEALTHY_GOAL) {
+      if (context.hasFeatureLevel(FeatureLevel.HEALTHY_GOAL)) {
         request = DeployRequests.untilHealthy(request);
       }
       // Otherwise the timeout could fail the deploy after this command has reported success.

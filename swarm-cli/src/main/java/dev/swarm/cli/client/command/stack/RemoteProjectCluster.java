@@ -13,6 +13,7 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.compose.ProjectCluster;
+import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.text.Printable;
@@ -54,6 +55,19 @@ sealed class RemoteProjectCluster implements ProjectCluster permits RemoteTakeov
         ProgressDisplay.of(context, quiet || !(verbose || context.clientEnvironment().terminal()));
   }
 
+  /** Requests the feature level, the services, the nodes and the volumes in one round trip. */
+  void prefetch() throws IOException {
+    StackResourceFetcher fetcher = new StackResourceFetcher(context, new StackNamespace(stack));
+    context
+        .api()
+        .prefetch(
+            List.of(
+                RequestTarget.of("swarm"),
+                fetcher.target("services", Json.object()),
+                RequestTarget.of("nodes"),
+                volumesTarget()));
+  }
+
   @Override
   public List<Node> nodes() {
     return RemoteStackCluster.of(context, stack).nodes();
@@ -66,8 +80,11 @@ sealed class RemoteProjectCluster implements ProjectCluster permits RemoteTakeov
 
   @Override
   public ListVolumesResponse volumes() throws IOException {
-    return VolumeJsonMappings.readList(
-        context.api().get(RequestTarget.of("swarm", "volumes").with("composeProject", stack)));
+    return VolumeJsonMappings.readList(context.api().get(volumesTarget()));
+  }
+
+  private RequestTarget volumesTarget() {
+    return RequestTarget.of("swarm", "volumes").with("composeProject", stack);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.task.TaskListPrinter;
+import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.ApiViews.TaskView;
@@ -35,12 +36,13 @@ public final class StackPsCommand {
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
     StackNamespace stackNamespace = StackResourceFetcher.named(operands.getFirst());
-    RequestTarget requestTarget =
-        new StackResourceFetcher(commandContext, stackNamespace)
-            .target("tasks", CommandContext.filters(parsedFlags));
+    StackResourceFetcher fetcher = new StackResourceFetcher(commandContext, stackNamespace);
+    RequestTarget requestTarget = fetcher.target("tasks", CommandContext.filters(parsedFlags));
+    commandContext
+        .api()
+        .prefetch(List.of(fetcher.target("services", Json.object()), requestTarget));
     Set<String> services = new TreeSet<>();
-    for (JsonNode service :
-        new StackResourceFetcher(commandContext, stackNamespace).all("services")) {
+    for (JsonNode service : fetcher.all("services")) {
       services.add(Named.of(service).id());
     }
     // Skip the tasks of removed services: they remain for a while, and their names cannot be

@@ -38,11 +38,12 @@ record StackRequests(CommandContext context, String stack) {
       context.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "set route options");
     }
     if (!DeployRequests.fits(request)
-        || (request.getKeepCount() > 0 && context.featureLevel() < FeatureLevel.COMPOSE_PROJECTS)) {
+        || (request.getKeepCount() > 0
+            && !context.hasFeatureLevel(FeatureLevel.COMPOSE_PROJECTS))) {
       return Optional.empty();
     }
     Requests<JsonNode> post =
-        () -> context.api().post(target, DeployJsonMappings.REQUEST.write(request));
+        () -> context.api().postIdempotent(target, DeployJsonMappings.REQUEST.write(request));
     try {
       return Optional.of(repeatIfLost(post));
     } catch (DaemonErrorException e) {

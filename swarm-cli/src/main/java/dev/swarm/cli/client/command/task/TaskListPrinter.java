@@ -27,6 +27,7 @@ public final class TaskListPrinter {
       CommandContext commandContext, ParsedFlags parsedFlags, Iterable<JsonNode> tasks) {
     ObjectNameCache objectNameCache =
         new ObjectNameCache(commandContext, !parsedFlags.on("no-resolve"));
+    objectNameCache.prefetch(tasks);
     TaskTableFormatter.Options options =
         new TaskTableFormatter.Options(
             ListCommandFlags.format(parsedFlags),
