@@ -275,7 +275,7 @@ final class Assemble {
               .redirectOutput(folder.resolve("out").toFile())
               .redirectErrorStream(true);
       if (commands.equals("project")) {
-        command.add(ProjectStubs.prepare(folder, socket, builder));
+        command.add(ProjectStubs.prepare(home, folder, socket, builder));
       }
       Process process = builder.start();
       int code = process.waitFor();

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Provides a project, a {@code docker} and a TLS port for the training of {@code compose up}. */
+/** Provides a project, {@code docker}, {@code ssh} and a TLS port for the client's training. */
 final class ProjectStubs {
   private static final String PROJECT =
       """
@@ -41,31 +41,39 @@ final class ProjectStubs {
   private static final String DOCKER =
       """
       #!/bin/sh
-      image='{"Id":"1","Architecture":"amd64","Config":{"Cmd":["a"]},"RootFS":{"Layers":["1"]}}'
+      image='{"Id":"1","Os":"linux","Architecture":"amd64","Config":{"Cmd":["a"]},"RootFS":{"Layers":["1"]}}'
       case $1$2$5 in
-        build*) echo --load ;;
+        build--help) echo --load ;;
+        build*) case $3 in --iidfile=*) echo 1 >"${3#*=}" ;; esac ;;
         imagesave) tar -cf - manifest.json Dockerfile ;;
         imageinspect) echo "[$image]" ;;
         *) echo "[$image,$image]" ;;
       esac
+      """;
+  private static final String SSH =
+      """
+      #!/bin/sh
+      [ "$1" = -G ] && echo 'host manager' && echo 'controlmaster false' && exit
+      for command; do :; done
+      eval "$command"
       """;
   private static final String PASSWORD = "training";
 
   private ProjectStubs() {}
 
   /** Sets up the client's process, and returns a TLS address of the stub daemon. */
-  static String prepare(Path folder, Path daemon, ProcessBuilder client) throws Exception {
+  static String prepare(Path home, Path folder, Path daemon, ProcessBuilder client)
+      throws Exception {
     Files.writeString(folder.resolve("compose.yaml"), PROJECT);
     Files.writeString(folder.resolve("Dockerfile"), "FROM scratch");
     Files.writeString(folder.resolve(".env"), "B=c");
     Files.writeString(
         folder.resolve("manifest.json"),
         "[{\"Config\":\"Dockerfile\",\"Layers\":[\"Dockerfile\"]}]");
-    Files.setPosixFilePermissions(
-        Files.writeString(folder.resolve("docker"), DOCKER),
-        PosixFilePermissions.fromString("rwx------"));
+    script(folder.resolve("docker"), DOCKER);
+    script(folder.resolve("ssh"), SSH);
     client.directory(folder.toFile()).environment().clear();
-    client.environment().put("PATH", folder + ":" + System.getenv("PATH"));
+    client.environment().put("PATH", folder + ":" + home + "/bin:" + System.getenv("PATH"));
     var server =
         (SSLServerSocket)
             tls(folder)
@@ -74,6 +82,11 @@ final class ProjectStubs {
     server.setNeedClientAuth(true);
     Thread.ofVirtual().start(() -> forward(server, daemon));
     return "tcp://127.0.0.1:" + server.getLocalPort();
+  }
+
+  private static void script(Path file, String text) throws IOException {
+    Files.setPosixFilePermissions(
+        Files.writeString(file, text), PosixFilePermissions.fromString("rwx------"));
   }
 
   /** Both sides use one self-signed certificate. */

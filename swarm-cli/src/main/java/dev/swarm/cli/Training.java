@@ -23,6 +23,7 @@ final class Training {
           List.of("service", "inspect", "--pretty", "web"),
           List.of("task", "ls"),
           List.of("version"),
+          List.of("system", "dial-stdio"),
           List.of("--help"));
 
   private static final List<List<String>> CHANGES =
@@ -94,10 +95,19 @@ secrets: {key: {content: k}}
   private static void project(String local, String remote) throws Exception {
     String tls =
         "--tlsverify --tlscacert=cert.pem --tlscert=cert.pem --tlskey=key.pem --host=" + remote;
-    if (Main.run(new String[] {"--host", local, "compose", "up", "--wait"}) != 0
-        || Main.run((tls + " compose up --wait").split(" ")) != 0
-        || Main.run((tls + " image push web").split(" ")) != 0) {
-      throw new IllegalStateException("a command failed");
+    String ssh = local.replace("unix://", "ssh://manager");
+    // The directory for ssh's control sockets must not outlive the training.
+    System.setProperty("java.io.tmpdir", System.getProperty("user.dir"));
+    require("--host", local, "compose", "up", "--build", "--wait");
+    require("--host", ssh, "compose", "up", "--wait");
+    require("--host", ssh, "compose", "ps");
+    require((tls + " compose up --wait").split(" "));
+    require((tls + " image push web").split(" "));
+  }
+
+  private static void require(String... words) throws Exception {
+    if (Main.run(words) != 0) {
+      throw new IllegalStateException("a command failed: " + String.join(" ", words));
     }
   }
 }
