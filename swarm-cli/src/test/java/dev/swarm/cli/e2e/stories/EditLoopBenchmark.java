@@ -1,109 +1,119 @@
 package dev.swarm.cli.e2e.stories;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.LatencyRecorder;
+import dev.swarm.cli.e2e.lab.Laptop;
 import dev.swarm.cli.e2e.lab.NeedsDockerCompose;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
 import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.testing.ComposeFixture;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Times {@code compose up --wait} on a manager against Docker Compose on another host. The project
- * has three built services with health checks, and both programs use the classic builder.
+ * Times an {@link EditLoop} against Docker Compose, on the node and from a laptop over SSH. Both
+ * programs use the classic builder. The properties {@code edit.rounds} and {@code
+ * edit.roundTripMillis} change the defaults, and {@code edit.timeline=true} adds timelines.
  */
 @NeedsHosts
 @NeedsDockerCompose
 final class EditLoopBenchmark {
-  private static final int ROUNDS = 5;
-  private static final String PROJECT =
-      """
-      == compose.yaml
-      x-service: &service
-        init: true
-        healthcheck: {test: "wget -qO- 127.0.0.1", interval: 1s}
-      services:
-        api: {<<: *service, build: api}
-        web: {<<: *service, build: web}
-        worker: {<<: *service, build: worker}
-      """;
-  private static final String SERVICE =
-      """
-      == NAME/Dockerfile
-      FROM busybox
-      COPY index.html /www/
-      CMD ["httpd", "-f", "-h", "/www"]
-      == NAME/index.html
-      NAME
-      """;
+  private static final int ROUNDS = Integer.getInteger("edit.rounds", 5);
+  private static final int ROUND_TRIP_MILLIS = Integer.getInteger("edit.roundTripMillis", 50);
+  private static final String CLASSIC_STORE = "--feature=containerd-snapshotter=false";
 
   @Test
   void classicStore() throws Exception {
-    compare("--feature=containerd-snapshotter=false");
+    compareOnNode(CLASSIC_STORE);
   }
 
   @Test
   void containerdStore() throws Exception {
-    compare(ImageBuilder.CONTAINERD_STORE);
+    compareOnNode(ImageBuilder.CONTAINERD_STORE);
   }
 
-  private static void compare(String store) throws Exception {
+  @Test
+  void laptop() throws Exception {
+    compareFromLaptop("SWARM_SSH_REUSE=1");
+  }
+
+  /** The first command after a pause costs this much. */
+  @Test
+  void laptopWithNewLogins() throws Exception {
+    compareFromLaptop("SWARM_SSH_REUSE=0");
+  }
+
+  private static void compareOnNode(String store) throws Exception {
     try (TestEnvironment lab = TestEnvironment.open("edit-loop")) {
       Host manager = lab.host("manager");
       Host docker = lab.host("docker");
       manager.engine().with(store);
       docker.engine().with(store).start();
       SwarmSetup.start(manager);
-      Path project = manager.disk().resolve("shop");
-      ComposeFixture.write(project, PROJECT);
-      for (String service : List.of("api", "web", "worker")) {
-        ComposeFixture.write(project, SERVICE.replace("NAME", service));
-      }
-      Loop swarm =
-          new Loop(
-              manager,
-              project,
-              DaemonProcess.program() + " -H " + manager.daemon().url() + " compose");
-      Loop compose = new Loop(docker, project, "docker-compose");
-      swarm.up();
-      compose.up();
-      for (int round = 0; round < ROUNDS; round++) {
-        Files.writeString(project.resolve("web/index.html"), "version " + round);
-        swarm.measure("version " + round);
-        compose.measure("version " + round);
-      }
+      EditLoop swarm =
+          onNode(manager, DaemonProcess.program() + " -H " + manager.daemon().url() + " compose");
+      EditLoop compose = onNode(docker, "docker-compose");
+
+      alternate(swarm, compose);
+
       lab.journal().compared("up after an edit, " + store, swarm.edited, compose.edited, 1.3);
       lab.journal().compared("an unchanged up, " + store, swarm.unchanged, compose.unchanged, 1.1);
     }
   }
 
-  private record Loop(
-      Host host, Path project, String program, LatencyRecorder edited, LatencyRecorder unchanged) {
-    Loop(Host host, Path project, String program) {
-      this(host, project, program, new LatencyRecorder(), new LatencyRecorder());
-    }
+  private static EditLoop onNode(Host host, String program) throws IOException {
+    return new EditLoop(
+        host,
+        host.disk().resolve("shop"),
+        "DOCKER_HOST=" + host.engine().url() + " " + program,
+        script -> host.run("bash", "-c", script));
+  }
 
-    void measure(String page) throws Exception {
-      edited.measure(this::up);
-      String web = host.docker("ps", "-q", "--filter=name=web", "--filter=health=healthy").line();
-      assertEquals(page, host.docker("exec", web, "cat", "/www/index.html").ok());
-      String containers = host.docker("ps", "-q").ok();
-      unchanged.measure(this::up);
-      assertEquals(containers, host.docker("ps", "-q").ok());
-    }
+  private static void compareFromLaptop(String reuse) throws Exception {
+    try (TestEnvironment lab = TestEnvironment.open("edit-loop-laptop")) {
+      Host manager = lab.host("manager");
+      Host docker = lab.host("docker");
+      Host client = lab.host("laptop");
+      List.of(manager, docker, client).forEach(host -> host.engine().with(CLASSIC_STORE));
+      docker.engine().start();
+      SwarmSetup.start(manager);
+      Laptop laptop = Laptop.start(client, Duration.ofMillis(ROUND_TRIP_MILLIS), manager, docker);
+      EditLoop swarm =
+          new EditLoop(
+              manager,
+              client.disk().resolve("swarm/shop"),
+              reuse + " swarm -H " + Laptop.swarmUrl(manager) + " compose",
+              laptop::run);
+      EditLoop compose =
+          new EditLoop(
+              docker,
+              client.disk().resolve("docker/shop"),
+              "DOCKER_HOST=" + Laptop.dockerUrl(docker) + " docker-compose",
+              laptop::run);
 
-    void up() {
-      String command =
-          "env -C %s DOCKER_BUILDKIT=0 DOCKER_HOST=%s %s up --build --wait"
-              .formatted(project, host.engine().url(), program);
-      host.run(command.split(" ")).ok();
+      alternate(swarm, compose);
+
+      String setting = " from %d ms away, %s".formatted(ROUND_TRIP_MILLIS, reuse);
+      ScenarioLog journal = lab.journal();
+      journal.compared("ps" + setting, swarm.listed, compose.listed, 0.7);
+      journal.compared("an unchanged up" + setting, swarm.unchanged, compose.unchanged, 0.7);
+      journal.compared("up after an edit" + setting, swarm.edited, compose.edited, 0.7);
+      journal.step(
+          "SSH logins: %d against %d".formatted(laptop.logins(manager), laptop.logins(docker)));
+    }
+  }
+
+  private static void alternate(EditLoop swarm, EditLoop compose) throws Exception {
+    for (int round = 0; round < ROUNDS; round++) {
+      swarm.measure();
+      compose.measure();
+    }
+    if (Boolean.getBoolean("edit.timeline")) {
+      swarm.printTimelines();
+      compose.printTimelines();
     }
   }
 }
