@@ -17,6 +17,7 @@ import java.util.List;
 final class SshSocket extends Socket {
   private static final int MESSAGE_BYTES_MAX = 4096;
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration MESSAGE_INTERVAL = Duration.ofMillis(200);
 
   private final Process ssh;
   private final InputStream output;
@@ -43,16 +44,23 @@ final class SshSocket extends Socket {
     listener = Relay.inBackground(this::keepLastMessages);
   }
 
+  /**
+   * Never blocks in a read. A control master keeps the pipe open until the server has closed the
+   * session, and the JVM would delay its exit for the blocked thread.
+   */
   private void keepLastMessages() {
     byte[] piece = new byte[MESSAGE_BYTES_MAX];
     String text = "";
     try (InputStream errors = ssh.getErrorStream()) {
-      for (int count = errors.read(piece); count >= 0; count = errors.read(piece)) {
-        text += new String(piece, 0, count, StandardCharsets.UTF_8);
-        text = text.substring(Math.max(0, text.length() - MESSAGE_BYTES_MAX));
-        message = text;
+      for (boolean exited = false; !exited; ) {
+        exited = ssh.waitFor(MESSAGE_INTERVAL);
+        while (errors.available() > 0) {
+          text += new String(piece, 0, errors.read(piece), StandardCharsets.UTF_8);
+          text = text.substring(Math.max(0, text.length() - MESSAGE_BYTES_MAX));
+          message = text;
+        }
       }
-    } catch (IOException e) {
+    } catch (IOException | InterruptedException e) {
       // The exit code must do.
     }
   }

@@ -7,7 +7,7 @@ import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.FlagScanner;
 import dev.swarm.cli.terminal.InvalidFlagException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +21,10 @@ public final class ComposeCompatibility {
   private final Command command;
   private final List<Flag> known;
   private final Consumer<String> warnings;
-  private final Map<Flag, ComposeOmissions.Rule> rules = new HashMap<>();
+
+  /** The first call of a record's hashCode generates code, which would delay every command. */
+  private final Map<Flag, ComposeOmissions.Rule> rules = new IdentityHashMap<>();
+
   private final List<String> translated = new ArrayList<>();
 
   private ComposeCompatibility(Command command, List<Flag> declared, Consumer<String> warnings) {

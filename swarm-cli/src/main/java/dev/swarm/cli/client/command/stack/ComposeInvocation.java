@@ -11,6 +11,7 @@ import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.JsonSpecEditor;
 import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.terminal.Flag;
@@ -246,16 +247,16 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
 
   /** Returns the deployed services with these short names, or else all, sorted by name. */
   List<Service> services(String stack, List<String> names) throws IOException {
-    return servicesIn(fetcher(stack).all("services"), stack, names);
+    return servicesIn(fetcher(stack).all("services"), stack, names).stream()
+        .map(json -> ServiceJsonMappings.SERVICE.readResponse(Service.class, json))
+        .toList();
   }
 
   /** Like {@link #services}, for a response that lists the stack's services. */
-  static List<Service> servicesIn(JsonNode listed, String stack, List<String> names)
+  static List<JsonNode> servicesIn(JsonNode listed, String stack, List<String> names)
       throws IOException {
-    Map<String, Service> all = new TreeMap<>();
-    ServiceJsonMappings.SERVICE
-        .readResponses(Service.class, listed)
-        .forEach(service -> all.put(new StackNamespace(stack).descope(nameOf(service)), service));
+    Map<String, JsonNode> all = new TreeMap<>();
+    listed.forEach(json -> all.put(shortName(stack, json), json));
     for (String name : names) {
       if (!all.containsKey(name)) {
         throw new IOException(
@@ -265,6 +266,10 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
     return names.isEmpty()
         ? List.copyOf(all.values())
         : names.stream().distinct().map(all::get).toList();
+  }
+
+  static String shortName(String stack, JsonNode service) {
+    return new StackNamespace(stack).descope(Named.of(service).spec().name());
   }
 
   static String nameOf(Service service) {

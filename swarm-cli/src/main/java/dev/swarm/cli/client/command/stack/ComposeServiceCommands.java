@@ -8,13 +8,11 @@ import dev.swarm.cli.client.command.task.TaskListPrinter;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.json.TaskJsonMappings;
+import dev.swarm.cli.json.ApiViews.Named;
+import dev.swarm.cli.json.ApiViews.TaskView;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.text.InvalidValueException;
-import docker.swarmkit.v1.Service;
-import docker.swarmkit.v1.Task;
-import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,8 +22,12 @@ import java.util.stream.Collectors;
 
 /**
  * Implements the {@code swarm compose} commands that are other commands with short service names.
+ * They avoid protobuf, whose initialization would double their CPU time.
  */
 public final class ComposeServiceCommands {
+
+  private static final Set<String> ENDED =
+      Set.of("complete", "shutdown", "failed", "rejected", "remove", "orphaned");
 
   private interface Action {
     int run(ComposeInvocation compose, String stack, List<String> names) throws IOException;
@@ -42,7 +44,6 @@ public final class ComposeServiceCommands {
         summary,
         ComposeInvocation.flags(own),
         (context, flags, names) -> {
-          DeployPreloader.start();
           ComposeInvocation compose = new ComposeInvocation(context, flags);
           return action.run(compose, compose.stack(), names);
         });
@@ -77,27 +78,28 @@ public final class ComposeServiceCommands {
     ApiClient api = compose.context().api();
     RequestTarget tasks =
         compose.tasksTarget(stack, Json.object(), flags.on("all") || !statuses.isEmpty());
-    api.prefetch(List.of(compose.fetcher(stack).target("services", Json.object()), tasks));
-    List<Service> services = compose.services(stack, names);
+    RequestTarget all = compose.fetcher(stack).target("services", Json.object());
+    api.prefetch(List.of(all, tasks));
+    List<JsonNode> services = ComposeInvocation.servicesIn(api.get(all), stack, names);
     Set<String> selected = ids(services);
 
     List<JsonNode> listed = new ArrayList<>();
     Set<String> serviceIds = new HashSet<>();
     for (JsonNode json : api.get(tasks)) {
-      Task task = TaskJsonMappings.TASK.readResponse(Task.class, json);
-      if (selected.contains(task.getServiceId())
-          && (statuses.isEmpty() || statuses.contains(statusOf(task)))) {
+      String serviceId = RecordJson.readResponse(TaskView.class, json).serviceId();
+      if (selected.contains(serviceId)
+          && (statuses.isEmpty() || statuses.contains(statusOf(json)))) {
         listed.add(json);
-        serviceIds.add(task.getServiceId());
+        serviceIds.add(serviceId);
       }
     }
     if (flags.on("services")) {
       services.stream()
           .filter(
               service ->
-                  (flags.on("all") && statuses.isEmpty()) || serviceIds.contains(service.getId()))
-          .map(ComposeInvocation::nameOf)
-          .map(new StackNamespace(stack)::descope)
+                  (flags.on("all") && statuses.isEmpty())
+                      || serviceIds.contains(Named.of(service).id()))
+          .map(service -> ComposeInvocation.shortName(stack, service))
           .forEach(compose.context()::line);
     } else {
       TaskListPrinter.print(compose.context(), flags, listed);
@@ -105,8 +107,8 @@ public final class ComposeServiceCommands {
     return 0;
   }
 
-  private static Set<String> ids(List<Service> services) {
-    return services.stream().map(Service::getId).collect(Collectors.toSet());
+  private static Set<String> ids(List<JsonNode> services) {
+    return services.stream().map(service -> Named.of(service).id()).collect(Collectors.toSet());
   }
 
   private static String status(String text) {
@@ -116,11 +118,12 @@ public final class ComposeServiceCommands {
     return text;
   }
 
-  private static String statusOf(Task task) {
-    int state = task.getStatus().getState().getNumber();
-    return state < TaskState.RUNNING_VALUE
-        ? "created"
-        : state == TaskState.RUNNING_VALUE ? "running" : "exited";
+  private static String statusOf(JsonNode task) {
+    String state = task.path("Status").path("State").asText();
+    if (ENDED.contains(state)) {
+      return "exited";
+    }
+    return state.equals("running") ? "running" : "created";
   }
 
   public static Command logs() {
