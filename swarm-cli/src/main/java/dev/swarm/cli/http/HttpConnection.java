@@ -13,6 +13,8 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ public final class HttpConnection implements Closeable {
   private static final int BUFFER_BYTES = 16 * 1024;
   private static final int CHUNK_BYTES = 128 * 1024;
 
+  static final InstantSource CLOCK = InstantSource.system();
   static final RequestTarget PING = RequestTarget.of("_ping");
 
   private final Endpoint endpoint;
@@ -37,7 +40,8 @@ public final class HttpConnection implements Closeable {
   /** Whether the daemon answered before it had received all of the request. */
   private boolean answeredEarly;
 
-  private long answeredNanos = System.nanoTime();
+  /** From the wall clock, which also counts a laptop's sleep. */
+  private Instant answered = CLOCK.instant();
 
   private HttpConnection(Endpoint endpoint, Link link) {
     this.endpoint = endpoint;
@@ -126,7 +130,7 @@ public final class HttpConnection implements Closeable {
   }
 
   Duration sinceLastResponse() {
-    return Duration.ofNanos(System.nanoTime() - answeredNanos);
+    return Duration.between(answered, CLOCK.instant());
   }
 
   Endpoint endpoint() {
@@ -168,7 +172,7 @@ public final class HttpConnection implements Closeable {
 
   HttpReply receive(Duration timeout) throws IOException {
     HttpReply reply = HttpReply.read(input(timeout));
-    answeredNanos = System.nanoTime();
+    answered = CLOCK.instant();
     RequestTrace.record("response", reply.status());
     return reply;
   }

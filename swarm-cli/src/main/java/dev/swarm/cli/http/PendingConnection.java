@@ -17,7 +17,7 @@ final class PendingConnection implements Closeable {
 
   PendingConnection(Endpoint endpoint, Duration timeout) {
     result = new FutureTask<>(() -> endpoint.open(timeout));
-    opener = Thread.ofPlatform().daemon().name("connect").start(result);
+    opener = Relay.inBackground(result);
   }
 
   /** Returns the connection, or throws the exception of {@link Endpoint#open}. */

@@ -1,7 +1,5 @@
 package dev.swarm.cli.http;
 
-import java.time.Instant;
-
 /** With {@code SWARM_TRACE=1}, prints the time of each connection, request and response. */
 final class RequestTrace {
   private static final boolean ENABLED = "1".equals(System.getenv("SWARM_TRACE"));
@@ -16,7 +14,7 @@ final class RequestTrace {
           String.join(
               " ",
               "trace",
-              Long.toString(Instant.now().toEpochMilli()),
+              Long.toString(HttpConnection.CLOCK.instant().toEpochMilli()),
               event,
               subject.toString().split("\\?", 2)[0]));
     }

@@ -6,7 +6,6 @@ import dev.swarm.core.text.Printable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -96,7 +95,7 @@ public record SshEndpoint(
     if (control.isEmpty()) {
       return open(words(timeout, List.of()), LOGIN_TIMEOUT);
     }
-    if (control.get().hasRecentMaster(Instant.now())) {
+    if (control.get().hasRecentMaster(HttpConnection.CLOCK.instant())) {
       try {
         return open(words(timeout, control.get().reuseOptions()), REUSE_TIMEOUT);
       } catch (DaemonUnreachableException e) {
