@@ -17,6 +17,7 @@ import dev.swarm.testing.ComposeFixture;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +63,26 @@ final class LaptopCommandsIT {
       String list = "swarm -H " + Laptop.swarmUrl(server) + " node ls 2>&1 | cat";
       laptop.run(list + " && " + list).ok();
       assertEquals(1, laptop.logins(server));
+
+      lab.journal().step("a killed command leaves no session in the master");
+      String swarm = "swarm -H " + Laptop.swarmUrl(server);
+      laptop
+          .run(
+              swarm
+                  + " service create -q --name=web --no-resolve-image --update-monitor=1s busybox"
+                  + " sh -c 'echo up; sleep 1000'")
+          .ok();
+      for (String stream : List.of("service logs -f web", "exec web sh -c 'echo up; sleep 1000'")) {
+        laptop
+            .run(
+                "coproc exec %s %s; read -u $COPROC && kill -KILL $COPROC_PID"
+                    .formatted(swarm, stream))
+            .ok();
+        Poller.await(
+            "the end of " + stream,
+            SwarmDriver.LIMIT,
+            () -> !server.run("ps", "-eww", "-o", "args").ok().contains("dial-stdio"));
+      }
 
       lab.journal().step("the master is killed, and leaves its socket");
       laptop.run("kill -KILL " + master(laptop) + " && " + list).ok();
@@ -114,6 +135,16 @@ final class LaptopCommandsIT {
       lab.journal().step("an unchanged image is not pushed");
       String trace = laptop.run(up).ok();
       assertTrue(trace.contains("/plan") && !trace.contains("/pushes"), trace);
+
+      lab.journal().step("a layer that the manager has lost is pushed again");
+      String layer =
+          laptop
+              .run(
+                  "docker image inspect --format='{{index .RootFS.Layers 0}}' shop-web | cut -d:"
+                      + " -f2")
+              .line();
+      server.run("find", server.daemon().data().toString(), "-name", "*" + layer, "-delete").ok();
+      assertTrue(laptop.run(up).ok().contains("/layer"));
 
       lab.journal().step("a rejected project keeps its tags");
       String before = laptop.run(ids).ok();
