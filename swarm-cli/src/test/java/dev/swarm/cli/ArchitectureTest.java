@@ -419,6 +419,7 @@ class ArchitectureTest {
           "dev.swarm.worker.engine.process.ProcessEngine", // waits for processes
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task
           "dev.swarm.cli.http.Relay", // blocks on TLS and ssh
+          "dev.swarm.cli.http.HttpConnection", // the age of connections and logins
           "dev.swarm.cli.client.command.node.HostSessions", // blocks on ssh; the ID of a run
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock
           "dev.swarm.cli.client.command.framework.InterruptHook", // a shutdown hook
