@@ -11,6 +11,7 @@ import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.JsonSpecEditor;
 import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.terminal.Flag;
@@ -179,6 +180,9 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
 
   /** Earlier versions named a project after its link's target. Such a project keeps that name. */
   ComposeFile read(Consumer<ProjectReader> options) throws IOException {
+    if (!readsStream()) {
+      context.api().connectInBackground();
+    }
     ComposeFile file = readLocally(directory(), options);
     if (directory().equals(Path.of(""))) {
       return file;
@@ -196,6 +200,12 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
         "Using project %1$s, which an earlier version named after the link's target. To keep it when the link changes, add \"name: '%1$s'\" to the Compose file."
             .formatted(former));
     return readLocally(directory(), options.andThen(reader -> reader.name(former)));
+  }
+
+  /** The writer of a stream, such as gpg, may be prompting on the terminal that ssh would use. */
+  private boolean readsStream() {
+    return Stream.concat(flags.all("file").stream(), flags.all("env-file").stream())
+        .anyMatch(file -> !Files.isRegularFile(Path.of(file)));
   }
 
   /** Reads the project for a command that, with {@code -p}, also works without its files. */
@@ -237,10 +247,16 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
 
   /** Returns the deployed services with these short names, or else all, sorted by name. */
   List<Service> services(String stack, List<String> names) throws IOException {
-    Map<String, Service> all = new TreeMap<>();
-    ServiceJsonMappings.SERVICE
-        .readResponses(Service.class, fetcher(stack).all("services"))
-        .forEach(service -> all.put(new StackNamespace(stack).descope(nameOf(service)), service));
+    return servicesIn(fetcher(stack).all("services"), stack, names).stream()
+        .map(json -> ServiceJsonMappings.SERVICE.readResponse(Service.class, json))
+        .toList();
+  }
+
+  /** Like {@link #services}, for a response that lists the stack's services. */
+  static List<JsonNode> servicesIn(JsonNode listed, String stack, List<String> names)
+      throws IOException {
+    Map<String, JsonNode> all = new TreeMap<>();
+    listed.forEach(json -> all.put(shortName(stack, json), json));
     for (String name : names) {
       if (!all.containsKey(name)) {
         throw new IOException(
@@ -252,6 +268,10 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
         : names.stream().distinct().map(all::get).toList();
   }
 
+  static String shortName(String stack, JsonNode service) {
+    return new StackNamespace(stack).descope(Named.of(service).spec().name());
+  }
+
   static String nameOf(Service service) {
     return service.getSpec().getAnnotations().getName();
   }
@@ -260,13 +280,17 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
   JsonNode tasks(String stack, List<Service> services, boolean all) throws IOException {
     ObjectNode filters = Json.object();
     services.forEach(service -> CommandContext.filter(filters, "service", service.getId()));
+    return services.isEmpty()
+        ? Json.object().arrayNode()
+        : context.api().get(tasksTarget(stack, filters, all));
+  }
+
+  RequestTarget tasksTarget(String stack, ObjectNode filters, boolean all) {
     if (!all) {
       CommandContext.filter(filters, "desired-state", "running");
       CommandContext.filter(filters, "desired-state", "ready");
     }
-    return services.isEmpty()
-        ? Json.object().arrayNode()
-        : context.api().get(fetcher(stack).target("tasks", filters));
+    return fetcher(stack).target("tasks", filters);
   }
 
   /** Applies {@link #timeoutFlag} to the next stop of the services' tasks. */

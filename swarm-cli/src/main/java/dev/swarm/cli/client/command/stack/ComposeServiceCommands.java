@@ -5,13 +5,14 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.service.ServiceLogPrinter;
 import dev.swarm.cli.client.command.task.TaskListPrinter;
-import dev.swarm.cli.json.TaskJsonMappings;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
+import dev.swarm.cli.json.ApiViews.TaskView;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.text.InvalidValueException;
-import docker.swarmkit.v1.Service;
-import docker.swarmkit.v1.Task;
-import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,11 +22,15 @@ import java.util.stream.Collectors;
 
 /**
  * Implements the {@code swarm compose} commands that are other commands with short service names.
+ * They avoid protobuf, whose initialization would double their CPU time.
  */
 public final class ComposeServiceCommands {
 
+  private static final Set<String> ENDED =
+      Set.of("complete", "shutdown", "failed", "rejected", "remove", "orphaned");
+
   private interface Action {
-    int run(ComposeInvocation compose, String stack, List<Service> services) throws IOException;
+    int run(ComposeInvocation compose, String stack, List<String> names) throws IOException;
   }
 
   private ComposeServiceCommands() {}
@@ -40,8 +45,7 @@ public final class ComposeServiceCommands {
         ComposeInvocation.flags(own),
         (context, flags, names) -> {
           ComposeInvocation compose = new ComposeInvocation(context, flags);
-          String stack = compose.stack();
-          return action.run(compose, stack, compose.services(stack, names));
+          return action.run(compose, compose.stack(), names);
         });
   }
 
@@ -65,32 +69,46 @@ public final class ComposeServiceCommands {
     return command("ps", "List a project's tasks", flags, ComposeServiceCommands::runPs);
   }
 
-  private static int runPs(ComposeInvocation compose, String stack, List<Service> services)
+  private static int runPs(ComposeInvocation compose, String stack, List<String> names)
       throws IOException {
     ParsedFlags flags = compose.flags();
     List<String> statuses = new ArrayList<>(flags.values("status", ComposeServiceCommands::status));
     statuses.addAll(flags.values("filter", text -> status(text.replaceFirst("^status=", ""))));
+
+    ApiClient api = compose.context().api();
+    RequestTarget tasks =
+        compose.tasksTarget(stack, Json.object(), flags.on("all") || !statuses.isEmpty());
+    RequestTarget all = compose.fetcher(stack).target("services", Json.object());
+    api.prefetch(List.of(all, tasks));
+    List<JsonNode> services = ComposeInvocation.servicesIn(api.get(all), stack, names);
+    Set<String> selected = ids(services);
+
     List<JsonNode> listed = new ArrayList<>();
     Set<String> serviceIds = new HashSet<>();
-    for (JsonNode json : compose.tasks(stack, services, flags.on("all") || !statuses.isEmpty())) {
-      Task task = TaskJsonMappings.TASK.readResponse(Task.class, json);
-      if (statuses.isEmpty() || statuses.contains(statusOf(task))) {
+    for (JsonNode json : api.get(tasks)) {
+      String serviceId = RecordJson.readResponse(TaskView.class, json).serviceId();
+      if (selected.contains(serviceId)
+          && (statuses.isEmpty() || statuses.contains(statusOf(json)))) {
         listed.add(json);
-        serviceIds.add(task.getServiceId());
+        serviceIds.add(serviceId);
       }
     }
     if (flags.on("services")) {
       services.stream()
           .filter(
               service ->
-                  (flags.on("all") && statuses.isEmpty()) || serviceIds.contains(service.getId()))
-          .map(ComposeInvocation::nameOf)
-          .map(new StackNamespace(stack)::descope)
+                  (flags.on("all") && statuses.isEmpty())
+                      || serviceIds.contains(Named.of(service).id()))
+          .map(service -> ComposeInvocation.shortName(stack, service))
           .forEach(compose.context()::line);
     } else {
       TaskListPrinter.print(compose.context(), flags, listed);
     }
     return 0;
+  }
+
+  private static Set<String> ids(List<JsonNode> services) {
+    return services.stream().map(service -> Named.of(service).id()).collect(Collectors.toSet());
   }
 
   private static String status(String text) {
@@ -100,11 +118,12 @@ public final class ComposeServiceCommands {
     return text;
   }
 
-  private static String statusOf(Task task) {
-    int state = task.getStatus().getState().getNumber();
-    return state < TaskState.RUNNING_VALUE
-        ? "created"
-        : state == TaskState.RUNNING_VALUE ? "running" : "exited";
+  private static String statusOf(JsonNode task) {
+    String state = task.path("Status").path("State").asText();
+    if (ENDED.contains(state)) {
+      return "exited";
+    }
+    return state.equals("running") ? "running" : "created";
   }
 
   public static Command logs() {
@@ -112,11 +131,11 @@ public final class ComposeServiceCommands {
         "logs",
         "Fetch the logs of a project's services",
         ServiceLogPrinter.flags(),
-        (compose, stack, services) -> {
-          Set<String> ids = services.stream().map(Service::getId).collect(Collectors.toSet());
+        (compose, stack, names) -> {
+          JsonNode all = compose.fetcher(stack).all("services");
+          Set<String> ids = ids(ComposeInvocation.servicesIn(all, stack, names));
           if (!ids.isEmpty()) {
-            new ServiceLogPrinter(compose.context(), compose.flags())
-                .printStack(stack, compose.fetcher(stack).all("services"), ids);
+            new ServiceLogPrinter(compose.context(), compose.flags()).printStack(stack, all, ids);
           }
           return 0;
         });
