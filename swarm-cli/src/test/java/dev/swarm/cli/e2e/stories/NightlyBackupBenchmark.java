@@ -29,6 +29,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -39,6 +40,9 @@ import org.junit.jupiter.api.Timeout;
  * <p>{@code -Dswarm.backup.rows} lists the volumes as FILESxKILOBYTES; the time ratio compares the
  * first two. {@code -Dswarm.backup.rounds} sets the number of backups for each median. Disk space
  * is that of the whole file system, so nothing else may write to it.
+ *
+ * <p>All rows share a repository, because restic calibrates the cost of each new repository's key.
+ * That cost can vary by a factor of two, and is a large part of a small backup.
  */
 @NeedsHosts
 @NeedsRealPrograms
@@ -46,8 +50,12 @@ import org.junit.jupiter.api.Timeout;
 final class NightlyBackupBenchmark {
   private static final String ROWS =
       System.getProperty("swarm.backup.rows", "200x1000,2000x1000,100000x2");
-  private static final int ROUNDS = Integer.getInteger("swarm.backup.rounds", 3);
+  private static final int ROUNDS = Integer.getInteger("swarm.backup.rounds", 5);
   private static final int FILES_PER_DIRECTORY = 1000;
+
+  @AutoClose private final TestEnvironment lab = TestEnvironment.open("nightly-backup");
+  private final ScenarioLog log = lab.journal();
+  private final Host node = lab.host("node");
 
   private record Cost(double seconds, double diskMegabytes, double downloadedMegabytes) {
     static Cost median(List<Cost> costs) {
@@ -74,36 +82,30 @@ final class NightlyBackupBenchmark {
 
   @Test
   void uploadsWithOneNewFile() throws Exception {
+    BackupStore store = BackupStore.start(lab);
+    String volume = startService();
+    store.enableS3(node).ok();
+    plainRestic(store, "init");
     List<Cost> medians = new ArrayList<>();
     for (String row : ROWS.split(",", -1)) {
-      try (TestEnvironment lab = TestEnvironment.open("nightly-backup-" + row)) {
-        Cost cost = measureRow(lab, row);
-        medians.add(cost);
-        ScenarioLog log = lab.journal();
-        log.atMost(row + ": MB of extra disk space", cost.diskMegabytes(), 100);
-        log.atMost(row + ": downloaded MB", cost.downloadedMegabytes(), 200);
-        if (medians.size() == 2) {
-          log.atMost(
-              row + ": time, relative to the first row",
-              cost.seconds() / medians.getFirst().seconds(),
-              1.3);
-        }
+      Cost cost = measureRow(store, volume, row);
+      medians.add(cost);
+      log.atMost(row + ": MB of extra disk space", cost.diskMegabytes(), 100);
+      log.atMost(row + ": downloaded MB", cost.downloadedMegabytes(), 200);
+      if (medians.size() == 2) {
+        double ratio = cost.seconds() / medians.getFirst().seconds();
+        log.atMost(row + ": time, relative to the first row", ratio, 1.3);
       }
     }
   }
 
-  private static Cost measureRow(TestEnvironment lab, String row) throws Exception {
-    ScenarioLog log = lab.journal();
-    BackupStore store = BackupStore.start(lab);
-    Host node = lab.host("node");
-    String volume = startService(node);
+  private Cost measureRow(BackupStore store, String volume, String row) throws Exception {
+    node.swarm("exec", "web", "sh", "-ec", "rm -rf /uploads/*").ok();
     fill(node.file(volume), row);
     node.run("sync", "-f", volume).ok();
-    log.step("the volume is filled");
-    store.enableS3(node).ok();
-    log.step("backups are enabled");
-    plainRestic(node, store, "init");
-    plainRestic(node, store, "backup", volume);
+    log.step(row + ": the volume is filled");
+    plainRestic(store, "backup", volume);
+    log.step("first backup: " + measure(() -> BackupStore.swarm(node, "backup", "run").ok()));
 
     List<Cost> swarm = new ArrayList<>();
     List<Cost> plain = new ArrayList<>();
@@ -112,19 +114,18 @@ final class NightlyBackupBenchmark {
           .ok();
       node.run("sync", "-f", volume).ok();
       try (HelperTimeline timeline = HelperTimeline.start(node)) {
-        swarm.add(measure(node, () -> BackupStore.swarm(node, "backup", "run").ok()));
+        swarm.add(measure(() -> BackupStore.swarm(node, "backup", "run").ok()));
         log.step("round %d: %s%s".formatted(round, swarm.getLast(), timeline.describe()));
       }
-      plain.add(measure(node, () -> plainRestic(node, store, "backup", volume)));
+      plain.add(measure(() -> plainRestic(store, "backup", volume)));
     }
-    log.step(node.swarm("backup", "ls", "uploads").ok());
     log.step("FIGURE %s, Swarm: %s".formatted(row, Cost.median(swarm)));
     log.step("FIGURE %s, plain restic: %s".formatted(row, Cost.median(plain)));
     return Cost.median(swarm);
   }
 
   /** Returns the directory of the service's volume. */
-  private static String startService(Host node) {
+  private String startService() {
     SwarmDriver swarm = SwarmSetup.start(node);
     RealImages.restic(List.of(node));
     node.swarm(
@@ -157,7 +158,7 @@ final class NightlyBackupBenchmark {
     }
   }
 
-  private static void plainRestic(Host node, BackupStore store, String... arguments) {
+  private void plainRestic(BackupStore store, String... arguments) {
     Map<String, String> variables = new HashMap<>(BackupStore.s3Keys());
     variables.put("RESTIC_REPOSITORY", store.s3() + "-plain");
     variables.put("RESTIC_PASSWORD", "plain");
@@ -166,9 +167,9 @@ final class NightlyBackupBenchmark {
     ExternalCommands.run(node.inside(command), variables, Duration.ofMinutes(10)).ok();
   }
 
-  private static Cost measure(Host node, Runnable backup) throws Exception {
+  private Cost measure(Runnable backup) throws Exception {
     FileStore disk = Files.getFileStore(node.disk());
-    long received = receivedBytes(node);
+    long received = receivedBytes();
     long free = disk.getUnallocatedSpace();
     long leastFree = free;
     long start = System.nanoTime();
@@ -181,10 +182,10 @@ final class NightlyBackupBenchmark {
       running.get();
     }
     double seconds = (System.nanoTime() - start) / 1e9;
-    return new Cost(seconds, (free - leastFree) / 1e6, (receivedBytes(node) - received) / 1e6);
+    return new Cost(seconds, (free - leastFree) / 1e6, (receivedBytes() - received) / 1e6);
   }
 
-  private static long receivedBytes(Host node) {
+  private long receivedBytes() {
     return Long.parseLong(
         node.run("sed", "-nE", "s/^ *eth0: *([0-9]+).*/\\1/p", "/proc/net/dev").line());
   }
