@@ -54,6 +54,8 @@ public final class Laptop {
     // Hosts share the machine's files. This directory comes first in root's PATH.
     server.run("mount", "--bind", programs(server).toString(), "/usr/local/sbin").ok();
     server.run("sh", "-c", "mkdir -p /run/sshd && mount -t tmpfs -o mode=755 tmpfs /run/sshd").ok();
+    // The machine's shell settings would add their time to every session.
+    server.run("sh", "-c", "[ ! -f /root/.bashrc ] || mount --bind /dev/null /root/.bashrc").ok();
     Path key = SshHost.startShared(server, host);
 
     String port = Integer.toString(FIRST_PORT + servers.indexOf(server));

@@ -56,7 +56,7 @@ final class RemotePushBenchmark {
   private static void build(Laptop laptop, String image) {
     String script =
         """
-        docker run --name=build --network=none busybox dd if=/dev/urandom of=/data bs=1000000 count=%d &&
+        docker run --name=build --network=none busybox sh -c 'head -c %d000000 /dev/urandom >/data' &&
         docker commit build %s && docker rm build
         """
             .formatted(MEGABYTES, image);
