@@ -29,29 +29,18 @@ import org.slf4j.LoggerFactory;
  * timeouts to notice. Like Ratis, this class holds a pre-vote and proceeds only if a majority has
  * lost the leader.
  *
- * <p>Followers try at staggered times to avoid split votes. If the leader was elected recently,
- * only Ratis's own timeouts apply; otherwise, machines that often pause would cause constant
- * elections.
- *
  * <p>Followers stay connected to each other, so that an election does not wait for connections.
  */
 final class EarlyElectionTrigger {
   private static final Logger LOG = LoggerFactory.getLogger(EarlyElectionTrigger.class);
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
-  private static final Duration TURN = Duration.ofMillis(150);
-
-  /** Margin added to the minimum election timeout, because peers reject earlier pre-votes. */
-  private static final Duration BEYOND_TIMEOUT = Duration.ofMillis(100);
-
-  private static final int ESTABLISHED_AFTER_TIMEOUTS = 5;
-
   private static final Duration CONNECT_EVERY = Duration.ofSeconds(5);
 
   private final RaftServer server;
   private final RaftServer.Division division;
   private final RaftTransport transport;
   private final Duration leaderTimeout;
-  private final Duration ledForMin;
+  private final ElectionSchedule schedule;
   private final AtomicInteger withdrawals = new AtomicInteger();
 
   // Accessed by one check at a time.
@@ -69,8 +58,8 @@ final class EarlyElectionTrigger {
     this.server = server;
     this.division = division;
     this.transport = transport;
-    leaderTimeout = timeoutMin.plus(BEYOND_TIMEOUT);
-    ledForMin = timeoutMin.multipliedBy(ESTABLISHED_AFTER_TIMEOUTS);
+    schedule = new ElectionSchedule(timeoutMin);
+    leaderTimeout = schedule.leaderTimeout();
   }
 
   /** Checks whether the leader's heartbeats have stopped, until {@code timer} shuts down. */
@@ -106,9 +95,7 @@ final class EarlyElectionTrigger {
       long millisSinceLastRpc = followerInfo.getLeaderInfo().getLastRpcElapsedTimeMs();
       boolean missed =
           followerInfo.getOutstandingOp() == 0 && millisSinceLastRpc >= leaderTimeout.toMillis();
-      if (missed
-          && leadsSince.elapsedTimeMs() >= ledForMin.toMillis()
-          && askedAt.elapsedTimeMs() >= TURN.toMillis()) {
+      if (missed && askedAt.elapsedTimeMs() >= ElectionSchedule.TURN.toMillis()) {
         holdPreVote(now, millisSinceLastRpc);
       }
       return millisSinceLastRpc;
@@ -122,9 +109,9 @@ final class EarlyElectionTrigger {
     List<RaftPeerId> candidates = candidates(lost);
     int turn = candidates.indexOf(server.getId());
     TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-    // Back off, or pre-votes on a slow link could cross in every round.
-    Duration spacing = TURN.plus(leaderTimeout.multipliedBy(withdrawals.get()));
-    boolean isDue = millisSinceLastRpc >= leaderTimeout.plus(spacing.multipliedBy(turn)).toMillis();
+    Duration followedFor = Duration.ofMillis(leadsSince.elapsedTimeMs());
+    boolean isDue =
+        millisSinceLastRpc >= schedule.dueAfter(followedFor, turn, withdrawals.get()).toMillis();
     boolean changing = !division.getRaftConf().getPreviousPeers().isEmpty();
     if (turn < 0 || last == null || last.getTerm() != term || !isDue || changing) {
       return;
