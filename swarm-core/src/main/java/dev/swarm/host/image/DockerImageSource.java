@@ -1,5 +1,6 @@
 package dev.swarm.host.image;
 
+import dev.swarm.host.NodeThreads;
 import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
 /** Reads an image with the user's {@code docker}, which knows the contexts and credentials. */
@@ -18,6 +20,9 @@ final class DockerImageSource extends ImageSource {
 
   /** A smaller image is saved faster than it is exported in several steps. */
   private static final long LARGE_BYTES = 30_000_000;
+
+  /** Once the engine has compressed this share of an image, saving all of it may be faster. */
+  private static final int SAVE_AFTER_PERCENT = 4;
 
   private final String image;
   private final Map<String, String> environment;
@@ -59,18 +64,26 @@ final class DockerImageSource extends ImageSource {
     }
     return new Found(
         InspectedImage.contentId(details),
-        () ->
-            hasFasterExport(details)
-                ? new SelectiveExport(details, json, new TemporaryTag(id), whole)
-                : whole.run());
+        () -> hasFasterExport(details) ? fasterExport(details, id, json, whole) : whole.run());
+  }
+
+  private ExportedImage fasterExport(
+      Map<?, ?> details, String id, JsonParser json, ExportedImage.Export whole)
+      throws IOException {
+    SelectiveExport selective = new SelectiveExport(details, json, new TemporaryTag(id), whole);
+    return new RacingExport(
+        selective, selective.whenReceived(size(details) / 100 * SAVE_AFTER_PERCENT), whole);
+  }
+
+  private static long size(Map<?, ?> details) {
+    String size = String.valueOf(details.get("Size"));
+    return size.matches("\\d{1,18}") ? Long.parseLong(size) : 0;
   }
 
   /** The image needs a tag of its own, or removing the temporary tag would delete the image. */
   private boolean hasFasterExport(Map<?, ?> details) {
-    String size = String.valueOf(details.get("Size"));
     return !SavedImage.list(details, "RepoTags").isEmpty()
-        && size.matches("\\d{1,18}")
-        && Long.parseLong(size) >= LARGE_BYTES
+        && size(details) >= LARGE_BYTES
         && isEngineLocal();
   }
 
@@ -160,10 +173,12 @@ final class DockerImageSource extends ImageSource {
   }
 
   private void await(Process docker) throws IOException {
-    String error = text(docker.getErrorStream());
+    // Unlike the wait, a read cannot be interrupted.
+    FutureTask<String> error = new FutureTask<>(() -> text(docker.getErrorStream()));
+    NodeThreads.start(error);
     try {
       if (docker.waitFor() != 0) {
-        throw new IOException("docker cannot read image " + image + ": " + error);
+        throw new IOException("docker cannot read image " + image + ": " + IoFutures.await(error));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -16,6 +16,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -62,7 +63,7 @@ public final class LoopbackHttpServer implements Closeable {
     }
 
     /** Buffers both sides, because an engine sends small chunks. */
-    void copyBody(OutputStream file) throws IOException {
+    void copyBody(OutputStream file, IntConsumer progress) throws IOException {
       DataInputStream body = new DataInputStream(new BufferedInputStream(in, BUFFER_BYTES));
       boolean chunked = header("Transfer-Encoding").equals("chunked");
       byte[] buffer = new byte[BUFFER_BYTES];
@@ -74,6 +75,7 @@ public final class LoopbackHttpServer implements Closeable {
           int count = (int) Math.min(left, buffer.length - filled);
           body.readFully(buffer, filled, count);
           left -= count;
+          progress.accept(count);
           filled += count;
           if (filled == buffer.length) {
             file.write(buffer);

@@ -19,6 +19,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,9 @@ final class SelectiveExport implements ExportedImage {
   private final Map<String, FileChannel> uploads = new ConcurrentHashMap<>();
   private final Map<String, FilePart> received = new ConcurrentHashMap<>();
   private final Set<String> manifests = ConcurrentHashMap.newKeySet();
+  private final AtomicLong receivedBytes = new AtomicLong();
+  private final CompletableFuture<Void> receivedMuch = new CompletableFuture<>();
+  private volatile long muchBytes = Long.MAX_VALUE;
   private volatile String wanted = "";
   private volatile CompletableFuture<Optional<Offer>> offer =
       CompletableFuture.completedFuture(Optional.empty());
@@ -84,6 +89,12 @@ final class SelectiveExport implements ExportedImage {
     this.whole = whole;
     server = new LoopbackHttpServer();
     server.start(this::handle, NodeThreads::start);
+  }
+
+  /** Completes when the engine has sent this much data into files. Call it once. */
+  Future<?> whenReceived(long bytes) {
+    muchBytes = bytes;
+    return receivedMuch;
   }
 
   @Override
@@ -273,8 +284,14 @@ final class SelectiveExport implements ExportedImage {
     FileChannel file =
         Optional.ofNullable(uploads.get(upload))
             .orElseThrow(() -> new IOException("unknown upload"));
-    exchange.copyBody(Channels.newOutputStream(file));
+    exchange.copyBody(Channels.newOutputStream(file), this::count);
     return new FilePart(file, 0, file.size());
+  }
+
+  private void count(int bytes) {
+    if (receivedBytes.addAndGet(bytes) >= muchBytes) {
+      receivedMuch.complete(null);
+    }
   }
 
   @Override

@@ -14,13 +14,10 @@ import dev.swarm.v1.WriteLayerRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
-import java.util.zip.Deflater;
-import java.util.zip.DeflaterInputStream;
 
 /** Makes the calls of a push through the daemon's API. */
 record PushRequests(ApiClient api) implements ImagePush.Connection {
   private static final String BYTES = "application/octet-stream";
-  private static final int BUFFER_BYTES = 64 << 10;
 
   @Override
   public BeginPushResponse begin(BeginPushRequest request) throws IOException {
@@ -45,11 +42,8 @@ record PushRequests(ApiClient api) implements ImagePush.Connection {
         step(layer.getStack(), layer.getPushId(), "layer")
             .with("digest", layer.getDigest())
             .with("deflate", String.valueOf(deflate));
-    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
-      api.postWithoutTimeout(
-          target,
-          RequestBody.chunked(
-              BYTES, deflate ? new DeflaterInputStream(content, deflater, BUFFER_BYTES) : content));
+    try (InputStream compressed = new CompressedLayer(content)) {
+      api.postWithoutTimeout(target, RequestBody.chunked(BYTES, deflate ? compressed : content));
     }
   }
 
