@@ -28,7 +28,8 @@ public final class VolumeStream implements StreamReceiver<VolumeFrame> {
   private final String prefix;
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private final Queue<VolumeFrame> received = new ArrayDeque<>(); // guarded by this
-  private int inFlight; // guarded by this
+  private final SentFrames sent = new SentFrames(new SystemClock()); // guarded by this
+  private volatile int receivedMax = VolumeProtocol.WINDOW;
   private @Nullable String endCause; // guarded by this
   private long consumed;
 
@@ -55,10 +56,9 @@ public final class VolumeStream implements StreamReceiver<VolumeFrame> {
   private synchronized boolean accept(VolumeFrame frame) {
     notifyAll();
     if (frame.hasAck()) {
-      inFlight -= VolumeProtocol.FRAMES_PER_ACK;
-      return inFlight >= 0;
+      return sent.acknowledge(frame);
     }
-    return endCause == null && received.size() < VolumeProtocol.WINDOW && received.add(frame);
+    return endCause == null && received.size() < receivedMax && received.add(frame);
   }
 
   /** Ends the stream. Frames that have arrived can still be received. The first cause counts. */
@@ -82,10 +82,10 @@ public final class VolumeStream implements StreamReceiver<VolumeFrame> {
   /** Sends a frame, once the window has room for it. */
   public void send(VolumeFrame frame) throws IOException {
     synchronized (this) {
-      while (endCause != null || inFlight >= VolumeProtocol.WINDOW) {
+      while (endCause != null || !sent.hasRoom()) {
         awaitChange();
       }
-      inFlight++;
+      sent.add();
     }
     transport.accept(frame);
   }
@@ -110,6 +110,7 @@ public final class VolumeStream implements StreamReceiver<VolumeFrame> {
       open = endCause == null;
     }
     if (++consumed % VolumeProtocol.FRAMES_PER_ACK == 0 && open) {
+      receivedMax = VolumeProtocol.ACK.getWindow();
       transport.accept(VolumeProtocol.ACK);
     }
     for (KindCase kind : expected) {

@@ -10,6 +10,9 @@ public final class PushProtocol {
   /** Small enough that the daemon's garbage collector treats a chunk as an ordinary object. */
   public static final int CHUNK_BYTES_MAX = 256 << 10;
 
+  /** The most chunks of a layer that may be in flight. */
+  public static final int WINDOW = TransferWindow.BYTES_MAX / CHUNK_BYTES_MAX;
+
   public static final int CONFIG_BYTES_MAX = 1 << 20;
 
   /** Docker's limit is 125. */

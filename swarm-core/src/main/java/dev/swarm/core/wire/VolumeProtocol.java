@@ -38,7 +38,7 @@ public final class VolumeProtocol {
   public static final AgentMethod<BackupJob, BackupJobStatus> BACKUP =
       new AgentMethod<>("backup-job", BackupJob.parser(), BackupJobStatus.parser());
 
-  /** The most unacknowledged frames in each direction. */
+  /** The most unacknowledged frames in each direction, until an ack raises the limit. */
   public static final int WINDOW = 16;
 
   public static final int FRAMES_PER_ACK = 4;
@@ -46,10 +46,14 @@ public final class VolumeProtocol {
   /** The most bytes in one data frame. */
   public static final int CHUNK_BYTES_MAX = 128 << 10;
 
+  /** The limit that this release's acks announce. */
+  public static final int WINDOW_MAX = TransferWindow.BYTES_MAX / CHUNK_BYTES_MAX;
+
   /** The most bytes of a {@code FileSync}, without the files' content. */
   public static final int SYNC_BYTES_MAX = 32 << 20;
 
-  public static final VolumeFrame ACK = VolumeFrame.newBuilder().setAck(true).build();
+  public static final VolumeFrame ACK =
+      VolumeFrame.newBuilder().setAck(true).setWindow(WINDOW_MAX).build();
   public static final VolumeFrame END = VolumeFrame.newBuilder().setEnd(true).build();
   public static final VolumeFrame DONE = VolumeFrame.newBuilder().setDone(true).build();
   public static final VolumeFrame INSTALL = VolumeFrame.newBuilder().setInstall(true).build();

@@ -14,6 +14,7 @@ import dev.swarm.v1.BlobChunk;
 import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.ImageBlob;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -31,6 +32,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
@@ -260,7 +262,13 @@ final class BlobStore {
     private final String digest;
     private final MessageDigest hash = NativeCrypto.sha256();
     private final Path unfinished = Files.createTempFile(directory, "", DurableFiles.UNFINISHED);
-    private final FileChannel out = FileChannel.open(unfinished, StandardOpenOption.WRITE);
+    private final FileChannel out =
+        FileChannel.open(unfinished, StandardOpenOption.READ, StandardOpenOption.WRITE);
+
+    /** The start and end of each part that is written, but not hashed because a gap precedes it. */
+    private final Map<Long, Long> ahead = new HashMap<>();
+
+    private long reserved;
     private long size;
     private long flushed;
     private Future<?> flush = CompletableFuture.completedFuture(true);
@@ -274,20 +282,15 @@ final class BlobStore {
       return digest;
     }
 
+    /** Returns the number of bytes before the first gap. */
     long size() {
       return size;
     }
 
     void append(ByteString data) throws IOException {
-      reserve(data.size());
-      size += data.size();
-      for (int done = 0; done < data.size(); done += buffer.limit()) {
-        data.substring(done, Math.min(data.size(), done + buffer.capacity()))
-            .copyTo(buffer.clear());
-        hash.update(buffer.array(), 0, buffer.flip().limit());
-        while (buffer.hasRemaining()) {
-          out.write(buffer);
-        }
+      write(size, data);
+      for (Long end = ahead.remove(size); end != null; end = ahead.remove(size)) {
+        hashUpTo(end);
       }
       if (size - flushed >= FLUSH_BYTES) {
         awaitFlush();
@@ -303,6 +306,44 @@ final class BlobStore {
       }
     }
 
+    /** Stores data beyond {@link #size}, so that it takes no memory until the gap is filled. */
+    void writeAhead(long offset, ByteString data) throws IOException {
+      write(offset, data);
+      ahead.put(offset, offset + data.size());
+    }
+
+    private void write(long offset, ByteString data) throws IOException {
+      long growth = Math.max(0, offset + data.size() - reserved);
+      reserve(growth);
+      reserved += growth;
+      for (int done = 0; done < data.size(); done += buffer.limit()) {
+        data.substring(done, Math.min(data.size(), done + buffer.capacity()))
+            .copyTo(buffer.clear());
+        buffer.flip();
+        while (buffer.hasRemaining()) {
+          out.write(buffer, offset + done + buffer.position());
+        }
+        if (offset + done == size) {
+          hashBuffer();
+        }
+      }
+    }
+
+    private void hashUpTo(long end) throws IOException {
+      while (size < end) {
+        if (out.read(buffer.clear().limit((int) Math.min(buffer.capacity(), end - size)), size)
+            < 0) {
+          throw new EOFException("the file of layer " + digest + " was truncated");
+        }
+        hashBuffer();
+      }
+    }
+
+    private void hashBuffer() {
+      hash.update(buffer.array(), 0, buffer.position());
+      size += buffer.position();
+    }
+
     /** The kernel reports a write error only once, so no flush's result may be dropped. */
     private void awaitFlush() throws IOException {
       try {
@@ -316,6 +357,9 @@ final class BlobStore {
     }
 
     void commit() throws IOException {
+      if (reserved > size) {
+        throw new IOException("layer " + digest + " is damaged: it has data after its end");
+      }
       String actual = text(hash.digest());
       if (!actual.equals(digest)) {
         throw new IOException(
@@ -330,7 +374,7 @@ final class BlobStore {
     public void close() throws IOException {
       out.close();
       if (Files.deleteIfExists(unfinished)) {
-        usedBytes.addAndGet(-size);
+        usedBytes.addAndGet(-reserved);
       }
     }
   }

@@ -1,11 +1,11 @@
 package dev.swarm.manager.image;
 
-import com.google.protobuf.ByteString;
 import dev.swarm.core.image.PushControl;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.host.image.BlobDownload;
 import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.HoldImageRequest;
 import dev.swarm.v1.ImageBlob;
@@ -107,20 +107,13 @@ final class ImageReplica {
 
   private void download(ImageBlob blob) throws IOException {
     store.requireSpace(blob.getSize());
-    try (BlobStore.Upload upload = store.upload(blob.getDigest())) {
-      while (upload.size() < blob.getSize()) {
-        ByteString data =
-            peers
-                .read(
-                    GetBlobRequest.newBuilder()
-                        .setDigest(blob.getDigest())
-                        .setOffset(upload.size())
-                        .build())
-                .getData();
-        if (data.isEmpty()) {
-          break;
-        }
-        upload.append(data);
+    GetBlobRequest request = GetBlobRequest.newBuilder().setDigest(blob.getDigest()).build();
+    try (BlobStore.Upload upload = store.upload(blob.getDigest());
+        BlobDownload download =
+            new BlobDownload(
+                offset -> peers.read(request.toBuilder().setOffset(offset).build()), 0, clock)) {
+      while (download.hasNext() && upload.size() < blob.getSize()) {
+        upload.append(download.next().getData());
       }
       upload.commit();
     }

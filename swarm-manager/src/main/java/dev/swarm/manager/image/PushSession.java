@@ -1,7 +1,10 @@
 package dev.swarm.manager.image;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.wire.PushProtocol;
+import dev.swarm.core.wire.TransferWindow;
 import dev.swarm.v1.BeginPushRequest;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
@@ -87,11 +90,18 @@ final class PushSession implements Closeable {
     return stored != null;
   }
 
-  synchronized void write(WriteLayerRequest chunk) throws IOException {
+  static RejectedException lost() {
+    return new RejectedException(
+        Refuse.missing("the push has expired, or the leader has changed: push the image again"));
+  }
+
+  synchronized void write(WriteLayerRequest chunk) throws IOException, RejectedException {
     String digest = chunk.getDigest();
-    if (closed || !config.layers().contains(digest)) {
-      throw new IOException(
-          closed ? "the push has ended" : "the image's config does not list the layer");
+    if (closed) {
+      throw lost();
+    }
+    if (!config.layers().contains(digest)) {
+      throw new IOException("the image's config does not list the layer");
     }
     if (present.containsKey(digest)) {
       return;
@@ -101,9 +111,11 @@ final class PushSession implements Closeable {
       upload = store.upload(digest);
     }
     if (chunk.getOffset() > upload.size()) {
-      throw new IOException("a part of layer " + digest + " is missing");
-    }
-    if (chunk.getOffset() == upload.size()) { // an earlier offset is a repeated request
+      if (!mayOvertake(chunk, chunk.getOffset() - upload.size())) {
+        throw new IOException("a part of layer " + digest + " is missing");
+      }
+      upload.writeAhead(chunk.getOffset(), chunk.getData());
+    } else if (chunk.getOffset() == upload.size()) { // an earlier offset is a repeated request
       upload.append(chunk.getData());
       if (chunk.getLast()) {
         upload.commit();
@@ -111,6 +123,12 @@ final class PushSession implements Closeable {
         reuse(digest);
       }
     }
+  }
+
+  private static boolean mayOvertake(WriteLayerRequest chunk, long missingBytes) {
+    return !chunk.getLast()
+        && chunk.getOffset() % PushProtocol.CHUNK_BYTES_MAX == 0
+        && missingBytes < TransferWindow.BYTES_MAX;
   }
 
   /** Writes the manifest and starts {@code replicate}. A later call returns the same result. */

@@ -169,7 +169,7 @@ final class PushSessions {
   WriteLayerResponse write(WriteLayerRequest request) throws IOException, RejectedException {
     try {
       find(request.getStack(), request.getPushId()).write(request);
-      return WriteLayerResponse.getDefaultInstance();
+      return WriteLayerResponse.newBuilder().setWindow(PushProtocol.WINDOW).build();
     } catch (IOException e) {
       end(request.getPushId());
       throw e;
@@ -239,8 +239,7 @@ final class PushSessions {
   private PushSession find(String stack, String id) throws RejectedException {
     PushSession push = open.get(id);
     if (push == null || !push.stack().equals(stack)) {
-      throw new RejectedException(
-          Refuse.missing("the push has expired, or the leader has changed: push the image again"));
+      throw PushSession.lost();
     }
     push.markUsed(clock.nanoTime());
     return push;

@@ -7,9 +7,11 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.wire.FromWire;
+import dev.swarm.host.SystemClock;
 import dev.swarm.host.image.ImagePush;
 import dev.swarm.host.image.ImageSource;
 import dev.swarm.host.image.PushProgress;
+import dev.swarm.manager.image.LayerUpload;
 import dev.swarm.v1.BeginPushRequest;
 import dev.swarm.v1.BeginPushResponse;
 import dev.swarm.v1.FinishPushRequest;
@@ -132,7 +134,9 @@ public final class PushedImages {
     @Override
     public void upload(WriteLayerRequest layer, InputStream content, boolean gzipped)
         throws IOException {
-      ImagePush.inChunks(layer, content, chunk -> call(stub -> stub.writeLayer(chunk)));
+      new LayerUpload(
+              chunk -> call(stub -> stub.writeLayer(chunk)), this::isPushLost, new SystemClock())
+          .send(layer, content);
     }
 
     @Override

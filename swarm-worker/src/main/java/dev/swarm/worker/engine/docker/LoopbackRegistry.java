@@ -2,6 +2,8 @@ package dev.swarm.worker.engine.docker;
 
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.wire.PushProtocol;
+import dev.swarm.host.SystemClock;
+import dev.swarm.host.image.BlobDownload;
 import dev.swarm.host.image.LoopbackHttpServer;
 import dev.swarm.host.image.LoopbackHttpServer.Exchange;
 import dev.swarm.host.registry.Credentials;
@@ -62,7 +64,12 @@ final class LoopbackRegistry implements LoopbackHttpServer.Handler {
       exchange.reply("200 OK", 0);
     } else {
       Matcher range = RANGE.matcher(exchange.header("Range"));
-      sendBlob(request, range.matches() ? Long.parseLong(range.group(1)) : 0, exchange);
+      long start = range.matches() ? Long.parseLong(range.group(1)) : 0;
+      String digest = request.group(3);
+      try (BlobDownload blob =
+          new BlobDownload(offset -> blobs.read(digest, offset), start, new SystemClock())) {
+        sendBlob(request, blob, start, exchange);
+      }
     }
   }
 
@@ -72,9 +79,10 @@ final class LoopbackRegistry implements LoopbackHttpServer.Handler {
         Base64.getEncoder().encode((USER + ":" + password).getBytes(StandardCharsets.UTF_8)));
   }
 
-  private void sendBlob(Matcher request, long start, Exchange exchange) throws IOException {
+  private void sendBlob(Matcher request, BlobDownload blob, long start, Exchange exchange)
+      throws IOException {
     String digest = request.group(3);
-    Optional<BlobChunk> chunk = read(digest, start);
+    Optional<BlobChunk> chunk = next(blob);
     if (chunk.isEmpty() || start > chunk.get().getSize()) {
       exchange.reply("404 Not Found", 0);
       return;
@@ -94,19 +102,15 @@ final class LoopbackRegistry implements LoopbackHttpServer.Handler {
           type,
           "Content-Range: bytes " + start + "-" + (size - 1) + "/" + size);
     }
-    long offset = start;
-    while (request.group(1).equals("GET")
-        && chunk.isPresent()
-        && !chunk.get().getData().isEmpty()) {
+    while (request.group(1).equals("GET") && chunk.isPresent()) {
       chunk.get().getData().writeTo(exchange.out());
-      offset += chunk.get().getData().size();
-      chunk = offset < size ? read(digest, offset) : Optional.empty();
+      chunk = next(blob);
     }
   }
 
-  private Optional<BlobChunk> read(String digest, long offset) {
+  private Optional<BlobChunk> next(BlobDownload blob) {
     try {
-      return Optional.of(blobs.read(digest, offset));
+      return blob.hasNext() ? Optional.of(blob.next()) : Optional.empty();
     } catch (IOException e) {
       failure = Optional.of(Reason.of(e));
       return Optional.empty();

@@ -8,7 +8,8 @@ import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
 import dev.swarm.cli.node.engineapi.routes.backend.LeaderRoutes;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.wire.PushProtocol;
-import dev.swarm.host.image.ImagePush;
+import dev.swarm.host.SystemClock;
+import dev.swarm.manager.image.LayerUpload;
 import dev.swarm.v1.BeginPushRequest;
 import dev.swarm.v1.FinishPushRequest;
 import dev.swarm.v1.ListPushedImagesRequest;
@@ -16,6 +17,7 @@ import dev.swarm.v1.PushedImagesGrpc;
 import dev.swarm.v1.PushedImagesGrpc.PushedImagesBlockingStub;
 import dev.swarm.v1.RemovePushedImageRequest;
 import dev.swarm.v1.WriteLayerRequest;
+import io.grpc.Status;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,14 +60,15 @@ public final class PushedImageRoutes extends LeaderRoutes<PushedImagesBlockingSt
             .setPushId(exchange.variable("id"))
             .setDigest(exchange.parameter("digest").orElse(""))
             .build();
-    PendingWrite pending = new PendingWrite();
+    LayerUpload upload =
+        new LayerUpload(
+            chunk -> leader().writeLayer(chunk),
+            failure -> Status.fromThrowable(failure).getCode() == Status.Code.NOT_FOUND,
+            new SystemClock());
     boolean deflated = exchange.strictFlag("deflate");
     try (Inflater inflater = new Inflater();
         InputStream body = exchange.bodyStream(Long.MAX_VALUE)) {
-      ImagePush.inChunks(
-          layer,
-          deflated ? new InflaterInputStream(body, inflater, BUFFER_BYTES) : body,
-          chunk -> pending.send(() -> swarm.stub(PushedImagesGrpc::newStub), chunk));
+      upload.send(layer, deflated ? new InflaterInputStream(body, inflater, BUFFER_BYTES) : body);
       if (body.read() >= 0) {
         throw ApiErrorException.badRequest("the request has data after the layer's end");
       }
