@@ -29,7 +29,7 @@ final class PushChunkOrderTest {
 
   private final Manager manager = Manager.inMemory();
   private PushedImagesGrpc.PushedImagesBlockingStub leader;
-  private String push;
+  private String push = "";
 
   @BeforeEach
   void start() {

@@ -13,7 +13,7 @@ import dev.swarm.v1.FinishPushResponse;
 import dev.swarm.v1.WriteLayerRequest;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Map;
+
 
 /** Makes the calls of a push through the daemon's API. */
 record PushRequests(ApiClient api) implements ImagePush.Connection {
@@ -28,10 +28,11 @@ record PushRequests(ApiClient api) implements ImagePush.Connection {
             .with("sourceId", request.getSourceId());
     return PushedImageJsonMappings.BEGUN.readResponse(
         BeginPushResponse.class,
-        api.upload(
+        api.postIdempotent(
             target,
-            new RequestBody(BYTES, request.getConfig().size(), request.getConfig().newInput()),
-            Map.of()));
+            () ->
+                new RequestBody(
+                    BYTES, request.getConfig().size(), request.getConfig().newInput())));
   }
 
   @Override
@@ -51,7 +52,7 @@ record PushRequests(ApiClient api) implements ImagePush.Connection {
   public FinishPushResponse finish(FinishPushRequest request) throws IOException {
     return PushedImageJsonMappings.FINISHED.readResponse(
         FinishPushResponse.class,
-        api.post(step(request.getStack(), request.getPushId(), "finish"), null));
+        api.postIdempotent(step(request.getStack(), request.getPushId(), "finish"), () -> null));
   }
 
   private static RequestTarget step(String stack, String push, String step) {
