@@ -62,6 +62,7 @@ final class RaftTransport implements RaftServerRpc {
   private final PeerConnections connections;
   private final Executor callbacks;
   private final Deadlines deadlines;
+  private final PendingPreVotes pendingPreVotes = new PendingPreVotes();
   private final LeadershipConfirmations confirmations;
   private final Runnable candidate;
   private final Runnable removed;
@@ -189,6 +190,10 @@ final class RaftTransport implements RaftServerRpc {
   }
 
   CompletableFuture<RequestVoteReplyProto> vote(RequestVoteRequestProto request) {
+    return pendingPreVotes.ask(request, () -> sendVote(request));
+  }
+
+  private CompletableFuture<RequestVoteReplyProto> sendVote(RequestVoteRequestProto request) {
     Runnable ended = preVotes.sending(request);
     return call(
             request.getServerRequest().getReplyId().toStringUtf8(),
