@@ -55,6 +55,7 @@ public final class ImagePushCommand {
         flags.has("input")
             ? ImageSource.archive(Path.of(flags.text("input")))
             : ImageSource.docker(name, context.clientEnvironment().environment());
+    context.api().prefetch(List.of(RequestTarget.of("swarm"), RequestTarget.of("nodes")));
     context.requireFeatureLevel(FeatureLevel.PUSHED_IMAGES, "push an image");
     source = ProjectPlatforms.ofMost(nodes(context)).map(source::preferring).orElse(source);
     context.line(

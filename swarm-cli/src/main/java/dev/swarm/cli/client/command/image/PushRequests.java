@@ -14,7 +14,6 @@ import dev.swarm.v1.WriteLayerRequest;
 import java.io.IOException;
 import java.io.InputStream;
 
-
 /** Makes the calls of a push through the daemon's API. */
 record PushRequests(ApiClient api) implements ImagePush.Connection {
   private static final String BYTES = "application/octet-stream";
