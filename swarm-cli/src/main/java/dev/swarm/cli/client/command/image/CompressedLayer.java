@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.image;
 
+import dev.swarm.core.port.Clock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.Deflater;
@@ -17,12 +18,15 @@ final class CompressedLayer extends InputStream {
   private final byte[] block = new byte[BLOCK_BYTES];
   private final Deflater deflater = new Deflater();
   private final Deflater sampler = new Deflater(Deflater.BEST_SPEED);
-  private final long startNanos = System.nanoTime();
+  private final Clock clock;
+  private final long startNanos;
   private long compressingNanos;
   private int unreadBytes;
 
-  CompressedLayer(InputStream source) {
+  CompressedLayer(InputStream source, Clock clock) {
     this.source = source;
+    this.clock = clock;
+    startNanos = clock.nanoTime();
   }
 
   @Override
@@ -38,9 +42,9 @@ final class CompressedLayer extends InputStream {
       if (deflater.finished()) {
         return -1;
       }
-      long start = System.nanoTime();
+      long start = clock.nanoTime();
       count = deflater.deflate(into, offset, length);
-      compressingNanos += System.nanoTime() - start;
+      compressingNanos += clock.nanoTime() - start;
       if (count == 0 && deflater.needsInput()) {
         supply();
       }
@@ -67,7 +71,7 @@ final class CompressedLayer extends InputStream {
     if (size == block.length && !isCompressible()) {
       return Deflater.NO_COMPRESSION;
     }
-    boolean waitsForLink = 2 * compressingNanos < System.nanoTime() - startNanos;
+    boolean waitsForLink = 2 * compressingNanos < clock.nanoTime() - startNanos;
     return waitsForLink ? Deflater.DEFAULT_COMPRESSION : Deflater.BEST_SPEED;
   }
 

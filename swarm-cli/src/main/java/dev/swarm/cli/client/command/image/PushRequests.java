@@ -5,6 +5,7 @@ import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestBody;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.PushedImageJsonMappings;
+import dev.swarm.host.SystemClock;
 import dev.swarm.host.image.ImagePush;
 import dev.swarm.v1.BeginPushRequest;
 import dev.swarm.v1.BeginPushResponse;
@@ -42,7 +43,7 @@ record PushRequests(ApiClient api) implements ImagePush.Connection {
         step(layer.getStack(), layer.getPushId(), "layer")
             .with("digest", layer.getDigest())
             .with("deflate", String.valueOf(deflate));
-    try (InputStream compressed = new CompressedLayer(content)) {
+    try (InputStream compressed = new CompressedLayer(content, new SystemClock())) {
       api.postWithoutTimeout(target, RequestBody.chunked(BYTES, deflate ? compressed : content));
     }
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.host.SystemClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,7 @@ class CompressedLayerTest {
   private static final int PART = 512 << 10;
 
   private static int compressedSize(byte[] layer) throws IOException {
-    try (InputStream in = new CompressedLayer(new ByteArrayInputStream(layer))) {
+    try (InputStream in = new CompressedLayer(new ByteArrayInputStream(layer), new SystemClock())) {
       byte[] compressed = in.readAllBytes();
       assertArrayEquals(
           layer, new InflaterInputStream(new ByteArrayInputStream(compressed)).readAllBytes());
