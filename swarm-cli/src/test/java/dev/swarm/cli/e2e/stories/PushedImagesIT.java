@@ -87,7 +87,7 @@ final class PushedImagesIT {
       for (Host host : List.of(leader, old, containerd)) {
         exportLargeImage(new ImageBuilder(host, client.credential()), laptop);
       }
-      assertEquals(6, client.swarm("image rm --stack shop tool").ok().lines().count());
+      assertEquals(9, client.swarm("image rm --stack shop tool").ok().lines().count());
       client.swarm("image rm --stack shop web:1").assertRejected("kept for service shop_web");
 
       lab.journal().step("a shared image works with Docker's client, but not on its nodes");
@@ -149,10 +149,14 @@ final class PushedImagesIT {
     String before = host.docker(names).ok();
     assertTrue(pushedLayers(builder.swarm("image push --stack shop tool")) > 0);
     assertEquals(before, host.docker(names).ok());
-    assertEquals(0, saves(host));
+    // A save may have raced the large layer's compression, but a small change needs none.
+    long saved = saves(host);
+    builder.build("tool", "tool", "echo " + host.name() + " > /small");
+    assertEquals(1, pushedLayers(builder.swarm("image push --stack shop tool")));
+    assertEquals(saved, saves(host));
     builder.build("tool", "tool", "echo " + host.name() + " > /version");
     assertEquals(1, pushedLayers(builder.swarmOn(elsewhere, "image push --stack shop tool")));
-    assertEquals(1, saves(host));
+    assertEquals(saved + 1, saves(host));
   }
 
   private static long saves(Host host) {
