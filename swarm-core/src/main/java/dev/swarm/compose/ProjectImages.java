@@ -114,8 +114,24 @@ final class ProjectImages {
           visit(other, seen, ordered);
         }
       }
+      baseServices(name).forEach(base -> visit(base, seen, ordered));
       ordered.add(name);
     }
+  }
+
+  /** Returns the selected services that build an image which a service's build names. */
+  private List<String> baseServices(String name) {
+    Mapping build = service(name).child("build");
+    Set<String> images = new HashSet<>();
+    try {
+      images.addAll(DockerfileImages.of(dockerfile(build), build.map("args")));
+    } catch (IOException | InvalidPathException remoteContext) {
+      return List.of();
+    }
+    tags(name).forEach(images::remove);
+    return project.selection().all().stream()
+        .filter(other -> service(other).has("build") && !Collections.disjoint(tags(other), images))
+        .toList();
   }
 
   private Mapping service(String name) {

@@ -166,6 +166,36 @@ class ProjectTranslatorTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          web api | FROM app-web
+          web api | from --platform=$P docker.io/library/app-web:latest as app-web
+          web api | ARG BASE=busybox;FROM $BASE
+          web api | ARG P="app";FROM ${P}-web:${UNSET:-latest}
+          web api | FROM busybox;COPY --from=extra / /
+          web api | FROM busybox;RUN --mount=type=bind,from=app-web,target=/w true
+          api web | FROM app-web:1;WORKDIR /app-web
+          api web | FROM busybox AS extra;FROM extra;# COPY --from=app-web / /
+          api web | FROM $UNSET;FROM ${;FROM :@
+          """)
+  void imageIsBuiltBeforeTheImagesThatNameIt(String order, String dockerfile) throws IOException {
+    ProjectTranslator project =
+        translate(
+            """
+            services:
+              api: {build: {context: api, args: [BASE=app-web, UNSET]}}
+              web: {build: {context: web, tags: [extra]}}
+            == web/Dockerfile
+            FROM busybox
+            == api/Dockerfile
+            """
+                + dockerfile.replace(';', '\n'));
+    assertEquals(order, String.join(" ", project.images().services()));
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "true, node, b, RUN make",
     "false, golang, b, RUN make",
