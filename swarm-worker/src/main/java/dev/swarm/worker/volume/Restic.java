@@ -221,15 +221,28 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
             options);
     boolean namesParent = run.output.details().contains(parent.substring(0, SHOWN_ID_CHARS));
     if (run.exitCode == FILES_SKIPPED || (run.exitCode != 0 && namesParent)) {
+      discardSnapshot(run);
       throw new ParentSnapshot.UnusableException("restic cannot read it" + run.output.details());
     }
     ResticSnapshot saved = snapshotOf(run.result());
     long unmodified = run.result().path("files_unmodified").asLong();
     if (unmodified != unread) {
+      discardSnapshot(run);
       throw new ParentSnapshot.UnusableException(
           "restic took %d files from it instead of %d".formatted(unmodified, unread));
     }
     return checked(saved, directory);
+  }
+
+  /**
+   * A rejected snapshot may have zeros in the place of a file, which plain restic would restore. If
+   * the repository stays locked, the leader's next clean-up removes the snapshot.
+   */
+  private void discardSnapshot(Run backup) throws IOException {
+    String id = shortId(backup.output.result().path("snapshot_id"));
+    if (!id.isEmpty()) {
+      var unused = run("forget", id, "--retry-lock", "2m");
+    }
   }
 
   private static ResticSnapshot checked(ResticSnapshot saved, Path directory) throws IOException {

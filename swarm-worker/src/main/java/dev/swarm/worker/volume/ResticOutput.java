@@ -6,8 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.core.text.DurationAndSizeFormatter;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.v1.BackupRepository;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -67,7 +66,7 @@ final class ResticOutput {
 
   private final BackupRepository repository;
   private final Consumer<String> progress;
-  private final Deque<String> errors = new ArrayDeque<>();
+  private final List<String> errors = new ArrayList<>();
   private final Map<Symptom, String> symptoms = new EnumMap<>(Symptom.class);
   private final Set<String> unreadable = new HashSet<>();
   private JsonNode result = JSON.missingNode();
@@ -132,7 +131,7 @@ final class ResticOutput {
       retrying = false;
     }
     if (!errors.contains(shown(text)) && errors.add(shown(text)) && errors.size() > ERROR_LINES) {
-      errors.removeFirst();
+      errors.remove(1); // the first error often causes the others
     }
     if (has(Symptom.STORE_FULL)) {
       throw new CancellationException("the store is full");
@@ -187,7 +186,7 @@ final class ResticOutput {
     return Set.copyOf(unreadable);
   }
 
-  /** Returns the last errors, for the end of a message. */
+  /** Returns the first error and the last ones, for the end of a message. */
   synchronized String details() {
     return errors.isEmpty() ? "" : " (" + String.join("; ", errors) + ")";
   }

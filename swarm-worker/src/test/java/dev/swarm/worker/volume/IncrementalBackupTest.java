@@ -273,5 +273,6 @@ class IncrementalBackupTest {
     backUp(
         "pause changes pause full",
         () -> shell(root, "touch disk/swarm-staging-*/_data/data/photo"));
+    assertEquals(2, restic().list("run").size(), "the snapshot with zeros must be gone");
   }
 }
