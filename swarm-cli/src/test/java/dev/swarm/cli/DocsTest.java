@@ -31,12 +31,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DocsTest {
   private static final Path ROOT = root();
 
-  /** Code spans that look like class names but are JDK or gRPC types. */
+  /** Code spans that look like class names but are JDK or gRPC types, or OpenSSH options. */
   private static final Set<String> FOREIGN =
       Set.of(
+          "ControlMaster",
+          "ControlPath",
+          "ControlPersist",
           "IllegalStateException",
           "IOException",
           "NullPointerException",
+          "ProxyCommand",
+          "ProxyJump",
           "Runnable",
           "StatusRuntimeException");
 
