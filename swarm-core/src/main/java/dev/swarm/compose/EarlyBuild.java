@@ -1,11 +1,8 @@
 package dev.swarm.compose;
 
-import dev.swarm.core.port.Reason;
 import dev.swarm.host.NodeThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,27 +31,9 @@ final class EarlyBuild {
   }
 
   private Optional<String> run(ProjectImages images, String service) throws IOException {
-    Path directory;
-    try {
-      directory = Files.createTempDirectory("swarm-build");
-    } catch (IOException e) {
-      return Optional.empty();
-    }
-
-    Path file = directory.resolve("id");
-    try {
-      images.buildUntagged(service, platform, file, this::print, this::started);
-      return Files.exists(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
-    } catch (IOException e) {
-      // A docker from a snap cannot write to this process's temporary files.
-      if (Reason.of(e).contains(String.valueOf(directory.getFileName()))) {
-        return Optional.empty();
-      }
-      throw e;
-    } finally {
-      Files.deleteIfExists(file);
-      Files.deleteIfExists(directory);
-    }
+    return ImageIdFile.capture(
+        flags -> images.buildUntagged(service, platform, flags, this::print, this::started),
+        flags -> {});
   }
 
   private synchronized void print(String line) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rebuilds a project's images while the client connects and the managers plan the deploy. The
@@ -27,6 +28,9 @@ public final class EarlyBuilds implements AutoCloseable {
 
   /** The finished builds that have reproduced their previous image, by service. */
   private final Map<String, Started> unchanged = new ConcurrentHashMap<>();
+
+  /** The IDs of the images that this deploy has built, early or not, by local name. */
+  private final Map<String, String> builtIds = new ConcurrentHashMap<>();
 
   private CompletableFuture<?> starting = CompletableFuture.completedFuture(true);
   private boolean closed;
@@ -102,6 +106,7 @@ public final class EarlyBuilds implements AutoCloseable {
     if (id.isEmpty()) {
       return false;
     }
+    recordBuilt(early.images().localName(name), id.get());
     if (id.get().equals(early.previous().id())
         && early.previous().tags().containsAll(early.images().tags(name))) {
       unchanged.put(name, early);
@@ -131,9 +136,27 @@ public final class EarlyBuilds implements AutoCloseable {
     List<InspectedImage> current =
         InspectedImage.all(names.stream().map(localNames::get).toList(), cluster.json());
     for (int i = 0; i < names.size(); i++) {
-      images.put(names.get(i), current.get(i));
+      String builtId = builtIds.get(localNames.get(names.get(i)));
+      images.put(names.get(i), preferBuilt(builtId, current.get(i), cluster.json()));
     }
     return images;
+  }
+
+  void recordBuilt(String localName, String id) {
+    builtIds.put(localName, id);
+  }
+
+  /** A concurrent command, such as the deploy of another checkout, may have moved the tag. */
+  private static InspectedImage preferBuilt(
+      @Nullable String builtId, InspectedImage tagged, JsonParser json) {
+    if (builtId == null || builtId.equals(tagged.id())) {
+      return tagged;
+    }
+    try {
+      return InspectedImage.all(List.of(builtId), json).getFirst();
+    } catch (IOException e) {
+      return tagged; // a builder outside the engine can report an ID that the engine does not know
+    }
   }
 
   /** Ends the builds that are still running. */

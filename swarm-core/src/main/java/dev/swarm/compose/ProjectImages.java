@@ -304,7 +304,7 @@ final class ProjectImages {
                 + ": using the image that 'swarm compose build' built with flags; to build the"
                 + " current code without those flags, pass --build");
       } else if (unbuilt) {
-        buildCode(name, platform, output);
+        buildCode(name, platform, output).ifPresent(id -> early.recordBuilt(localName(name), id));
       }
       if (embeddedIn(name).isEmpty()) {
         return localName(name);
@@ -347,20 +347,32 @@ final class ProjectImages {
     return tags.stream().anyMatch(tag -> ("/" + tag).endsWith("/" + pushedName(name) + KEPT));
   }
 
-  private void buildCode(String name, String platform, Consumer<String> output) throws IOException {
-    Map<String, String> variables = new HashMap<>();
-    runBuild(name, arguments(name, platform, variables), variables, output, process -> {});
+  private Optional<String> buildCode(String name, String platform, Consumer<String> output)
+      throws IOException {
+    ImageIdFile.Build build =
+        flags -> {
+          Map<String, String> variables = new HashMap<>();
+          List<String> words = new ArrayList<>(arguments(name, platform, variables));
+          words.addAll(1, flags);
+          runBuild(name, words, variables, output, process -> {});
+        };
+    Optional<String> id = ImageIdFile.capture(build, build);
     forgetKept(name);
+    return id;
   }
 
-  /** Builds a service's code without tagging the image, and writes the image's ID to a file. */
+  /** Builds a service's code without tagging the image. */
   void buildUntagged(
-      String name, String platform, Path idFile, Consumer<String> output, Consumer<Process> started)
+      String name,
+      String platform,
+      List<String> flags,
+      Consumer<String> output,
+      Consumer<Process> started)
       throws IOException {
     Map<String, String> variables = new HashMap<>();
     List<String> words = new ArrayList<>(arguments(name, "--platform=" + platform, variables));
     words.removeIf(word -> word.startsWith("--tag="));
-    words.add(1, "--iidfile=" + idFile);
+    words.addAll(1, flags);
     runBuild(name, words, variables, output, started);
   }
 

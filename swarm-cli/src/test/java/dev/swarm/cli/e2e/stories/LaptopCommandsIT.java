@@ -36,6 +36,8 @@ final class LaptopCommandsIT {
       == rejected.yaml
       services: {web: {secrets: [missing]}}
       secrets: {missing: {external: true}}
+      == uncached.yaml
+      services: {web: {build: {no_cache: true}}}
       == web/Dockerfile
       FROM busybox
       COPY page /
@@ -44,12 +46,13 @@ final class LaptopCommandsIT {
       first
       """;
 
-  /** Logs its arguments. A build for s390x never ends. */
+  /** Logs its arguments. A build for s390x never ends. With RETAG, a tag keeps moving. */
   private static final String DOCKER =
       """
       #!/bin/sh
       echo "$*" >> ~/docker.log
       case $* in build*s390x*) exec sleep 1000 ;; esac
+      [ "$RETAG $2" != "1 inspect" ] || docker tag busybox shop-web
       PATH=${PATH#*:} exec docker "$@"
       """;
 
@@ -161,6 +164,14 @@ final class LaptopCommandsIT {
 
       String calls = laptop.run("cat docker.log").ok();
       assertTrue(calls.contains("--iidfile") && !calls.contains("--tag"), calls);
+
+      lab.journal().step("a deploy uses its own build, although another command moves the tag");
+      for (String files : List.of("-f compose.yaml", "-f compose.yaml -f uncached.yaml")) {
+        Files.writeString(project.resolve("web/page"), files);
+        laptop.run("export RETAG=1; " + compose + files + " up --wait").ok();
+        String task = server.docker("ps", "-q", "--filter=name=web").line();
+        assertEquals(files, server.docker("exec", task, "cat", "/page").ok());
+      }
 
       lab.journal().step("a build for the wrong platform is replaced");
       laptop.run("tar -c shop | docker import --platform=linux/s390x - shop-web").ok();
