@@ -768,6 +768,7 @@ class ArchitectureTest {
                 .or(type(DurableFiles.class))
                 .or(type(DurableFiles.Readers.class))
                 .or(type(dev.swarm.core.Sha256.class))
+                .or(type(dev.swarm.host.IoFutures.class))
                 .or(type(dev.swarm.host.SystemClock.class))
                 .or(type(TextFileReader.class))
                 .or(type(dev.swarm.host.tls.UserCredential.class)))

@@ -1,8 +1,8 @@
 package dev.swarm.compose;
 
+import dev.swarm.host.IoFutures;
 import dev.swarm.host.NodeThreads;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,19 +58,7 @@ final class EarlyBuild {
       withheld.clear();
       output = display;
     }
-    try {
-      return imageId.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the deploy was interrupted");
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof IOException failure) {
-        throw failure;
-      }
-      throw e.getCause() instanceof RuntimeException failure
-          ? failure
-          : new IllegalStateException(e);
-    }
+    return IoFutures.await(imageId);
   }
 
   /** Ends the build if it is still running. */

@@ -1,10 +1,10 @@
 package dev.swarm.cli.http;
 
+import dev.swarm.host.IoFutures;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
@@ -23,18 +23,10 @@ final class PendingConnection implements Closeable {
   /** Returns the connection, or throws the exception of {@link Endpoint#open}. */
   HttpConnection await() throws IOException {
     try {
-      return result.get();
-    } catch (InterruptedException e) {
+      return IoFutures.await(result);
+    } catch (InterruptedIOException e) {
       close();
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while connecting to the daemon");
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof IOException failure) {
-        throw failure;
-      }
-      throw e.getCause() instanceof RuntimeException failure
-          ? failure
-          : new IllegalStateException(e);
+      throw e;
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.cli.http;
 
+import dev.swarm.core.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -10,12 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +67,7 @@ record SshControlSocket(Path path) {
         return Optional.empty();
       }
       // A login with another key, agent or known_hosts file gets another socket.
-      String name = digest(settings.get() + environment.get("SSH_AUTH_SOCK"));
+      String name = Sha256.hex(settings.get() + environment.get("SSH_AUTH_SOCK")).substring(0, 16);
       Path directory = temporary.resolve("swarm-" + System.getProperty("user.name"));
       Path path = directory.resolve(name);
       return USABLE_PATH.matcher(path.toString()).matches() && createPrivate(directory)
@@ -113,16 +111,6 @@ record SshControlSocket(Path path) {
     }
     Path file = Path.of(line.substring(CONFIGURATION_FILE.length()));
     return USERS_CHOICE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).find();
-  }
-
-  private static String digest(String text) {
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(hash, 0, 8);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   /** Returns whether only this user can access the directory. */

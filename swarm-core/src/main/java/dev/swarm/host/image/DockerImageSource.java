@@ -1,5 +1,6 @@
 package dev.swarm.host.image;
 
+import dev.swarm.host.IoFutures;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;

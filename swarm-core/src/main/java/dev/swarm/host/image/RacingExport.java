@@ -1,6 +1,7 @@
 package dev.swarm.host.image;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.host.IoFutures;
 import dev.swarm.host.NodeThreads;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

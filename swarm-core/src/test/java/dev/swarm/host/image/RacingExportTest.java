@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.host.IoFutures;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

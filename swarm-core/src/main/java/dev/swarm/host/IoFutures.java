@@ -1,4 +1,4 @@
-package dev.swarm.host.image;
+package dev.swarm.host;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -6,11 +6,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
 /** Waits for I/O that runs on another thread. */
-final class IoFutures {
+public final class IoFutures {
   private IoFutures() {}
 
   /** Returns the result, or throws the other thread's exception. */
-  static <T> T await(Future<T> future) throws IOException {
+  public static <T> T await(Future<T> future) throws IOException {
     try {
       return future.get();
     } catch (ExecutionException e) {
@@ -20,7 +20,7 @@ final class IoFutures {
       throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the image's transfer was interrupted");
+      throw new InterruptedIOException("the operation was interrupted");
     }
   }
 }
