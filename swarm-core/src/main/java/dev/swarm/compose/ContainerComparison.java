@@ -98,9 +98,10 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
    */
   void requireSameLocalImages(ProjectCluster cluster) {
     ProjectImages images = deploy.images();
+    List<String> pushed = images.services();
     for (AdoptedContainer container : deploy.origin().replaced()) {
       String name = container.service();
-      if (images.services().contains(name)
+      if (pushed.contains(name)
           && images.builderOf(name).isEmpty()
           && Inspected.image(cluster, images.localName(name))
               .filter(image -> image.text("Id").equals(container.imageId()))

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Rebuilds a project's images while the client connects and the managers plan the deploy. The
@@ -28,9 +27,6 @@ public final class EarlyBuilds implements AutoCloseable {
 
   /** The finished builds that have reproduced their previous image, by service. */
   private final Map<String, Started> unchanged = new ConcurrentHashMap<>();
-
-  /** The IDs of the images that this deploy has built, early or not, by local name. */
-  private final Map<String, String> builtIds = new ConcurrentHashMap<>();
 
   private CompletableFuture<?> starting = CompletableFuture.completedFuture(true);
   private boolean closed;
@@ -90,36 +86,38 @@ public final class EarlyBuilds implements AutoCloseable {
         .toList();
   }
 
-  /** Waits for a service's build and tags its image. Returns false if the caller must build it. */
-  boolean finish(String name, String platform, Consumer<String> output) throws IOException {
+  /**
+   * Waits for a service's build, tags its image and returns the ID. Without one, the caller builds.
+   */
+  Optional<String> finish(String name, String platform, Consumer<String> output)
+      throws IOException {
     starting.join();
     Started early = started.get(name);
     if (early == null) {
-      return false;
+      return Optional.empty();
     }
     if (!early.build().platform().equals(platform)) {
       early.build().cancel();
-      return false;
+      return Optional.empty();
     }
 
     Optional<String> id = early.build().await(output);
     if (id.isEmpty()) {
-      return false;
+      return id;
     }
-    recordBuilt(early.images().localName(name), id.get());
     if (id.get().equals(early.previous().id())
         && early.previous().tags().containsAll(early.images().tags(name))) {
       unchanged.put(name, early);
-      return true;
+      return id;
     }
-    return early.images().tag(name, id.get());
+    return early.images().tag(name, id.get()) ? id : Optional.empty();
   }
 
   /**
    * Describes the images with these local names, by service. Unchanged images are already known.
    */
-  Map<String, InspectedImage> inspect(Map<String, String> localNames, ProjectCluster cluster)
-      throws IOException {
+  Map<String, InspectedImage> inspect(
+      Map<String, String> localNames, BuiltImages built, JsonParser json) throws IOException {
     Map<String, InspectedImage> images = new HashMap<>();
     unchanged.forEach(
         (name, early) -> {
@@ -134,29 +132,11 @@ public final class EarlyBuilds implements AutoCloseable {
     // Another service's build may have moved the tag of an unchanged image.
     List<String> names = localNames.keySet().stream().sorted().toList();
     List<InspectedImage> current =
-        InspectedImage.all(names.stream().map(localNames::get).toList(), cluster.json());
+        built.inspect(names.stream().map(localNames::get).toList(), json);
     for (int i = 0; i < names.size(); i++) {
-      String builtId = builtIds.get(localNames.get(names.get(i)));
-      images.put(names.get(i), preferBuilt(builtId, current.get(i), cluster.json()));
+      images.put(names.get(i), current.get(i));
     }
     return images;
-  }
-
-  void recordBuilt(String localName, String id) {
-    builtIds.put(localName, id);
-  }
-
-  /** A concurrent command, such as the deploy of another checkout, may have moved the tag. */
-  private static InspectedImage preferBuilt(
-      @Nullable String builtId, InspectedImage tagged, JsonParser json) {
-    if (builtId == null || builtId.equals(tagged.id())) {
-      return tagged;
-    }
-    try {
-      return InspectedImage.all(List.of(builtId), json).getFirst();
-    } catch (IOException e) {
-      return tagged; // a builder outside the engine can report an ID that the engine does not know
-    }
   }
 
   /** Ends the builds that are still running. */

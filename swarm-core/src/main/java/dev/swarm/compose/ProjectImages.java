@@ -57,6 +57,7 @@ final class ProjectImages {
   private final StackNamespace stack;
   private final List<ProjectBinds.Embedded> embedded;
   private final Map<String, String> builders = new HashMap<>();
+  private final BuiltImages built = new BuiltImages();
   private Optional<Boolean> hasBuildx =
       "0".equals(System.getenv("DOCKER_BUILDKIT")) ? Optional.of(false) : Optional.empty();
 
@@ -119,16 +120,27 @@ final class ProjectImages {
     }
   }
 
-  /** Returns the selected services that build an image which a service's build names. */
-  private List<String> baseServices(String name) {
+  /** Returns the other images that a service's build names. */
+  private Set<String> baseImages(String name) {
     Mapping build = service(name).child("build");
     Set<String> images = new HashSet<>();
+    for (String source : build.map("additional_contexts").values()) {
+      if (source.startsWith(SERVICE_CONTEXT)) {
+        images.add(localName(source.substring(SERVICE_CONTEXT.length())));
+      }
+    }
     try {
       images.addAll(DockerfileImages.of(dockerfile(build), build.map("args")));
     } catch (IOException | InvalidPathException remoteContext) {
-      return List.of();
+      // Only the builder can read that Dockerfile.
     }
     tags(name).forEach(images::remove);
+    return images;
+  }
+
+  /** Returns the selected services that build one of a service's base images. */
+  private List<String> baseServices(String name) {
+    Set<String> images = baseImages(name);
     return project.selection().all().stream()
         .filter(other -> service(other).has("build") && !Collections.disjoint(tags(other), images))
         .toList();
@@ -179,17 +191,32 @@ final class ProjectImages {
       cluster.report(
           "Building the image" + (several ? "s of " : " of ") + String.join(", ", names));
     }
-    return ConcurrentSteps.run(
-        names,
-        this::follows,
-        name ->
-            build(
-                name,
-                Objects.requireNonNull(platforms.get(name)),
-                binds,
-                early,
-                cluster,
-                line -> cluster.reportBuild(several ? name + " | " + line : line)));
+    Map<String, String> localNames =
+        ConcurrentSteps.run(
+            names,
+            this::follows,
+            name ->
+                build(
+                    name,
+                    Objects.requireNonNull(platforms.get(name)),
+                    binds,
+                    early,
+                    cluster,
+                    line -> cluster.reportBuild(several ? name + " | " + line : line)));
+
+    List<String> bases = new ArrayList<>();
+    for (String name : names) {
+      bases.addAll(baseImages(name));
+      if (!embeddedIn(name).isEmpty()) {
+        bases.add(localName(name));
+      }
+    }
+    built.requireUnmoved(bases, cluster.json());
+    return localNames;
+  }
+
+  BuiltImages built() {
+    return built;
   }
 
   /** Whether a service's build must wait for that of an earlier service. */
@@ -297,15 +324,17 @@ final class ProjectImages {
     Mapping service = service(name);
     String platform = "--platform=" + nodePlatform;
     try {
-      boolean unbuilt = service.has("build") && !early.finish(name, nodePlatform, output);
+      Optional<String> id = early.finish(name, nodePlatform, output);
+      boolean unbuilt = service.has("build") && id.isEmpty();
       if (unbuilt && isKept(name)) {
         cluster.warn(
             name
                 + ": using the image that 'swarm compose build' built with flags; to build the"
                 + " current code without those flags, pass --build");
       } else if (unbuilt) {
-        buildCode(name, platform, output).ifPresent(id -> early.recordBuilt(localName(name), id));
+        id = buildCode(name, platform, output);
       }
+      id.ifPresent(known -> built.record(tags(name), known));
       if (embeddedIn(name).isEmpty()) {
         return localName(name);
       }
@@ -414,11 +443,17 @@ final class ProjectImages {
       String name, String base, String platform, LocalBinds binds, Consumer<String> output)
       throws IOException {
     String image = pushedName(name) + WITH_FILES;
-    LocalCommands.docker(
-        loading(List.of("build", platform, "--tag=" + image, "-")),
-        Map.of(BUILDER, ""),
-        new LayerContext(base, embeddedIn(name), binds)::write,
-        output);
+    ImageIdFile.Build build =
+        flags -> {
+          List<String> words = new ArrayList<>(List.of("build", platform, "--tag=" + image, "-"));
+          words.addAll(1, flags);
+          LocalCommands.docker(
+              loading(words),
+              Map.of(BUILDER, ""),
+              new LayerContext(base, embeddedIn(name), binds)::write,
+              output);
+        };
+    ImageIdFile.capture(build, build).ifPresent(id -> built.record(List.of(image), id));
     return image;
   }
 
@@ -439,14 +474,14 @@ final class ProjectImages {
       return Optional.empty();
     }
     String base = pushedName(name) + WITHOUT_FILES;
-    String built =
+    String rebuilt =
         addFiles(
             name,
             succeeds("image", "inspect", base) ? base : localName(name),
             "--platform=" + before.platform(),
             binds,
             line -> {});
-    InspectedImage after = InspectedImage.all(List.of(built), cluster.json()).getFirst();
+    InspectedImage after = built.inspect(List.of(rebuilt), cluster.json()).getFirst();
     return after.differsOnlyInLastLayers(before, embeddedIn(name).size())
         ? Optional.of(cluster.push(pushedName(name), after))
         : Optional.empty();

@@ -67,6 +67,10 @@ public final class InspectedImage extends ImageSource {
         && contentId(details).equals(sourceId);
   }
 
+  public boolean hasContentOf(InspectedImage other) {
+    return contentId(details).equals(contentId(other.details));
+  }
+
   public boolean sharesLayerWith(InspectedImage other) {
     return !Collections.disjoint(layers(details), layers(other.details));
   }

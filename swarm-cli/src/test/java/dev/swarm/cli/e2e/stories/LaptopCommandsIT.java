@@ -38,6 +38,8 @@ final class LaptopCommandsIT {
       secrets: {missing: {external: true}}
       == uncached.yaml
       services: {web: {build: {no_cache: true}}}
+      == derived.yaml
+      services: {api: {build: {context: web, dockerfile_inline: FROM shop-web}}}
       == web/Dockerfile
       FROM busybox
       COPY page /
@@ -172,6 +174,12 @@ final class LaptopCommandsIT {
         String task = server.docker("ps", "-q", "--filter=name=web").line();
         assertEquals(files, server.docker("exec", task, "cat", "/page").ok());
       }
+
+      lab.journal().step("a deploy fails if another command moves the tag of a base image");
+      assertFails(
+          laptop,
+          "export RETAG=1; " + compose + "-f compose.yaml -f derived.yaml up",
+          "replaced the base image");
 
       lab.journal().step("a build for the wrong platform is replaced");
       laptop.run("tar -c shop | docker import --platform=linux/s390x - shop-web").ok();
