@@ -556,6 +556,14 @@ final class VolumeAffinity {
     if (conflict.isPresent()) {
       return awaitChoice(conflict.get(), " but " + problem);
     }
+    if (node.isReady()
+        && snapshot.nodes().stream()
+            .noneMatch(one -> !one.isDown() && VolumeUsers.admits(service, one))) {
+      // Neither a move nor a drain would let the task start.
+      String reason =
+          describe(task, node) + " but " + problem + VolumeRemedy.ALLOW_NODE.suffix(node.name());
+      return timeouts.waitForData(task, node, homes(task), reason);
+    }
     boolean takesAlong =
         !node.isDown()
             && volumesOn(task, node).stream().anyMatch(name -> rule.mustKeep(name, node.id()));

@@ -29,6 +29,7 @@ public enum VolumeRemedy {
   FILL_PATH("put its files there, or leave it empty, and run 'swarm volume resolve %s'"),
   REUSE_PATH("to use these files anyway, run 'swarm volume resolve --keep %2$s %1$s'"),
   MOVE_TO_PATH("move the volume with 'swarm volume move %s %s'"),
+  ALLOW_NODE("change the service's constraints to allow node %s"),
   MOVE("run 'swarm volume move %s NODE'"),
   CHOOSE_COPY("run 'swarm volume resolve --keep NODE %s'"),
   FINISH_COPY("finish its move or import, or run 'swarm volume rm %s --node %s'"),

@@ -3,10 +3,12 @@ package dev.swarm.core.volume;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.swarm.core.backup.BackupTargets;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
+import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -14,6 +16,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.RestoreVolumeRequest;
@@ -268,5 +271,26 @@ class SeveralVolumesRestoreTest extends BackupScenario {
     backUp();
     plan(named("data"));
     assertEquals(warns, allNotes().contains("nearly emptied"), allNotes());
+  }
+
+  @Test
+  void constraintToTheLostNodeIsTheOnlyProblemAfterARestore() {
+    deploy(
+        with(
+            DB,
+            spec ->
+                spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname==a")));
+    enable();
+    lose(a);
+    plan(named("data").setNode("b"));
+    finish();
+
+    assertWaits("db", "change the service's constraints to allow node b");
+    assertFalse(problems().contains("--leave-volumes"), problems());
+    Snapshot state = cluster.snapshot();
+    assertEquals(
+        List.of(),
+        DataGate.warnings(
+            state, List.of(new Change.RemoveNode(a)), state.nodes().get(a), cluster.now()));
   }
 }

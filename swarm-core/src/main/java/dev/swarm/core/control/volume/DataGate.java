@@ -153,7 +153,9 @@ public final class DataGate {
       for (Mount mount : VolumeNames.written(task.template())) {
         String name = VolumeNames.of(mount, task.template(), task.slot(), node);
         Home home = new Home(name, node.id(), true);
-        if (Volumes.find(before, name, node.id()).isPresent() || was.isShared(home)) {
+        if (Volumes.find(before, name, node.id()).isPresent()
+            || was.isShared(home)
+            || isSucceeded(name, node)) {
           continue;
         }
         if (removed) {
@@ -165,6 +167,15 @@ public final class DataGate {
         }
       }
     }
+  }
+
+  /** Whether another copy has taken the place of a lost node's, as after a restore. */
+  private boolean isSucceeded(String volume, Node node) {
+    return node.isDown()
+        && Volumes.isSingle(before, volume)
+        && Volumes.withData(before, volume).stream()
+            .filter(copy -> copy.isLatest() && !copy.isUnresolved())
+            .anyMatch(copy -> !copy.meta().updatedAt().isBefore(node.status().since()));
   }
 
   private void leaves(Node node, String volume, String writer) {
