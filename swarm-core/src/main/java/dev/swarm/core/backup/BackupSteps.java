@@ -179,6 +179,13 @@ public record BackupSteps(String id, Phase phase) {
       if (sameRepository && !volume.getError().isEmpty()) {
         BackupCatalog.lastOf(volume, older).ifPresent(last -> copySnapshot(last, saved));
       }
+      if (EmptiedPaths.isEmptied(draft, volume, work.getRun().getForgetVolumesList())) {
+        saved.setLacksEarlierData(true);
+        note(
+            operation,
+            "Warning: %s; %s."
+                .formatted(EmptiedPaths.describe(volume), EmptiedPaths.remedy(volume)));
+      }
       if (belowLevel10 && volume.getMode() == Mode.STOP) {
         saved.setMode(Mode.PAUSE);
       }

@@ -51,7 +51,7 @@ record RestoreNotes(
             .formatted(HostData.describe(restore.getName()), node.name(), taken, age));
     if (backup.getLacksEarlierData()) {
       sentences.add(
-          "Its tasks had started without their earlier data; see 'swarm backup ls %s'."
+          "That backup lacks the earlier data; see 'swarm backup ls %s'."
               .formatted(backup.getName()));
     }
     chooser.warning(backup).ifPresent(sentences::add);

@@ -2,6 +2,7 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.backup.EmptiedPaths;
 import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Drill;
@@ -64,6 +65,14 @@ final class BackupHealthRules {
           "; ",
           "enable backups in a new repository, or repair this one with restic and run 'swarm backup"
               + " run'");
+    }
+    for (VolumeBackup path : EmptiedPaths.inLastBackup(state)) {
+      problems.add(
+          ProblemKind.VOLUME_BACKUP_FAILED,
+          path.getName(),
+          EmptiedPaths.describe(path),
+          "; ",
+          EmptiedPaths.remedy(path));
     }
     BackupReport.failures(state).stream()
         .collect(Collectors.groupingBy(VolumeBackup::getName, TreeMap::new, Collectors.toList()))

@@ -46,6 +46,8 @@ import dev.swarm.v1.VolumeBackup.Mode;
 import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -111,6 +113,43 @@ class HostPathBackupTest extends BackupScenario {
     assertContains("swarm volume resolve " + PATH, problems());
     accept(PathConflicts.resolve(PATH + "/", NodeId.NONE));
     assertRunOn(z, "pg");
+  }
+
+  @Test
+  void emptiedPathIsAProblemAndKeepsItsLastFilesUntilItIsForgotten() {
+    start(Way.BIND_MOUNT.saved());
+    contents.setFiles(4);
+    enable();
+    String lastFiles =
+        BackupCatalog.lastGood(cluster.snapshot(), PATH).orElseThrow().getSnapshot().getId();
+
+    contents.setFiles(1);
+    for (int month = 0; month < 9; month++) {
+      pass(Duration.ofDays(31));
+      backUp();
+      assertContains(PATH + " on node a has become empty", allNotes());
+      assertContains("--forget " + PATH, problems());
+    }
+    assertTrue(repository.containsKey(lastFiles));
+
+    backUp(PATH);
+    backUp();
+    assertFalse(problems().contains("--forget"), problems());
+    assertFalse(repository.containsKey(lastFiles));
+  }
+
+  @Test
+  void pathThatWasAlwaysEmptyOrHasFilesAgainIsNoProblem() {
+    start(Way.BIND_MOUNT.saved());
+    contents.setFiles(1);
+    enable();
+    List<Boolean> reported = new ArrayList<>();
+    for (int files : List.of(1, 2, 1, 2)) {
+      contents.setFiles(files);
+      backUp();
+      reported.add(problems().contains("--forget"));
+    }
+    assertEquals(List.of(false, false, true, false), reported);
   }
 
   @Test

@@ -61,7 +61,10 @@ public final class RepositoryBackupCommands {
         0,
         "Take a backup now",
         List.of(
-            Flag.list("forget", "volume", "Let the last backup of a removed volume expire"),
+            Flag.list(
+                "forget",
+                "volume",
+                "Let the last backup of a removed volume or an emptied host path expire"),
             Flag.toggle("verify-all", "Read all data in the repository, instead of a part")),
         (context, flags, _) -> {
           RunBackupRequest request =

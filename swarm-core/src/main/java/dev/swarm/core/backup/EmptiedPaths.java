@@ -1,0 +1,49 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.VolumeBackup;
+import java.util.List;
+
+/**
+ * Detects host paths that have lost all their files, as when a disk is not mounted. Unlike a
+ * volume, a path has no mark that would show this. Its snapshots count as lacking the earlier data
+ * until it has files again, or the operator accepts the loss.
+ */
+public final class EmptiedPaths {
+  /** Each snapshot has one file besides the path's own. */
+  private static final int FILES_IF_EMPTY = 1;
+
+  private EmptiedPaths() {}
+
+  /** Whether a new snapshot is that of an emptied path. */
+  static boolean isEmptied(Snapshot state, VolumeBackup saved, List<String> forgotten) {
+    if (!HostData.isPath(saved.getName())
+        || saved.getSnapshot().getFiles() != FILES_IF_EMPTY
+        || forgotten.contains(saved.getName())) {
+      return false;
+    }
+    return BackupCatalog.lastOf(saved, BackupHistory.snapshots(state))
+        .filter(
+            last -> last.getLacksEarlierData() || last.getSnapshot().getFiles() > FILES_IF_EMPTY)
+        .isPresent();
+  }
+
+  public static List<VolumeBackup> inLastBackup(Snapshot state) {
+    return BackupCatalog.latest(state).stream()
+        .flatMap(latest -> latest.getVolumesList().stream())
+        .filter(saved -> HostData.isPath(saved.getName()) && saved.getLacksEarlierData())
+        .filter(saved -> saved.getError().isEmpty())
+        .toList();
+  }
+
+  public static String describe(VolumeBackup saved) {
+    return "host path %s on node %s has become empty, so its last backup has no files"
+        .formatted(saved.getName(), saved.getNodeName());
+  }
+
+  public static String remedy(VolumeBackup saved) {
+    return "mount its disk or restore it, and run 'swarm backup run'; if it should be empty, run 'swarm backup run --forget %s'"
+        .formatted(saved.getName());
+  }
+}
