@@ -44,6 +44,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The compiler keeps newer syntax and APIs out of the libraries. swarm-cli overrides this. -->
     <maven.compiler.release>21</maven.compiler.release>
+    <!-- Only swarm-cli has end-to-end tests, and overrides this. -->
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <skipTests>false</skipTests>
     <format.skip>${skipTests}</format.skip>
     <!-- Whether -Dtest=NAME recompiles a whole module after a change, or only the changed files. -->

@@ -15,6 +15,7 @@
   <properties>
     <module.name>swarm.cli</module.name>
     <maven.compiler.release>25</maven.compiler.release>
+    <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
     <!-- Only the libraries are published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- As Debian names it. -->
