@@ -333,7 +333,7 @@ final class NodeFailureDetector {
   }
 
   private void markDownIfNoHeartbeat(Map<AgentSession, Long> heartbeats) {
-    List<NodeId> unresponsive = new ArrayList<>();
+    List<AgentSession> silent = new ArrayList<>();
     heartbeats.forEach(
         (session, heartbeatCount) -> {
           confirming.remove(session.node);
@@ -341,18 +341,29 @@ final class NodeFailureDetector {
           if (sessions.get(session.node) == session
               && session.heartbeats() == heartbeatCount
               && !registering.contains(session.node)) {
-            unresponsive.add(session.node);
+            silent.add(session);
           }
         });
-    if (massReturn) {
-      // An agent abandons a session that the busy leader answers late, and queues for a new one.
-      for (NodeId id : unresponsive) {
-        sessions.drop(id, "node must disconnect");
-        expect(id, REGISTER_WITHIN);
+    List<NodeId> unresponsive = new ArrayList<>();
+    for (AgentSession session : silent) {
+      if (mayBeAbandoned(session)) {
+        sessions.drop(session.node, "node must disconnect");
+        expect(session.node, REGISTER_WITHIN);
+      } else {
+        unresponsive.add(session.node);
       }
-    } else if (watching && !unresponsive.isEmpty()) {
+    }
+    if (watching && !unresponsive.isEmpty()) {
       declareDown(unresponsive, "heartbeat failure");
     }
+  }
+
+  /**
+   * An agent abandons a session that the busy leader answers late, and queues for a new one. That
+   * session's timeout can end after the mass return.
+   */
+  private boolean mayBeAbandoned(AgentSession session) {
+    return massReturn || (session.heartbeats() == 0 && pending.hasRecentMassReturn());
   }
 
   private void declareDown(List<NodeId> nodes, String why) {

@@ -72,9 +72,13 @@ final class PendingRegistrations {
 
   boolean isMassReturnUnderWay() {
     return !deadlines.isEmpty()
-        && mostSessions >= MASS_RETURN_SESSIONS_MIN
-        && time.minus(lastReturn).compareTo(QUIET_BEFORE_END) < 0
-        && time.compareTo(MASS_RETURN_MAX) < 0;
+        && hasRecentMassReturn()
+        && time.minus(lastReturn).compareTo(QUIET_BEFORE_END) < 0;
+  }
+
+  /** Whether many nodes have registered since a recent election, even if none is still expected. */
+  boolean hasRecentMassReturn() {
+    return mostSessions >= MASS_RETURN_SESSIONS_MIN && time.compareTo(MASS_RETURN_MAX) < 0;
   }
 
   /** Returns the time that each node has left to register. */

@@ -518,6 +518,31 @@ class DispatcherTest {
   }
 
   @Test
+  void abandonedSessionThatOutlastsAMassReturnLeavesTimeToRegisterAgain() {
+    List<NodeId> others = new ArrayList<>();
+    for (int i = 0; i < PendingRegistrations.MASS_RETURN_SESSIONS_MIN; i++) {
+      others.add(new NodeId("returning" + i));
+    }
+    commit(others.stream().map(DispatcherTest::node).toList());
+    succeed(SOON);
+    for (NodeId other : others) {
+      Cancellable unused =
+          dispatcher.session(
+              other, "192.0.2.9", SessionRequest.getDefaultInstance(), new RecordingReceiver<>());
+    }
+    register(NODE);
+    register(OTHER);
+    time.pass(Duration.ofSeconds(2));
+    periodGiven(OTHER, register(OTHER).messages.getFirst().getSessionId());
+
+    time.pass(Duration.ofSeconds(10));
+    assertTrue(isDown(OTHER), "an agent that has used its session");
+    assertFalse(isDown(NODE));
+    time.pass(NodeFailureDetector.REGISTER_WITHIN);
+    assertTrue(isDown(NODE));
+  }
+
+  @Test
   void nodesGetTheFullTimeToRegisterAfterALongTimeWithoutLeader() {
     registerNative(NODE);
     succeed(Duration.ofSeconds(9));
