@@ -119,6 +119,11 @@ public final class ProxyDeployment {
       return unused(context.now());
     }
 
+    if (service.isPresent() && state.nodes().stream().anyMatch(Node::isOnBreak)) {
+      // Until its daemon is back, a node sends its visitors to the old tasks.
+      return List.of();
+    }
+
     List<Change> changes = new ArrayList<>();
     Config config = config().orElse(null);
     if (config == null) {

@@ -2,6 +2,7 @@ package dev.swarm.core.proxy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.network.NetworkControl;
@@ -36,6 +37,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ProxyDrainTest {
   private final ClusterFixture cluster = new ClusterFixture();
@@ -337,5 +340,20 @@ class ProxyDrainTest {
     editProxy(spec -> spec.getTaskBuilder().getContainerBuilder().clearCommand().addCommand("own"));
     assertEquals(
         List.of("own"), service("swarm-proxy").spec().getTask().getContainer().getCommandList());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"READY", "DOWN"})
+  void tasksAreNotReplacedWhileADaemonRestarts(Node.State outcome) {
+    NodeId other = cluster.makeNativeNode(cluster.node("b", 4, spec -> spec));
+    cluster.run();
+    ServiceSpec before = service(ProxyCatalog.SERVICE).spec();
+    cluster.state(other, Node.State.DISCONNECTED);
+    renew("shop");
+    assertEquals(before, service(ProxyCatalog.SERVICE).spec());
+
+    cluster.state(other, outcome);
+    settle();
+    assertNotEquals(before, service(ProxyCatalog.SERVICE).spec());
   }
 }
