@@ -59,6 +59,12 @@ public record Constraint(String key, boolean equal, String value, Order order) {
         || key.regionMatches(true, 0, ENGINE_LABELS, 0, ENGINE_LABELS.length());
   }
 
+  /** Removes the spaces around a constraint and its operator. */
+  public static String withoutSpaces(String text) {
+    Matcher form = FORM.matcher(text);
+    return form.matches() ? form.group(1) + form.group(2) + form.group(3) : text;
+  }
+
   public static List<Constraint> parseAll(List<String> texts) throws MalformedConstraintException {
     List<Constraint> parsed = new ArrayList<>(texts.size());
     for (String text : texts) {

@@ -4,6 +4,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.json.TaskRuntimeMapping;
 import dev.swarm.compose.EnvVariableReader;
+import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.spec.ContainerSyntax;
 import dev.swarm.core.spec.HostAddresses;
@@ -91,8 +92,7 @@ public final class ServiceSpecUpdater {
       container(task.getContainerBuilder());
     }
     genericResources(task);
-    edited("constraint", task.getPlacement().getConstraintsList(), text -> text)
-        .ifPresent(all -> task.getPlacementBuilder().clearConstraints().addAllConstraints(all));
+    constraints(task);
     networks(task);
     replicas(spec);
     ports(spec);
@@ -201,6 +201,17 @@ public final class ServiceSpecUpdater {
     all.addAll(flag.added(reader));
     flag.removed().forEach(all::remove);
     return flag.isGiven() ? Optional.of(all) : Optional.empty();
+  }
+
+  /** Messages show a constraint without spaces, so a removal must match it in any spelling. */
+  private void constraints(TaskSpec.Builder task) {
+    List<String> removed = flags.values("constraint-rm", Constraint::withoutSpaces);
+    List<String> kept =
+        task.getPlacement().getConstraintsList().stream()
+            .filter(text -> !removed.contains(Constraint.withoutSpaces(text)))
+            .toList();
+    edited("constraint", kept, text -> text)
+        .ifPresent(all -> task.getPlacementBuilder().clearConstraints().addAllConstraints(all));
   }
 
   private void genericResources(TaskSpec.Builder task) {

@@ -336,6 +336,11 @@ class ServiceFlagsTest {
             "['b==2','c==3']",
             "['c==3','a==1']"),
         c(
+            "--constraint-rm a==12",
+            "/TaskTemplate/Placement/Constraints",
+            "['a == 1 2']",
+            "['a == 12','a == 1 2']"),
+        c(
             "--container-label-add a=2 --container-label-rm b",
             C + "/Labels",
             "{'a':'2'}",
