@@ -123,7 +123,7 @@ public final class BackupReport {
   }
 
   /** A host path has no data ID that would follow it to another node. */
-  private static Optional<VolumeBackup> beforeRestore(
+  static Optional<VolumeBackup> beforeRestore(
       Snapshot state, VolumeBackup now, Map<String, List<VolumeBackup>> snapshots) {
     return snapshots.getOrDefault(now.getName(), List.of()).stream()
         .findFirst()

@@ -4,6 +4,7 @@ import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.VolumeBackup;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Detects host paths that have lost all their files, as when a disk is not mounted. Unlike a
@@ -23,7 +24,9 @@ public final class EmptiedPaths {
         || forgotten.contains(saved.getName())) {
       return false;
     }
-    return BackupCatalog.lastOf(saved, BackupHistory.snapshots(state))
+    Map<String, List<VolumeBackup>> snapshots = BackupHistory.snapshots(state);
+    return BackupCatalog.lastOf(saved, snapshots)
+        .or(() -> BackupReport.beforeRestore(state, saved, snapshots))
         .filter(
             last -> last.getLacksEarlierData() || last.getSnapshot().getFiles() > FILES_IF_EMPTY)
         .isPresent();

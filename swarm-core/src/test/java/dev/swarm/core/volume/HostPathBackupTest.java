@@ -138,6 +138,22 @@ class HostPathBackupTest extends BackupScenario {
     assertFalse(repository.containsKey(lastFiles));
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void emptiedPathIsAProblemAfterARestoreOnAnotherNode(Way way) {
+    start(way.saved());
+    contents.setFiles(4);
+    enable();
+    lose(a);
+    beginRestore(PATH);
+    install();
+    cluster.run();
+
+    contents.setFiles(1);
+    backUp();
+    assertContains("--forget " + PATH, problems());
+  }
+
   @Test
   void pathThatWasAlwaysEmptyOrHasFilesAgainIsNoProblem() {
     start(Way.BIND_MOUNT.saved());
