@@ -237,7 +237,7 @@ final class LogSegmentVerifier {
   private IOException damaged() {
     String after = lastIndex < 0 ? "at its beginning" : "after entry " + lastIndex;
     return new IOException(
-        "%s is damaged %s (byte %d): remove this manager's state and join the node to the swarm again"
+        "%s is damaged %s (byte %d): on another manager, demote this node and promote it again; without one, restore a backup"
             .formatted(file, after, position));
   }
 }

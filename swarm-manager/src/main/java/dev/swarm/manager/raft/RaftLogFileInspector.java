@@ -170,7 +170,7 @@ final class RaftLogFileInspector {
       long expected = next < 0 ? Math.min(segment.start(), covered + 1) : next;
       if (segment.start() != expected) {
         throw new IOException(
-            "entries %d to %d of the Raft log are missing in %s: remove this manager's state and join the node to the swarm again"
+            "entries %d to %d of the Raft log are missing in %s: on another manager, demote this node and promote it again; without one, restore a backup"
                 .formatted(expected, segment.start() - 1, current));
       }
       next = segment.end() + 1;

@@ -31,10 +31,7 @@ public record HostPathLosses(Snapshot before, Snapshot after) {
     List<DataGate.Loss> losses = new ArrayList<>();
     for (HostPathMount mount : new HostPathRule(after, service).mounts()) {
       left(service, mount)
-          .map(
-              node ->
-                  "the constraints of service %s exclude node %s, which has host path %s. Its tasks start without that data, unless you have copied it to their node."
-                      .formatted(service.name(), before.nodeName(node), mount.path()))
+          .map(node -> describeLeft(service, mount, node))
           .ifPresent(text -> losses.add(new DataGate.Loss(mount.path(), false, text)));
     }
     Service old = before.services().get(service.id());
@@ -56,6 +53,15 @@ public record HostPathLosses(Snapshot before, Snapshot after) {
       }
     }
     return losses;
+  }
+
+  private String describeLeft(Service service, HostPathMount mount, NodeId node) {
+    String cause =
+        before.nodes().contains(node)
+            ? "the constraints of service %s exclude node %s, which has host path %s."
+            : "service %s stops waiting for the removed node %s, which had host path %s.";
+    return cause.formatted(service.name(), before.nodeName(node), mount.path())
+        + " Its tasks start without that data, unless you have copied it to their node.";
   }
 
   private Optional<NodeId> left(Service service, HostPathMount mount) {
