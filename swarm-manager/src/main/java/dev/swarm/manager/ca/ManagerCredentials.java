@@ -23,7 +23,7 @@ import java.time.Instant;
  * @param node a new node object that records the certificate
  */
 public record ManagerCredentials(NodeIdentity identity, Node node) {
-  /** Issues the certificate with the root CA key in {@code cluster}. */
+  /** Issues the certificate with the root CA key and the generation in {@code cluster}. */
   public static ManagerCredentials issue(
       String clusterId, Cluster cluster, NodeId id, SecureRandom random, Instant now)
       throws CredentialException {
@@ -36,6 +36,7 @@ public record ManagerCredentials(NodeIdentity identity, Node node) {
                 request,
                 new PeerIdentity(clusterId, NodeRole.MANAGER, id.value()),
                 CertificateIssuer.validityOf(cluster.getSpec().getCaConfig()),
+                cluster.getGeneration(),
                 now,
                 random);
     RootCertificate trusted = RootCertificate.parse(root.getCaCert().toByteArray());

@@ -6,6 +6,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.port.IdSource;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.RootCA;
 import java.security.SecureRandom;
@@ -36,9 +37,15 @@ public record RestoredCluster(Snapshot state, NodeIdentity identity) {
           "this swarm uses an external CA, so the backup lacks the root CA key needed to issue a"
               + " certificate for a new manager");
     }
+    // Without the new generation, the certificate could pass for one that the restore has revoked.
+    int generation = Generations.after(kept, now).generation();
     ManagerCredentials manager =
         ManagerCredentials.issue(
-            cluster.id(), cluster.object(), new NodeId(ids.next()), random, now);
+            cluster.id(),
+            cluster.object().toBuilder().setGeneration(generation).build(),
+            new NodeId(ids.next()),
+            random,
+            now);
     return new RestoredCluster(Restoration.begin(kept, manager.node(), now), manager.identity());
   }
 }
