@@ -291,6 +291,6 @@ class SeveralVolumesRestoreTest extends BackupScenario {
     assertEquals(
         List.of(),
         DataGate.warnings(
-            state, List.of(new Change.RemoveNode(a)), state.nodes().get(a), cluster.now()));
+            state, List.of(new Change.RemoveNode(a)), cluster.node(a), cluster.now()));
   }
 }

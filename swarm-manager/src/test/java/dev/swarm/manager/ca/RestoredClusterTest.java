@@ -47,7 +47,7 @@ class RestoredClusterTest {
             .node();
     state = state.apply(state.index() + 1, later, List.of(new Change.PutNode(renewed))).snapshot();
 
-    assertEquals(1, state.nodes().get(id).issued().asManager().size());
+    assertEquals(1, state.nodes().find(id).orElseThrow().issued().asManager().size());
     assertEquals(
         CertificateStanding.MANAGER,
         CertificateStanding.of(state, restored.identity().certificate()));

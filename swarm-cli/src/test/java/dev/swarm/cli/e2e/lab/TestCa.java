@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** A host that runs Pebble, an ACME server for tests, and the DNS server that it asks. */
 public record TestCa(Host host, Process pebble) {
@@ -108,11 +107,18 @@ public record TestCa(Host host, Process pebble) {
         .ok();
   }
 
-  public void signal(String name) {
-    // nsenter stops with its child.
-    Stream.concat(pebble.children(), Stream.of(pebble.toHandle()))
-        .forEach(
-            server -> ExternalCommands.run(List.of("kill", "-" + name, "" + server.pid())).ok());
+  public void freeze() {
+    // nsenter stops itself with its child. Signalling it too could postpone that until the thaw.
+    pebble.children().forEach(server -> signal("-STOP", server));
+  }
+
+  public void thaw() {
+    pebble.children().forEach(server -> signal("-CONT", server));
+    signal("-CONT", pebble.toHandle());
+  }
+
+  private static void signal(String flag, ProcessHandle process) {
+    ExternalCommands.run(List.of("kill", flag, Long.toString(process.pid()))).ok();
   }
 
   /** Requests a URL of the domain from one node, and verifies the chain. */

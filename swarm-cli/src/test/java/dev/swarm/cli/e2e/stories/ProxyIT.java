@@ -231,7 +231,7 @@ final class ProxyIT {
             .orElseThrow();
     Host survivor = leader == second ? first : second;
     ca.point("new.example.com", survivor);
-    ca.signal("STOP");
+    ca.freeze();
     first.swarm("service", "update", "-d", "--domain-add=new.example.com:8000", "shop_web").ok();
     Poller.await(
         "the order has started",
@@ -242,7 +242,7 @@ final class ProxyIT {
                 .ok()
                 .matches("(?s).*new.example.com +\\S+ +Pending +- +- .*"));
     leader.powerOff();
-    ca.signal("CONT");
+    ca.thaw();
     Poller.await(
         "the domain is served",
         Duration.ofMinutes(2),
