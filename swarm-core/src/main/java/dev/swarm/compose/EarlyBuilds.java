@@ -117,7 +117,8 @@ public final class EarlyBuilds implements AutoCloseable {
    * Describes the images with these local names, by service. Unchanged images are already known.
    */
   Map<String, InspectedImage> inspect(
-      Map<String, String> localNames, BuiltImages built, JsonParser json) throws IOException {
+      Map<String, String> localNames, BuiltImages built, ProjectCluster cluster)
+      throws IOException {
     Map<String, InspectedImage> images = new HashMap<>();
     unchanged.forEach(
         (name, early) -> {
@@ -132,7 +133,7 @@ public final class EarlyBuilds implements AutoCloseable {
     // Another service's build may have moved the tag of an unchanged image.
     List<String> names = localNames.keySet().stream().sorted().toList();
     List<InspectedImage> current =
-        built.inspect(names.stream().map(localNames::get).toList(), json);
+        built.inspect(names.stream().map(localNames::get).toList(), cluster.json());
     for (int i = 0; i < names.size(); i++) {
       images.put(names.get(i), current.get(i));
     }

@@ -418,7 +418,7 @@ public final class ProjectDeploy {
         withImages(
             base,
             new ProjectPushes(stack, images(), plan, cluster)
-                .push(early.inspect(built, images().built(), cluster.json()), this::platformFor));
+                .push(early.inspect(built, images().built(), cluster), this::platformFor));
     pull();
   }
 

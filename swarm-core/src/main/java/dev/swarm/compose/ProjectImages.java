@@ -211,7 +211,9 @@ final class ProjectImages {
         bases.add(localName(name));
       }
     }
-    built.requireUnmoved(bases, cluster.json());
+    if (!bases.isEmpty()) {
+      built.requireUnmoved(bases, cluster.json());
+    }
     return localNames;
   }
 
