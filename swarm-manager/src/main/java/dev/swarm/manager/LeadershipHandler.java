@@ -127,7 +127,7 @@ final class LeadershipHandler implements CommitListener {
 
   private void leaderChanged() {
     if (!closed) {
-      leader.dropFormer();
+      leader.leaderChanged(events);
       gate.retryPending();
       readyIfFollowing();
       Optional<String> other = leader.leader().map(Peer::id);

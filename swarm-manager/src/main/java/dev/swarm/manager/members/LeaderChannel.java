@@ -1,5 +1,7 @@
 package dev.swarm.manager.members;
 
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.manager.tls.ForwardedCaller;
@@ -7,6 +9,7 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +23,19 @@ import org.jspecify.annotations.Nullable;
  * original caller's identity, which the leader authorizes. Thread-safe.
  */
 public final class LeaderChannel implements AutoCloseable {
+  /**
+   * How long forwarded calls continue while no leader is known. One late heartbeat makes a follower
+   * ask for votes, and the leader's next heartbeat ends that.
+   */
+  static final Duration LEADERLESS_GRACE = Duration.ofSeconds(1);
+
   private final ReplicatedLog log;
   private final String self;
   private final Function<Peer, ManagedChannel> dial;
   private final Function<Peer, ManagedChannel> dialBulk;
   private @Nullable Peer to;
   private final Map<Boolean, ManagedChannel> channels = new HashMap<>(); // by whether for bulk data
+  private Cancellable grace = () -> {}; // on the event loop
 
   /**
    * Creates manager {@code self}'s channel to the leader. The channel owns the connections that
@@ -60,13 +70,13 @@ public final class LeaderChannel implements AutoCloseable {
    * another manager is the leader.
    */
   public Optional<Channel> get() {
-    dropFormer();
+    dropReplaced();
     return connection(false).map(LeaderChannel::forwarding);
   }
 
   /** Like {@link #get}, on a second connection, so that bulk data does not delay heartbeats. */
   public Optional<Channel> bulk() {
-    dropFormer();
+    dropReplaced();
     return connection(true).map(LeaderChannel::forwarding);
   }
 
@@ -94,11 +104,28 @@ public final class LeaderChannel implements AutoCloseable {
   }
 
   /**
-   * Closes any connection to a former leader, so that its calls fail instead of hanging. Call when
-   * the leader may have changed.
+   * Ends the calls to a leader that is replaced or stays lost, so that they fail instead of
+   * hanging. Call on {@code events} when the leader may have changed.
    */
+  public void leaderChanged(EventLoop events) {
+    dropReplaced();
+    grace.cancel();
+    if (leader().isEmpty()) {
+      grace = events.schedule(LEADERLESS_GRACE, this::dropFormer);
+    }
+  }
+
+  private void dropReplaced() {
+    closeIf(() -> !log.leadership().leaderId().isEmpty() && isToFormerLeader());
+  }
+
+  /** Closes the connection, unless it leads to the known leader. */
   public void dropFormer() {
-    closeIf(() -> !leader().equals(Optional.ofNullable(to)));
+    closeIf(this::isToFormerLeader);
+  }
+
+  private boolean isToFormerLeader() {
+    return !leader().equals(Optional.ofNullable(to));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.swarm.manager.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.port.ReplicatedLog.Peer;
@@ -47,6 +48,30 @@ class LeaderChannelTest {
       told.getFirst().join();
       assertEquals(1, dialled.size());
       assertTrue(dialled.getFirst().isShutdown(), "calls to b would wait for ever");
+    }
+  }
+
+  @Test
+  void connectionOutlastsFailedPreVotesButNotAnotherLeader() {
+    FakeClockEventLoop time = new FakeClockEventLoop();
+    log.peers.add(new Peer("b", "b"));
+    log.peers.add(new Peer("c", "c"));
+    log.leader("b", false);
+    try (LeaderChannel channel = new LeaderChannel(log, "a", this::dial)) {
+      assertTrue(channel.bulk().isPresent());
+      for (int preVote = 0; preVote < 3; preVote++) {
+        log.leaderless();
+        channel.leaderChanged(time);
+        assertTrue(channel.get().isEmpty());
+        time.pass(LeaderChannel.LEADERLESS_GRACE.dividedBy(2));
+        log.leader("b", false);
+        channel.leaderChanged(time);
+      }
+      assertFalse(dialled.getFirst().isShutdown());
+
+      log.leader("c", false);
+      channel.leaderChanged(time);
+      assertTrue(dialled.getFirst().isShutdown());
     }
   }
 }

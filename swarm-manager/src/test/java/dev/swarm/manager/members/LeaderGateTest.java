@@ -152,7 +152,8 @@ class LeaderGateTest {
     assertFalse(stream.isOver());
 
     managers.log.leaderless();
-    managers.leader.dropFormer();
+    managers.leader.leaderChanged(managers.time);
+    managers.time.pass(LeaderChannel.LEADERLESS_GRACE);
     assertEquals(Code.UNAVAILABLE, unary.end().code());
     assertEquals(Code.UNAVAILABLE, stream.end().code());
     assertEquals(LeaderGate.LEADER_LOST, unary.end().description());
