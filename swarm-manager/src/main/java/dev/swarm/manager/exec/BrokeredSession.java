@@ -75,6 +75,10 @@ final class BrokeredSession {
     return started;
   }
 
+  boolean isAttached() {
+    return agent != null;
+  }
+
   /** Connects the agent of {@code node}, if that node runs the task and has not attached yet. */
   boolean attach(NodeId node, StreamPeer<ExecInput> peer) {
     if (agent != null || !task.node().equals(node)) {

@@ -152,6 +152,9 @@ public final class ExecBroker implements CommitListener {
   }
 
   private static void declined(BrokeredSession session, Throwable failure) {
+    if (session.isAttached()) {
+      return; // the agent has accepted, and only its answer was lost
+    }
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     String why = Reason.of(failure);
     AgentRequestException.Kind kind =

@@ -212,15 +212,16 @@ public final class TransferBroker implements CommitListener {
 
     /** Waits for a node that is not connected, as no node is just after an election. */
     private void ask(NodeId node, VolumeInvitation invitation, String prefix) {
-      if (!invitations.containsKey(new Invited(node, invitation.getTransferId()))) {
+      Invited invited = new Invited(node, invitation.getTransferId());
+      if (!invitations.containsKey(invited)) {
         return;
       }
       agents
           .ask(node, VolumeProtocol.INVITE, invitation, ATTACH_TIMEOUT)
           .whenComplete(
               (answer, failure) -> {
-                if (failure == null) {
-                  return;
+                if (failure == null || !invitations.containsKey(invited)) {
+                  return; // an agent that has attached has accepted, even if its answer is lost
                 }
                 if (failure.getCause() instanceof AgentRequestException known
                     && known.kind() == AgentRequestException.Kind.NOT_CONNECTED) {

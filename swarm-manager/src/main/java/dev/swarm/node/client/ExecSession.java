@@ -5,6 +5,7 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.wire.ExecProtocol;
+import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ExecInput;
@@ -208,7 +209,8 @@ public final class ExecSession implements AutoCloseable {
     return unavailable(
         switch (status.getCode()) {
           case UNAVAILABLE, UNKNOWN, OK ->
-              "exec was interrupted: the leader changed or cannot be reached";
+              "exec was interrupted: the leader changed or cannot be reached (%s)"
+                  .formatted(GrpcStatusText.of(status));
           default -> Objects.requireNonNullElse(status.getDescription(), "exec was interrupted");
         });
   }

@@ -179,6 +179,17 @@ class ExecBrokerTest {
   }
 
   @Test
+  void runningSessionOutlastsALostAnswerToItsInvitation() {
+    agent.answers = false;
+    Peer<ExecOutput, ExecInput> client = swarm.run("web");
+    agent.start();
+
+    swarm.pass(ExecBroker.START_TIMEOUT);
+
+    assertNull(client.status);
+  }
+
+  @Test
   void leaderChangeEndsBothStreams() {
     Peer<ExecOutput, ExecInput> client = swarm.run("web");
     Peer<ExecInput, ExecOutput> node = agent.start();

@@ -116,6 +116,7 @@ final class ExecFixture {
   final class Agent implements StreamReceiver<SessionMessage> {
     final NodeId id;
     final List<ExecInvitation> invitations = new ArrayList<>();
+    boolean answers = true;
     private String sessionId = "";
 
     private Agent(NodeId id) {
@@ -135,7 +136,9 @@ final class ExecFixture {
             AgentAnswer.newBuilder()
                 .setSessionId(sessionId)
                 .setRequestId(message.getRequest().getId());
-        dispatcher.requests().answer(id, answer.setPayload(ByteString.EMPTY).build());
+        if (answers) {
+          dispatcher.requests().answer(id, answer.setPayload(ByteString.EMPTY).build());
+        }
       }
     }
 
