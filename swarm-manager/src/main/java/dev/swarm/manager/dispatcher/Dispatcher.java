@@ -529,7 +529,7 @@ public final class Dispatcher implements CommitListener {
       Optional<Returned> one = session.reportedTasks;
       if (one.isPresent()) {
         reported.add(one.get());
-      } else if (session.isNative && session.isOpen() && seen.holdsStill()) {
+      } else if (mayStillReport(session) && seen.holdsStill()) {
         if (pollsLeft > 0) {
           events.schedule(TASK_REPORT_POLL_INTERVAL, () -> collect(all, pollsLeft - 1));
         } else {
@@ -545,6 +545,14 @@ public final class Dispatcher implements CommitListener {
     }
     reported.sort(Comparator.comparing(Returned::node));
     all.complete(reported);
+  }
+
+  /** No node is marked Down during a restore, so a failed node's session stays open. */
+  private boolean mayStillReport(AgentSession session) {
+    Duration limit = session.timeout().plus(NodeFailureDetector.REGISTER_WITHIN);
+    return session.isNative
+        && session.isOpen()
+        && Duration.ofNanos(session.sinceHeartbeat(clock.nanoTime())).compareTo(limit) <= 0;
   }
 
   /**

@@ -206,6 +206,27 @@ class DispatcherTest {
   }
 
   @Test
+  void restoreWaitsForANodesTaskReportOnlyWhileTheNodeSendsHeartbeats() {
+    pauseOrchestration(true);
+    SessionRequest.Builder daemon = SessionRequest.newBuilder();
+    daemon
+        .getDescriptionBuilder()
+        .getEngineBuilder()
+        .addPluginsBuilder()
+        .setType(Node.RUNTIME_PLUGIN)
+        .setName("container");
+    String session = sessionId(register(NODE, daemon.build()));
+    time.pass(Duration.ofMinutes(1));
+    var unused = result(heartbeat(NODE, session));
+
+    CompletionStage<?> whileAlive = dispatcher.returned();
+    time.pass(Duration.ofMinutes(1));
+
+    assertTrue(rejection(whileAlive).message().contains("has not reported its tasks"));
+    assertEquals(List.of(), result(dispatcher.returned()));
+  }
+
+  @Test
   void registeredNodeIsReadyAndReceivesSessionMessage() {
     RecordingReceiver<SessionMessage> session = register(NODE);
     assertEquals("", session.closed);
