@@ -17,6 +17,7 @@ import dev.swarm.core.health.MissingData;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.ClusterFixture;
@@ -34,6 +35,7 @@ import docker.swarmkit.v1.UpdateNodeResponse;
 import docker.swarmkit.v1.UpdateServiceResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Requests that could separate the database from its data. */
@@ -217,5 +219,25 @@ class DataGateTest extends MarkedVolumeScenario {
     assertContains(
         "leaves volume data behind",
         cluster.accept(DrainControl.start(leaving)).warnings().toString());
+  }
+
+  @Test
+  void deployNamesTheOlderCopyOfAVolumeThatWasLostWhileUnused() {
+    move(a, b);
+    report(a, SENT);
+    report(b, RECEIVED);
+    cluster.accept(update(replicated("db", 1), KeepData.KEEP_DATA_NONE));
+    cluster.run();
+    report(b, Map.of());
+
+    String remedy = "swarm volume resolve --keep a data";
+    assertRefused(update(DB, KeepData.KEEP_DATA_ALL), remedy);
+    assertContains(
+        remedy,
+        cluster.accept(update(DB, KeepData.KEEP_DATA_MOUNTED)).getWarningsList().toString());
+    cluster.run();
+
+    accept(VolumeControl.resolve("data", a));
+    assertRunOn(a, "db");
   }
 }

@@ -209,6 +209,35 @@ public final class DataGate {
     has.stream()
         .filter(home -> had.stream().noneMatch(known -> known.volume().equals(home.volume())))
         .forEach(home -> checkHome(service, home, has));
+    checkLostWhileUnused(service);
+  }
+
+  /**
+   * The user may have deleted an unused volume on purpose, so no task waits for it. A copy that it
+   * left behind may then be all that remains of the data.
+   */
+  private void checkLostWhileUnused(Service service) {
+    if (!Storage.mountsLocal(service.spec().getTask())) {
+      return;
+    }
+    List<Home> remnants =
+        before.table(StoredKinds.VOLUMES).stream()
+            .filter(copy -> copy.state() == NodeVolume.State.LEFT_BEHIND)
+            .filter(copy -> Volumes.withData(before, copy.name()).isEmpty())
+            .filter(copy -> Volumes.users(before, copy.name()).isEmpty())
+            .sorted(Comparator.comparing(copy -> copy.id()))
+            .map(copy -> new Home(copy.name(), copy.node(), false))
+            .filter(home -> is.mounts(service, home))
+            .toList();
+    for (Home home : remnants) {
+      add(
+          home,
+          false,
+          "the latest copy of volume %2$s is gone, so the tasks of service %1$s start without that"
+              + " data. To use the older copy on node %3$s, run 'swarm volume resolve --keep %3$s"
+              + " %2$s'.",
+          service);
+    }
   }
 
   private static List<Home> homes(VolumeRule rule, Service service) {
