@@ -34,12 +34,17 @@ final class PendingConnection implements Closeable {
   @Override
   public void close() throws IOException {
     opener.interrupt();
+    boolean interrupted = Thread.interrupted(); // an earlier interrupt must not skip the wait
     try {
       if (opener.join(CANCEL_TIMEOUT) && result.state() == Future.State.SUCCESS) {
         result.resultNow().close();
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      interrupted = true;
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 }
