@@ -156,8 +156,12 @@ final class BackupChooser {
   }
 
   private boolean lacksMissedData(Entry entry) {
-    return entry.volume.getLacksEarlierData()
-        && Volumes.named(state, entry.volume.getName()).stream().anyMatch(NodeVolume::isUnresolved);
+    if (!entry.volume.getLacksEarlierData()) {
+      return false;
+    }
+    String name = entry.volume.getName();
+    return Volumes.named(state, name).stream().anyMatch(NodeVolume::isUnresolved)
+        || EmptiedPaths.isUnresolved(state, name);
   }
 
   private static boolean matches(VolumeBackup volume, RestoreVolumeRequest request) {

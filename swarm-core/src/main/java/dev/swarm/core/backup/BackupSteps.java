@@ -184,7 +184,9 @@ public record BackupSteps(String id, Phase phase) {
         note(
             operation,
             "Warning: %s; %s."
-                .formatted(EmptiedPaths.describe(volume), EmptiedPaths.remedy(volume)));
+                .formatted(
+                    EmptiedPaths.describe(volume.getName(), volume.getNodeName()),
+                    EmptiedPaths.remedy(volume.getName())));
       }
       if (belowLevel10 && volume.getMode() == Mode.STOP) {
         saved.setMode(Mode.PAUSE);

@@ -5,6 +5,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.VolumeBackup;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Detects host paths that have lost all their files, as when a disk is not mounted. Unlike a
@@ -32,21 +33,28 @@ public final class EmptiedPaths {
         .isPresent();
   }
 
+  /** Whether the path has not had files since it was emptied, and the loss is not accepted. */
+  static boolean isUnresolved(Snapshot state, String path) {
+    return emptied(state).anyMatch(saved -> saved.getName().equals(path));
+  }
+
   public static List<VolumeBackup> inLastBackup(Snapshot state) {
+    return emptied(state).filter(saved -> saved.getError().isEmpty()).toList();
+  }
+
+  private static Stream<VolumeBackup> emptied(Snapshot state) {
     return BackupCatalog.latest(state).stream()
         .flatMap(latest -> latest.getVolumesList().stream())
-        .filter(saved -> HostData.isPath(saved.getName()) && saved.getLacksEarlierData())
-        .filter(saved -> saved.getError().isEmpty())
-        .toList();
+        .filter(saved -> HostData.isPath(saved.getName()) && saved.getLacksEarlierData());
   }
 
-  public static String describe(VolumeBackup saved) {
+  public static String describe(String path, String nodes) {
     return "host path %s on node %s has become empty, so its last backup has no files"
-        .formatted(saved.getName(), saved.getNodeName());
+        .formatted(path, nodes);
   }
 
-  public static String remedy(VolumeBackup saved) {
+  public static String remedy(String path) {
     return "mount its disk or restore it, and run 'swarm backup run'; if it should be empty, run 'swarm backup run --forget %s'"
-        .formatted(saved.getName());
+        .formatted(path);
   }
 }

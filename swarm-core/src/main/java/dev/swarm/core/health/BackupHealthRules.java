@@ -10,12 +10,16 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupPlan;
 import dev.swarm.v1.VolumeBackup;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reports the backups in a repository that failed, and damage to the repository. */
 final class BackupHealthRules {
+  private static final String RETRY = "fix the cause, and run 'swarm backup run'";
+
   private BackupHealthRules() {}
 
   static void check(Snapshot state, ProblemList problems) {
@@ -53,9 +57,8 @@ final class BackupHealthRules {
       }
       return;
     }
-    String retry = "fix the cause, and run 'swarm backup run'";
     if (!plan.getFailure().isEmpty()) {
-      problems.add(ProblemKind.BACKUP_FAILED, "", plan.getFailure(), "; ", retry);
+      problems.add(ProblemKind.BACKUP_FAILED, "", plan.getFailure(), "; ", RETRY);
     }
     if (!plan.getDamage().isEmpty()) {
       problems.add(
@@ -66,30 +69,42 @@ final class BackupHealthRules {
           "enable backups in a new repository, or repair this one with restic and run 'swarm backup"
               + " run'");
     }
-    for (VolumeBackup path : EmptiedPaths.inLastBackup(state)) {
-      problems.add(
-          ProblemKind.VOLUME_BACKUP_FAILED,
-          path.getName(),
-          EmptiedPaths.describe(path),
-          "; ",
-          EmptiedPaths.remedy(path));
-    }
-    BackupReport.failures(state).stream()
-        .collect(Collectors.groupingBy(VolumeBackup::getName, TreeMap::new, Collectors.toList()))
-        .forEach(
-            (name, copies) ->
-                problems.add(
-                    ProblemKind.VOLUME_BACKUP_FAILED,
-                    name,
-                    "the last backup lacks %s on node %s: %s"
-                        .formatted(
-                            HostData.describe(name),
-                            copies.stream()
-                                .map(VolumeBackup::getNodeName)
-                                .collect(Collectors.joining(", ")),
-                            copies.getFirst().getError()),
-                    "; ",
-                    retry));
+    checkVolumes(state, problems);
+  }
+
+  /** Reports one problem for each name, because alerts identify a problem by its kind and name. */
+  private static void checkVolumes(Snapshot state, ProblemList problems) {
+    Map<String, List<VolumeBackup>> emptied = byName(EmptiedPaths.inLastBackup(state));
+    emptied.forEach(
+        (path, copies) ->
+            problems.add(
+                ProblemKind.VOLUME_BACKUP_FAILED,
+                path,
+                EmptiedPaths.describe(path, nodeNames(copies)),
+                "; ",
+                EmptiedPaths.remedy(path)));
+
+    Map<String, List<VolumeBackup>> failed = byName(BackupReport.failures(state));
+    failed.keySet().removeAll(emptied.keySet());
+    failed.forEach(
+        (name, copies) ->
+            problems.add(
+                ProblemKind.VOLUME_BACKUP_FAILED,
+                name,
+                "the last backup lacks %s on node %s: %s"
+                    .formatted(
+                        HostData.describe(name), nodeNames(copies), copies.getFirst().getError()),
+                "; ",
+                RETRY));
+  }
+
+  private static Map<String, List<VolumeBackup>> byName(List<VolumeBackup> copies) {
+    return copies.stream()
+        .collect(Collectors.groupingBy(VolumeBackup::getName, TreeMap::new, Collectors.toList()));
+  }
+
+  private static String nodeNames(List<VolumeBackup> copies) {
+    return copies.stream().map(VolumeBackup::getNodeName).collect(Collectors.joining(", "));
   }
 
   /** Returns the start of a remedy that restores one of the volumes; empty if none has a backup. */
