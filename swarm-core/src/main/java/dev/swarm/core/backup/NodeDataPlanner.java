@@ -1,10 +1,12 @@
 package dev.swarm.core.backup;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
@@ -23,8 +25,11 @@ import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.Mount;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Plans which data each node gets during the restore of a whole swarm. */
 final class NodeDataPlanner {
@@ -47,23 +52,95 @@ final class NodeDataPlanner {
     List<Change> changes = new ArrayList<>();
     for (NodeVolume copy : BackupCoverage.withData(state)) {
       if (copy.node().equals(old.id())) {
-        changes.addAll(handOverVolume(copy, next));
+        changes.addAll(handOverVolume(copy, next, chooser.lastOf(copy)));
       }
     }
     for (PathCopy copy : PathCoverage.on(state, old.id())) {
-      changes.addAll(handOverPath(copy, old, next));
+      changes.addAll(handOverPath(copy, next, lastOf(copy)));
     }
     changes.addAll(PathRestores.moveDirectories(state, old.id(), next.id()));
     return changes;
   }
 
-  private List<Change> handOverVolume(NodeVolume copy, Node next) {
+  private Optional<VolumeBackup> lastOf(PathCopy copy) {
+    return copy.isSaved()
+        ? BackupCatalog.lastOf(copy.describe(state), BackupHistory.snapshots(state))
+        : Optional.empty();
+  }
 
+  /** Like {@link #handOver}, for a node that was removed after this restore gave it data. */
+  List<Change> reassign(NodeId removed, Node next) {
+    Map<String, VolumeBackup> backups = backupsFor(removed);
+    BackupWork.Builder work = operation.getWorkBuilder();
+    List<VolumeRestore> others =
+        work.getRestoresList().stream()
+            .filter(one -> !one.getNodeId().equals(removed.value()))
+            .toList();
+    work.clearRestores().addAllRestores(others);
+
+    List<Change> changes = new ArrayList<>();
+    for (NodeVolume copy : BackupCoverage.withData(state)) {
+      if (copy.node().equals(removed)) {
+        Optional<VolumeBackup> byName = Optional.ofNullable(backups.remove(copy.name()));
+        changes.addAll(handOverVolume(copy, next, chooser.lastOf(copy).or(() -> byName)));
+      }
+    }
+    for (PathCopy copy : PathCoverage.on(state, removed)) {
+      changes.addAll(handOverPath(copy, next, Optional.ofNullable(backups.remove(copy.path()))));
+    }
+    // The removal has deleted the records of the data that no replica waits for.
+    backups.forEach(
+        (name, saved) -> changes.addAll(handOverUnrecorded(name, removed, next, saved)));
+    changes.addAll(PathRestores.moveDirectories(state, removed, next.id()));
+    return changes;
+  }
+
+  /** Returns the snapshots that a removed node has received or was to receive, by name. */
+  private Map<String, VolumeBackup> backupsFor(NodeId removed) {
+    BackupWork work = operation.getWork();
+    Map<String, VolumeBackup> backups = new TreeMap<>();
+    for (VolumeRestore restore : work.getRestoresList()) {
+      if (restore.getNodeId().equals(removed.value())) {
+        backups.put(restore.getName(), restore.getBackup());
+      }
+    }
+    // In the order of the hand-overs, because the first copy of a name has taken that name.
+    List<VolumeBackup> all =
+        BackupCatalog.latest(state).orElseThrow().getVolumesList().stream()
+            .filter(VolumeBackup::hasSnapshot)
+            .sorted(Comparator.comparing(VolumeBackup::getNodeId))
+            .toList();
+    for (VolumeBackup saved : all) {
+      String origin = saved.getNodeId();
+      boolean handedOver = !state.nodes().contains(new NodeId(origin));
+      if (handedOver && work.getSuccessorsOrDefault(origin, origin).equals(removed.value())) {
+        backups.putIfAbsent(saved.getName(), saved.toBuilder().clearError().build());
+      }
+    }
+    return backups;
+  }
+
+  private List<Change> handOverUnrecorded(
+      String name, NodeId removed, Node next, VolumeBackup saved) {
+    if (HostData.isPath(name)) {
+      PathCopy copy = PathCopy.unmounted(name, removed.value(), saved.getStacksList());
+      return handOverPath(copy, next, Optional.of(saved));
+    }
+    boolean survives =
+        Volumes.withData(state, name).stream()
+            .anyMatch(
+                copy -> BackupCatalog.isSameCopy(saved, BackupCoverage.describe(state, copy)));
+    return survives
+        ? List.of()
+        : handOverVolume(NodeVolume.of(name, removed), next, Optional.of(saved));
+  }
+
+  private List<Change> handOverVolume(NodeVolume copy, Node next, Optional<VolumeBackup> saved) {
     // A survivor's continuation has already taken over. Its other copies count only without a
     // backup, and the node's removal then makes them current.
     Optional<NodeVolume> survivor =
         VolumeConflict.of(state, copy.name()).stream()
-            .filter(conflict -> conflict.first().equals(copy) && chooser.lastOf(copy).isEmpty())
+            .filter(conflict -> conflict.first().equals(copy) && saved.isEmpty())
             .map(VolumeConflict::found)
             .filter(found -> state.nodes().find(found.node()).filter(Node::isReady).isPresent())
             .findFirst();
@@ -78,15 +155,15 @@ final class NodeDataPlanner {
         || yields(copy, next, operation.getWork())) {
       notes.add(
           "Node %1$s already has a copy of volume %2$s. To get that of %3$s too, run 'swarm volume restore --from %3$s --as NAME %2$s'."
-              .formatted(next.name(), name, state.nodeName(copy.node())));
+              .formatted(
+                  next.name(),
+                  name,
+                  saved.map(VolumeBackup::getNodeName).orElse(state.nodeName(copy.node()))));
       return List.of();
     }
     VolumeRestore restore =
         factory.volume(
-            name,
-            next.id(),
-            chooser.lastOf(copy).orElse(VolumeBackup.getDefaultInstance()),
-            Optional.of(copy));
+            name, next.id(), saved.orElse(VolumeBackup.getDefaultInstance()), Optional.of(copy));
     List<Change> changes =
         new ArrayList<>(
             RestoredCopies.succeed(state, restore, Optional.of(copy), VolumeMarks.NONE));
@@ -124,16 +201,12 @@ final class NodeDataPlanner {
     return copy.name();
   }
 
-  private List<Change> handOverPath(PathCopy copy, Node old, Node next) {
-    Optional<String> collision = PathRestores.collision(state, copy.path(), old.id(), next.id());
+  private List<Change> handOverPath(PathCopy copy, Node next, Optional<VolumeBackup> saved) {
+    Optional<String> collision = PathRestores.collision(state, copy.path(), copy.node(), next.id());
     if (collision.isPresent()) {
-      return leaveBehind(copy, old, collision.get());
+      return leaveBehind(copy, saved, collision.get());
     }
-    Optional<VolumeBackup> saved =
-        copy.isSaved()
-            ? BackupCatalog.lastOf(copy.describe(state), BackupHistory.snapshots(state))
-            : Optional.empty();
-    VolumeRestore restore = factory.path(copy.path(), old.id(), next.id(), saved);
+    VolumeRestore restore = factory.path(copy.path(), copy.node(), next.id(), saved);
     if (saved.isPresent()) {
       operation.getWorkBuilder().addRestores(restore);
     }
@@ -141,20 +214,21 @@ final class NodeDataPlanner {
     return PathRestores.begin(state, restore);
   }
 
-  private List<Change> leaveBehind(PathCopy copy, Node old, String why) {
+  private List<Change> leaveBehind(PathCopy copy, Optional<VolumeBackup> saved, String why) {
     if (!copy.isAwaited()) {
       return List.of();
     }
     String note =
         "Host path %s of node %s is not restored, because %s. Its tasks wait."
-            .formatted(copy.path(), old.name(), why);
-    if (copy.isSaved()) {
+            .formatted(copy.path(), state.nodeName(copy.node()), why);
+    if (saved.isPresent()) {
       note +=
           " Run 'swarm volume restore --from %s --node NODE %s'."
-              .formatted(old.id().value(), copy.path());
+              .formatted(saved.get().getNodeId(), copy.path());
     }
     notes.add(note);
-    return List.of(HeldPaths.begin(copy.path(), old.id(), old.id(), HeldPath.Reason.NOT_RESTORED));
+    return List.of(
+        HeldPaths.begin(copy.path(), copy.node(), copy.node(), HeldPath.Reason.NOT_RESTORED));
   }
 
   /** A surviving node keeps its data, and gets the backup of the data that it no longer has. */

@@ -77,19 +77,27 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
       named(chosen.getOrDefault(old.hostname(), old.hostname()))
           .ifPresent(next -> replacements.put(old, next));
     }
+    List<Node> others =
+        lost.stream()
+            .filter(old -> !replacements.containsKey(old))
+            .sorted(Comparator.comparing(old -> Volumes.on(state, old.id()).isEmpty()))
+            .toList();
+    for (Node old : others) {
+      List<NodeId> successors = replacements.values().stream().map(Node::id).toList();
+      replacements.put(old, leastUsed(successors).orElseThrow());
+    }
+    return replacements;
+  }
+
+  /** Returns the best node for more data. {@code successors} has one entry for each lost node. */
+  Optional<Node> leastUsed(List<NodeId> successors) {
     Comparator<Node> bestFirst =
         Comparator.comparing((Node node) -> !VolumeGroup.canRestore(node))
             .thenComparing(node -> !node.isActive())
             .thenComparingInt(
                 node ->
-                    Collections.frequency(replacements.values(), node)
-                        + (isOld(state, node) ? 1 : 0));
-    lost.stream()
-        .filter(old -> !replacements.containsKey(old))
-        .sorted(Comparator.comparing(old -> Volumes.on(state, old.id()).isEmpty()))
-        .toList()
-        .forEach(old -> replacements.put(old, usable().min(bestFirst).orElseThrow()));
-    return replacements;
+                    Collections.frequency(successors, node.id()) + (isOld(state, node) ? 1 : 0));
+    return usable().min(bestFirst);
   }
 
   /** Gives each successor the labels that it lacks. */

@@ -22,11 +22,13 @@ import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.VolumeRestore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Restores a whole swarm from a repository. The records of the lost nodes' volumes move to their
@@ -190,25 +192,58 @@ public final class SwarmRecovery {
   public static Decision<Snapshot> replaceNode(BackupSteps steps) {
     return steps.step(
         (draft, context, operation) -> {
+          Optional<NodeId> removed = nextRemoved(draft, operation.getWork());
+          if (removed.isPresent()) {
+            return replaceRemoved(draft, context, operation, removed.get());
+          }
           Node old = nextLost(draft, operation.getWork()).orElse(null);
           if (old == null) {
             operation.setPhase(Phase.INSTALLING);
             LeftoverVolumes.warnings(draft).forEach(note -> BackupSteps.note(operation, note));
             return new NodeDataPlanner(draft, context, operation).checkSurvivors();
           }
-          Node next =
-              draft
-                  .nodes()
-                  .get(new NodeId(operation.getWork().getSuccessorsOrThrow(old.id().value())));
-          if (next == null) {
-            operation.getWorkBuilder().clearSuccessors();
-            return BackupSteps.failure(draft, operation, "a new node was removed", context.now());
-          }
+          String successor = operation.getWork().getSuccessorsOrThrow(old.id().value());
+          Node next = draft.nodes().find(new NodeId(successor)).orElseThrow();
           List<Change> changes = new NodeDataPlanner(draft, context, operation).handOver(old, next);
           return BackupSteps.concat(
               changes,
               NodeControl.removal(old, BackupCatalog.after(draft, changes), context.now()));
         });
+  }
+
+  /** Returns a node that the operator has removed after this restore gave it data. */
+  private static Optional<NodeId> nextRemoved(Snapshot state, BackupWork work) {
+    return Stream.concat(
+            work.getSuccessorsMap().values().stream(),
+            work.getRestoresList().stream().map(VolumeRestore::getNodeId))
+        .map(NodeId::new)
+        .filter(node -> !state.nodes().contains(node))
+        .sorted()
+        .findFirst();
+  }
+
+  private static List<Change> replaceRemoved(
+      Snapshot draft, Decision.Context context, BackupOperation.Builder operation, NodeId removed) {
+    Map<String, String> successors = operation.getWork().getSuccessorsMap();
+    List<NodeId> chosen = successors.values().stream().map(NodeId::new).toList();
+    Node next = ReplacementNodeChooser.of(draft).leastUsed(chosen).orElse(null);
+    if (next == null) {
+      String why =
+          "node %s was removed, and no other node can take its data: join one, and repeat the command";
+      return BackupSteps.failure(draft, operation, why.formatted(removed.value()), context.now());
+    }
+    BackupSteps.note(
+        operation,
+        "Node %s replaces the removed node %s. It does not get that node's labels, so add those that constraints need."
+            .formatted(NodeNames.distinct(draft, next.id()), removed.value()));
+    List<Change> changes = new NodeDataPlanner(draft, context, operation).reassign(removed, next);
+    for (String lost : successors.keySet()) {
+      if (removed.value().equals(successors.get(lost))) {
+        operation.getWorkBuilder().putSuccessors(lost, next.id().value());
+      }
+    }
+    operation.getWorkBuilder().putSuccessors(removed.value(), next.id().value());
+    return changes;
   }
 
   /**

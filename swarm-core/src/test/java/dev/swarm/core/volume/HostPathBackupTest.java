@@ -19,6 +19,7 @@ import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.control.volume.HostPathSurvey;
+import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
@@ -43,6 +44,7 @@ import dev.swarm.v1.UnsavedData;
 import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeBackup.Mode;
+import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
@@ -152,6 +154,70 @@ class HostPathBackupTest extends BackupScenario {
     contents.setFiles(1);
     backUp();
     assertContains("--forget " + PATH, problems());
+  }
+
+  @Test
+  void restoreOfAnEmptiedPathUsesItsLastBackupWithFiles() {
+    start(Way.BIND_MOUNT.saved());
+    contents.setFiles(4);
+    enable();
+    contents.setFiles(1);
+    backUp();
+
+    beginRestore(PATH);
+
+    assertEquals(4, operation().getWork().getRestores(0).getBackup().getSnapshot().getFiles());
+  }
+
+  @Test
+  void pathThatIsEmptiedOnSeveralNodesIsOneProblem() {
+    cluster.submit(label(mounting(global("agent"), PATH), BackupPathsLabel.KEY, PATH));
+    cluster.run();
+    contents.setFiles(4);
+    enable();
+    contents.setFiles(1);
+    backUp();
+
+    assertContains(
+        PATH + " on node a, b, c has become empty", Diagnoses.of(cluster).report().toString());
+    assertEquals(1, problems().lines().filter(line -> line.contains("--forget")).count());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "BIND_MOUNT, false",
+    "BIND_MOUNT, true",
+    "PROJECT, false",
+    "PROJECT, true",
+    "BOUND_VOLUME, false",
+    "BOUND_VOLUME, true"
+  })
+  void repeatedRestoreGivesARemovedNodesDataToAnother(Way way, boolean wasInstalled)
+      throws RejectedException {
+    start(way.saved());
+    report(a, "unused", VolumeMark.newBuilder().setDataId(9).build());
+    enable();
+    NodeId z = loseAllForThreeNodes();
+    if (wasInstalled) {
+      install();
+    }
+    accept(steps().fail("a node is Down"));
+    cluster.apply(new Change.RemoveNode(z));
+    NodeId spare = node("spare");
+
+    accept(CONTROL.continueRestore(ContinueRestoreRequest.getDefaultInstance()));
+    accept(steps().advance(Phase.AWAITING_NODES));
+    replaceNodes();
+
+    assertEquals(
+        List.of(PATH + " on spare", "data on spare", "unused on spare"),
+        operation().getWork().getRestoresList().stream()
+            .map(one -> one.getName() + " on " + one.getNodeId())
+            .sorted()
+            .toList());
+    installAndResume();
+    assertRunOn(spare, "pg", "db");
+    assertFalse(problems().contains("Volume"), problems());
   }
 
   @Test

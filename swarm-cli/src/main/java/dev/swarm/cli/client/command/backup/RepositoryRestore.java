@@ -37,7 +37,7 @@ final class RepositoryRestore {
                 .post(
                     RequestTarget.of("swarm", "restore", "continue"),
                     BackupJsonMappings.CONTINUE_RESTORE.write(nodes.build())));
-    if (started.getPhase() != Phase.DONE) {
+    if (started.getPhase() != Phase.DONE && nodes.getNodes() != 1) {
       context.line(
           "This node is the swarm's manager. Join the other machines now, or repeat the command"
               + " with --nodes to use fewer.\n");
