@@ -152,7 +152,7 @@ final class LogSegmentVerifier {
 
   /**
    * Returns whether the current entry is a torn write: a sector is zero although data follows, or
-   * the data stops at a sector boundary before the entry ends.
+   * the data stops at the end of a sector or of the file before the entry ends.
    */
   private boolean isTorn() {
     int end = bytes.length;
@@ -163,10 +163,12 @@ final class LogSegmentVerifier {
     if (lacksSector((int) Math.min(end, claimed))) {
       return true;
     }
-    int toSectorEnd = (SECTOR_BYTES - end % SECTOR_BYTES) % SECTOR_BYTES;
-    boolean stops = toSectorEnd < ZEROS_MIN || end == bytes.length;
+    int sectorEnd = Math.ceilDiv(end, SECTOR_BYTES) * SECTOR_BYTES;
+    int boundary = Math.min(sectorEnd, bytes.length);
+    // The last bytes that were written may be zeros themselves.
+    boolean stops = boundary - end < ZEROS_MIN;
     // A corrupt length looks the same, but then intact entries follow.
-    return claimed > end && stops && !isFollowed(end);
+    return claimed > boundary && stops && !isFollowed(end);
   }
 
   private boolean lacksSector(int end) {

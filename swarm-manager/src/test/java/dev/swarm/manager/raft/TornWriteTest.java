@@ -86,10 +86,33 @@ class TornWriteTest {
     assertNineAreLeft();
   }
 
-  @Test
-  void lastEntryCutShortByEndOfFileIsTruncated() throws IOException {
-    change(content -> Arrays.copyOf(content, content.length - 1234));
+  @ParameterizedTest
+  @ValueSource(bytes = {0, 1})
+  void lastEntryCutShortByEndOfFileIsTruncated(byte lastWritten) throws IOException {
+    change(
+        content -> {
+          byte[] cut = Arrays.copyOf(content, content.length - 1234);
+          cut[cut.length - 1] = lastWritten;
+          return cut;
+        });
     assertNineAreLeft();
+  }
+
+  @Test
+  void wholeEntryWithAWrongChecksumThatEndsInZeroFailsStartup() throws IOException {
+    change(
+        content -> {
+          int start = lastEntry(content);
+          int end = 8 * SECTOR_BYTES - 1;
+          int length = end - start - 6; // without the length's two bytes and the checksum
+          content[start] = (byte) (length | 0x80);
+          content[start + 1] = (byte) (length >> 7);
+          Arrays.fill(content, end - 1, content.length, (byte) 0);
+          return content;
+        });
+    var failure =
+        assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART));
+    assertTrue(failure.toString().contains("after entry 9"), failure.toString());
   }
 
   @Test
