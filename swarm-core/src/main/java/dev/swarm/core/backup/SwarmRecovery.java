@@ -229,8 +229,9 @@ public final class SwarmRecovery {
     Node next = ReplacementNodeChooser.of(draft).leastUsed(chosen).orElse(null);
     if (next == null) {
       String why =
-          "node %s was removed, and no other node can take its data: join one, and repeat the command";
-      return BackupSteps.failure(draft, operation, why.formatted(removed.value()), context.now());
+          "node %s was removed, and no other node can take its data: join one, and repeat the command"
+              .formatted(removed.value());
+      return BackupSteps.failure(draft, operation, why, context.now());
     }
     BackupSteps.note(
         operation,
