@@ -1,6 +1,9 @@
 # The part of record-data that records a swarm of one node. Backups in a repository need a manager
 # with an engine, and a swarm whose volumes are all reachable.
 
+# The swarm stores absolute host paths, so they start with a link that RecordedHostPaths also creates.
+host=/tmp/swarm-recorded-host
+
 start_servers() {
   mkdir -p "$dir/store/bucket"
   background store rclone serve s3 "$dir/store" --addr 127.0.0.1:23789 --config /dev/null \
@@ -41,12 +44,53 @@ create_domains() {
     >"$dir/acme-thumbprint"
 }
 
-create_declaration() {
+# "www.wild.example" gets its certificate from a wildcard.
+create_route_options() {
+  post swarm/proxy/update \
+    '{"Settings": {"TrustedProxies": ["192.0.2.0/24"], "ProxyProtocol": true, "HealthPath": "/balancer"}}'
+  self_sign wild 'DNS:*.wild.example'
+  swarm manager secret create wild-chain "$dir/input/wild.crt"
+  swarm manager secret create wild-key "$dir/input/wild.key"
+  post swarm/proxy/certificate \
+    '{"Domain": "*.wild.example", "CertificateSecret": "wild-chain", "KeySecret": "wild-key"}'
+  printf 'ann:$2y$05$%053d\n' 0 | swarm manager secret create staff -
+  local options=(
+    access-log=true allow=198.51.100.0/24 basic-auth@www.wild.example/admin=staff compress=true
+    header.X-Recorded=recorded-value protocol=h2c redirect=www.wild.example strip-prefix=true
+  )
+  create portal --replicas 0 --network front --secret staff --domain www.wild.example:8000 \
+    --domain www.wild.example/admin:8000 --domain was.wild.example:8000 \
+    "${options[@]/#/--label=dev.swarm.domain.}" --no-resolve-image app:1
+  await holds configs 'length == 1 and (.[0].Spec.Data | @base64d | contains("recorded-value"))'
+}
+
+# run_java SOURCE ARGUMENT...: runs a program with the release's libraries.
+run_java() {
   local lib=${program%/bin/*}/lib
+  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \
+    -cp "$lib/daemon/*:$lib/client/*" "$here/$1" "${@:2}"
+}
+
+# Version 2 of an application has replaced version 1, and no copy is left.
+create_versioned_declarations() {
+  for version in 1 2; do
+    background "copy-$version" run_java DeclareVersion.java $version "$dir/input/copy-$version" \
+      "$(api manager swarm | jq -r .JoinTokens.Manager)" $address
+    await api manager nodes/copy
+    await grep -qx declared "$dir/copy-$version.log"
+    await holds services/billing ".Spec.Labels.build == \"$version\""
+    swarm manager node demote copy
+    await test ! -e "/proc/${daemons[-1]}"
+    unset 'daemons[-1]'
+    await swarm manager node rm --force copy
+  done
+  await holds 'tasks?filters={"runtime":["ledger"]}' 'map(.ServiceID) | unique | length == 1'
+}
+
+create_declaration() {
   swarm manager user enable --port 23786
   swarm manager user create app --role admin -o "$dir/input/app.pem"
-  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \
-    -cp "$lib/daemon/*:$lib/client/*" "$here/Declare.java" "$dir/input/app.pem"
+  run_java Declare.java "$dir/input/app.pem"
   local tasks='tasks?filters={"runtime":["search"]}'
   await holds "$tasks" 'length == 3'
   api manager "$tasks" | jq -r '.[].ID' >"$dir/sharded-tasks"
@@ -73,6 +117,58 @@ YAML
   printf cached >"$(echo "$dir"/manager-volumes/wiki_anon-*/_data)/file"
 }
 
+# Writes the files and the containers that Docker Compose would leave. The engine reads the
+# containers when it starts.
+create_compose_containers() {
+  mkdir -p "$dir/manager-host/shop/"{orders,spool} "$dir/manager-volumes-root"
+  ln -sfT "$dir/manager-host" $host
+  printf 'order 1' >$host/shop/orders/file
+  printf %0200000d 1 >$host/shop/orders/unchanged
+  printf 'counter 1' >$host/shop/counter
+  printf mail >$host/shop/spool/file
+  cat >$host/shop/compose.yaml <<'YAML'
+services:
+  app:
+    image: 127.0.0.1:23787/app:1
+    restart: unless-stopped
+    network_mode: host
+    volumes: ["./orders:/orders", "./counter:/counter"]
+    deploy:
+      update_config: {monitor: 1ms}
+  mailer:
+    image: 127.0.0.1:23787/mailer:1
+    restart: unless-stopped
+    network_mode: host
+    volumes: ["./spool:/spool"]
+    deploy:
+      labels: {dev.swarm.backup.paths: ./spool=stop}
+      update_config: {monitor: 1ms}
+YAML
+  jq -n --arg shop $host/shop '
+    def container($service; paths): "shop-\($service)-1" as $name
+      | ({project: "shop", $service, "config-hash": "0"}
+        | with_entries(.key |= "com.docker.compose." + .)) as $labels
+      | {($name): {Id: $name, Name: $name, Names: [$name], Image: ("sha256:" + "0" * 64),
+        Labels: $labels, State: {Status: "running", Running: true},
+        Config: {Labels: $labels, Image: "127.0.0.1:23787/\($service):1"},
+        Mounts: [paths | {Type: "bind", RW: true, Source: ($shop + .), Destination: .}]}};
+    container("app"; "/orders", "/counter") + container("mailer"; "/spool")' \
+    >"$dir/manager-volumes.json"
+}
+
+adopt_project() {
+  mkdir "$dir/input/bin"
+  ln -s "$here/stub-docker" "$dir/input/bin/docker"
+  PATH=$dir/input/bin:$PATH STUB_ENGINE_SOCKET=$dir/manager-engine.sock STUB_IMAGE=$dir/wiki-image.tar \
+    swarm manager compose up --adopt --yes --timeout 1m -f $host/shop/compose.yaml
+}
+
+# Afterwards, only the project's state has the service's image and the node of its path.
+remove_adopted_service() {
+  api manager services/shop_mailer | jq -er .Spec.TaskTemplate.ContainerSpec.Image >"$dir/kept-image"
+  swarm manager compose down -f $host/shop/compose.yaml mailer
+}
+
 # The two volumes share a task, and each has its own backup mode.
 create_database() {
   swarm manager service create -q --name db --update-monitor 1ms \
@@ -88,6 +184,7 @@ create_database() {
     chmod 751 'sub directory/binary'
     ln file hard-link
     ln -s file link
+    printf %0200000d 2 >unchanged
     truncate -s 1M sparse
   )
 }
@@ -126,7 +223,20 @@ create_backups() {
     swarm manager backup enable s3:http://127.0.0.1:23789/bucket/shop --keep-monthly 12 \
     --schedule "0 $(date -u -d '12 hours' +%-H) * * *" --recovery-file "$dir/swarm.recovery"
   printf ', row 2' >>"$dir/manager-volumes/rows/_data/file"
+  printf ', order 2' >>$host/shop/orders/file
+  remove_adopted_service
+  swarm manager backup update --keep-daily 14
   swarm manager backup run
+  require_incremental_snapshots
+}
+
+# restic must have taken files of "rows" and "orders" from their first snapshots.
+require_incremental_snapshots() {
+  RESTIC_PASSWORD=$(sed -n 's/^ *password: "\(.*\)"$/\1/p' "$dir/swarm.recovery") \
+    restic --repo "$dir/store/bucket/shop" --no-lock --no-cache snapshots --json |
+    jq -e 'map(select(.summary.files_unmodified > 0).tags[]) | contains(["rows", "orders"])' && return
+  echo "the second backup is not incremental: set TMPDIR to a directory on ext4 or XFS" >&2
+  return 1
 }
 
 create_unfinished_install() {
@@ -142,6 +252,7 @@ record_single_node() {
   begin now
   mkdir "$dir/input"
   start_servers
+  create_compose_containers
   STUB_ENGINE_MOUNTS=1 start_with_engine manager
   await api manager version
   swarm manager init --advertise-addr $address --listen-addr $address >/dev/null
@@ -149,13 +260,16 @@ record_single_node() {
   swarm manager init --force-new-cluster --advertise-addr $address --listen-addr $address >/dev/null
   swarm manager update --dismiss-advice NoBackup
   printf 'secret\0\377' | swarm manager secret create password -
+  create_versioned_declarations
   create_domains
+  create_route_options
   create_declaration
   push_image
   create_edited_project
+  adopt_project
   create_database
   create_backups
-  local routes=(swarm/{proxy,users,images/pushed} stacks/wiki/revisions services/indexer)
+  local routes=(swarm/{proxy,users,images/pushed} stacks/wiki/revisions services/{indexer,billing})
   # The volumes stay in the archive, for comparison with the restored ones.
   omit=./manager archive repository "${routes[@]}"
 
@@ -167,5 +281,5 @@ record_single_node() {
   take_snapshot
   archive single-snapshot "${routes[@]}"
   power_off
-  rm -r "$dir"
+  rm -r "$dir" $host
 }

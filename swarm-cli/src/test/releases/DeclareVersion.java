@@ -1,0 +1,29 @@
+import dev.swarm.node.SwarmNode;
+import dev.swarm.node.client.Services;
+import dev.swarm.node.client.Specs;
+
+/**
+ * Joins as a copy of an application, declares that version's services, and ends once it is demoted.
+ * The arguments are the version (1 or 2), a data directory, a join token and a manager's address.
+ */
+void main(String[] arguments) throws IOException {
+  int version = Integer.parseInt(arguments[0]);
+  String address = "127.0.0.1:" + (23781 + version);
+  var builder = SwarmNode.builder(Path.of(arguments[1])).hostname("copy").version(version);
+  try (SwarmNode node = builder.listen(address).advertise(address).start()) {
+    node.join(arguments[2], arguments[3]);
+    Services services = node.awaitManager(Duration.ofMinutes(1)).services();
+    services.applyChanges(
+        Specs.generic("billing", "ledger", "v" + version).label("build", arguments[0]).replicas(2));
+    if (version == 1) {
+      services.apply(Specs.generic("export", "ledger", "csv"));
+      services.scale("billing", 3);
+    } else {
+      services.retire("export");
+    }
+    IO.println("declared");
+    while (node.isManager()) {
+      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+    }
+  }
+}
