@@ -1,12 +1,10 @@
 package dev.swarm.cli.release;
 
 import static dev.swarm.cli.release.ReleasedDataIT.LIMIT;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.store.StoredKinds;
@@ -18,7 +16,6 @@ import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
@@ -75,34 +72,24 @@ record FeatureLevel9Checks(
 
   private void assertANewRouteUsesTheStoredCertificatesAndAccount() throws IOException {
     JsonNode certificates = container("swarm-proxy").path("Secrets");
-    JsonNode front = manager.get("services/front");
-    ObjectNode labels = front.withObject("/Spec/Labels");
-    labels.put(
-        "dev.swarm.domain", labels.path("dev.swarm.domain").asText() + ",issued.example/added");
 
-    var _ =
-        manager.post(
-            "services/front/update?version=" + front.at("/Version/Index"), front.path("Spec"));
+    manager.addRoute("front", "issued.example/added");
 
-    Poller.await("the proxy gets the route", LIMIT, () -> proxyConfig().contains("/added"));
+    Poller.await("the proxy gets the route", LIMIT, () -> manager.proxyConfig().contains("/added"));
     Poller.await(
         "the proxy gets this version's default image",
         LIMIT,
         () ->
             container("swarm-proxy").path("Image").asText().equals(DefaultImage.CADDY.reference()));
-    String config = proxyConfig();
-    for (String part : List.of("issued.example", "supplied.example", read("acme-thumbprint"))) {
+    String config = manager.proxyConfig();
+    // The file has a line for each place where the recorded configuration had the thumbprint.
+    String thumbprint = read("acme-thumbprint").lines().findFirst().orElseThrow();
+    for (String part : List.of("issued.example", "supplied.example", thumbprint)) {
       assertTrue(config.contains(part), part + " is missing from " + config);
     }
     assertEquals(certificates, container("swarm-proxy").path("Secrets"));
     String supplied = manager.storedSecret(certificates.at("/1/SecretName").asText());
     assertTrue(supplied.startsWith(read("supplied.crt")), supplied);
-  }
-
-  private String proxyConfig() throws IOException {
-    String id = container("swarm-proxy").at("/Configs/0/ConfigID").asText();
-    return new String(
-        Base64.getDecoder().decode(manager.get("configs/" + id).at("/Spec/Data").asText()), UTF_8);
   }
 
   /** Only the record of sent files can tell the local edit of "home" from the task's edits. */
@@ -168,7 +155,7 @@ record FeatureLevel9Checks(
                 .anyMatch(task -> task.at("/Status/Err").asText().contains("is unfinished")));
     JsonNode older = manager.get("swarm/backups").at("/Backups/1/TakenAt");
 
-    await(manager.post("swarm/volumes/rows/restore", Map.of("At", older)));
+    manager.awaitBackupOperation(manager.post("swarm/volumes/rows/restore", Map.of("At", older)));
 
     assertEquals("row 1", node.read("rows"));
     manager.awaitRunning("db");
@@ -176,16 +163,9 @@ record FeatureLevel9Checks(
 
   /** Only the generation and the fork that created a repository may write to it. */
   void assertANewBackupJoinsTheRecordedOnes() throws IOException {
-    await(manager.post("swarm/backups/run", Map.of("VerifyAll", true)));
+    manager.awaitBackupOperation(manager.post("swarm/backups/run", Map.of("VerifyAll", true)));
 
     assertEquals(3, manager.get("swarm/backups").path("Backups").size());
-  }
-
-  private void await(JsonNode operation) throws IOException {
-    String route = "swarm/backups/operations/" + operation.path("ID").asText();
-    Poller.await("the operation ends", LIMIT, () -> manager.get(route).has("EndedAt"));
-    JsonNode ended = manager.get(route);
-    assertEquals("done", ended.path("Phase").asText(), ended.toString());
   }
 
   private JsonNode container(String service) throws IOException {

@@ -1,6 +1,7 @@
 package dev.swarm.cli.release;
 
 import static dev.swarm.cli.release.ReleasedDataIT.LIMIT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
@@ -81,6 +83,30 @@ record ManagerApi(Endpoint endpoint) {
 
   void awaitRunning(String service) {
     Poller.await("a task of " + service + " runs", LIMIT, () -> !runningTask(service).isEmpty());
+  }
+
+  void addRoute(String service, String route) throws IOException {
+    JsonNode stored = get("services/" + service);
+    ObjectNode labels = stored.withObject("/Spec/Labels");
+    labels.put("dev.swarm.domain", labels.path("dev.swarm.domain").asText() + "," + route);
+    var _ =
+        post(
+            "services/" + service + "/update?version=" + stored.at("/Version/Index"),
+            stored.path("Spec"));
+  }
+
+  String proxyConfig() throws IOException {
+    String id = taskTemplate("swarm-proxy").at("/ContainerSpec/Configs/0/ConfigID").asText();
+    return new String(
+        Base64.getDecoder().decode(get("configs/" + id).at("/Spec/Data").asText()),
+        StandardCharsets.UTF_8);
+  }
+
+  void awaitBackupOperation(JsonNode operation) throws IOException {
+    String route = "swarm/backups/operations/" + operation.path("ID").asText();
+    Poller.await("the operation ends", LIMIT, () -> get(route).has("EndedAt"));
+    JsonNode ended = get(route);
+    assertEquals("done", ended.path("Phase").asText(), ended.toString());
   }
 
   /** Reads the state from a new backup, for the values that no route returns. */

@@ -14,7 +14,12 @@ import java.util.stream.Stream;
 record Recording(String release, String variant) {
   /** Oldest first. */
   private static final List<String> RELEASES =
-      List.of("414014ca", "e4b9a3fb", "9eaaee2e", "4d35e443", "f1376567b", "0def8e524");
+      List.of(
+          "414014ca", "e4b9a3fb", "9eaaee2e", "4d35e443", "f1376567b", "0def8e524", "dd2371e83");
+
+  /** The variants whose scenario repeats the checks of another variant. */
+  private static final List<String> REPEATING_VARIANTS =
+      List.of("snapshot", "autolocked", "single-log", "repository");
 
   /** Returns these variants for the release {@code first} and all later ones. */
   static Stream<Recording> since(String first, String... variants) throws IOException {
@@ -32,9 +37,13 @@ record Recording(String release, String variant) {
         .flatMap(release -> Stream.of(variants).map(variant -> new Recording(release, variant)));
   }
 
+  boolean isNewest() {
+    return release.equals(RELEASES.getLast());
+  }
+
   /** Whether a test also uses the swarm after it has compared the data, which takes far longer. */
   boolean runsScenario() {
-    return TestSuite.FULL || release.equals(RELEASES.getLast());
+    return TestSuite.FULL || (isNewest() && !REPEATING_VARIANTS.contains(variant));
   }
 
   ReleasedApiObjectsFixture unpack(Path directory) throws IOException {

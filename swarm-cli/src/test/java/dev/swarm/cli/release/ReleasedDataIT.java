@@ -11,6 +11,7 @@ import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.cli.e2e.lab.NeedsFaketime;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
+import dev.swarm.testing.TestSuite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ class ReleasedDataIT {
   }
 
   static Stream<Recording> volumeMoves() throws IOException {
-    return Recording.since("4d35e443", "snapshot").filter(Recording::runsScenario);
+    return Recording.since("4d35e443", "snapshot").filter(one -> TestSuite.FULL || one.isNewest());
   }
 
   @AfterEach

@@ -57,7 +57,8 @@ class ReleasedSingleNodeIT {
   void theDataDirectoryOpensWithAllObjectsAndTheNodeResumes(Recording recording) throws Exception {
     ReleasedApiObjectsFixture recorded = unpack(recording);
     RecordedClock clock = RecordedClock.after(directory, Duration.ofMinutes(1));
-    try (StubEngineWorker node = node("manager")) {
+    try (var _ = RecordedHostPaths.link(directory, "manager");
+        StubEngineWorker node = node("manager")) {
       node.start(clock.environment());
       ManagerApi manager = new ManagerApi(node.endpoint());
       Poller.await("the manager leads", LIMIT, () -> manager.get("swarm").has("ID"));
@@ -75,10 +76,19 @@ class ReleasedSingleNodeIT {
       checks.assertARestartDoesNotRefillTheAnonymousVolume();
       checks.assertStoredStateApplies();
       checks.assertTheDeployContinuesOnceItsDependencyIsHealthy();
+      FeatureLevel10Checks level10 = new FeatureLevel10Checks(manager, node, directory, clock);
+      if (recorded.featureLevel() >= 10) {
+        level10.assertTheAdoptedProjectKeepsItsPathsAndImages();
+        level10.assertANewRouteGetsTheOptionsAndTheWildcardCertificate();
+        level10.assertAnOlderCopyBringsBackItsDeclarations(scenarioLog.processLog("copy"));
+      }
       try (RecordedStore store = store()) {
         store.awaitListening();
         checks.assertTheUnfinishedRestoreHoldsItsTaskUntilRepeated();
         if (TestSuite.FULL) {
+          if (recorded.featureLevel() >= 10) {
+            level10.assertAHostPathReturnsToItsOlderBackup();
+          }
           checks.assertANewBackupJoinsTheRecordedOnes();
         }
       }
@@ -91,6 +101,7 @@ class ReleasedSingleNodeIT {
     ReleasedApiObjectsFixture recorded = unpack(recording);
     RecordedClock clock = RecordedClock.after(directory, YEARS);
     try (RecordedStore store = store();
+        var _ = RecordedHostPaths.link(directory, "replacement");
         StubEngineWorker node = node("replacement")) {
       node.start(clock.environment());
       ManagerApi manager = new ManagerApi(node.endpoint());
@@ -115,8 +126,15 @@ class ReleasedSingleNodeIT {
           VolumeListing.of(directory.resolve("manager-volumes")),
           VolumeListing.of(directory.resolve("replacement-volumes")));
       assertEquals("wiki program", node.readPulled("program"));
+      FeatureLevel10Checks level10 = new FeatureLevel10Checks(manager, node, directory, clock);
+      if (recorded.featureLevel() >= 10) {
+        level10.assertTheHostPathsAreRestored();
+      }
       if (recording.runsScenario()) {
         new FeatureLevel9Checks(manager, node, directory, clock).assertStoredStateApplies();
+        if (recorded.featureLevel() >= 10) {
+          level10.assertTheAdoptedProjectKeepsItsPathsAndImages();
+        }
       }
     }
   }

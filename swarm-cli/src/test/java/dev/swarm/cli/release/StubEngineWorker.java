@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -57,7 +58,10 @@ final class StubEngineWorker implements AutoCloseable {
     List<String> words =
         new ArrayList<>(List.of(DaemonProcess.program().toString(), "--host=" + endpoint()));
     words.addAll(List.of(arguments));
-    return ExternalCommands.run(words, environment, ReleasedDataIT.LIMIT);
+    Map<String, String> variables = new HashMap<>(environment);
+    // A Compose command may run docker, which must not reach this machine's engine.
+    variables.put("DOCKER_HOST", "unix://" + data + "-engine.sock");
+    return ExternalCommands.run(words, variables, ReleasedDataIT.LIMIT);
   }
 
   /** Returns the content of the file that {@code record-data} wrote to a volume. */

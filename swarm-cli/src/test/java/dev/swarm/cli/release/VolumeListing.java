@@ -30,6 +30,17 @@ final class VolumeListing {
     return listing;
   }
 
+  /** Returns a description for a host path, and for each path below it. */
+  static Map<String, String> ofHostPath(Path path) throws IOException {
+    Map<String, String> listing = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(path)) {
+      for (Path file : files.toList()) {
+        listing.put(path.relativize(file).toString(), describe(file));
+      }
+    }
+    return listing;
+  }
+
   private static String describe(Path file) throws IOException {
     if (Files.isSymbolicLink(file)) {
       return "link to " + Files.readSymbolicLink(file);
