@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * the directory in the property {@code swarm.e2e.previous}.
  */
 public final class PreviousVersion {
-  public static final String NUMBER = "0.2.0";
+  public static final String NUMBER = "0.3.0";
 
   private PreviousVersion() {}
 
