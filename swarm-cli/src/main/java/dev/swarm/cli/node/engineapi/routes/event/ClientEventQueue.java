@@ -3,6 +3,7 @@ package dev.swarm.cli.node.engineapi.routes.event;
 import java.io.IOException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded queue of event lines for one client, from several sources. On overflow the stream fails
@@ -15,7 +16,7 @@ final class ClientEventQueue {
   // One more place is reserved for END.
   private final BlockingQueue<byte[]> lines = new LinkedBlockingQueue<>(LINES_MAX + 1);
   private boolean ended;
-  private volatile boolean overflowed;
+  private volatile @Nullable String failure;
 
   /** Queues a line without blocking, unless the stream has ended. */
   synchronized void offer(byte[] line) {
@@ -25,7 +26,14 @@ final class ClientEventQueue {
     if (lines.size() < LINES_MAX) {
       lines.add(line);
     } else {
-      overflowed = true;
+      fail("the client reads too slowly");
+    }
+  }
+
+  /** Makes the stream fail after the queued lines, unless it has ended. */
+  synchronized void fail(String cause) {
+    if (!ended) {
+      failure = cause;
       end();
     }
   }
@@ -41,12 +49,12 @@ final class ClientEventQueue {
   /**
    * Waits for the next line. An empty array marks the end of the stream.
    *
-   * @throws IOException in place of the end if lines were dropped
+   * @throws IOException in place of the end if the stream has failed
    */
   byte[] next() throws IOException, InterruptedException {
     byte[] line = lines.take();
-    if (line.length == 0 && overflowed) {
-      throw new IOException("the event stream was closed because the client reads too slowly");
+    if (line.length == 0 && failure != null) {
+      throw new IOException("the event stream was closed because " + failure);
     }
     return line;
   }

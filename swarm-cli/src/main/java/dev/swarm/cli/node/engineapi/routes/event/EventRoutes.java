@@ -186,7 +186,7 @@ public final class EventRoutes {
     Optional<LocalEngineClient.StreamingResponse> live = live(eventQuery);
     Request client = eventQuery.exchange().request();
     ClientDisconnectDetector watch = new ClientDisconnectDetector(client, feed::end);
-    Context.CancellationListener stopping = _ -> feed.end();
+    Context.CancellationListener stopping = _ -> feed.fail("the daemon is stopping");
     serving.addListener(stopping, Runnable::run);
     Scheduler.Task timer = endAtUntil(eventQuery, client.getComponents().getScheduler(), feed);
     try {
@@ -239,7 +239,7 @@ public final class EventRoutes {
     try {
       eachLine(reply, text -> feed.offer(bytes(text)));
     } catch (IOException e) {
-      // The daemon aborted the request or the engine stopped; either ends the stream.
+      feed.fail("the connection to the container engine was lost");
     } finally {
       feed.end();
     }
