@@ -36,6 +36,9 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
 
     List<T> items(R response);
 
+    /** Reports that the call that has just failed had lasted long enough to count as connected. */
+    default void wasEstablished() {}
+
     boolean resumesAfter(Status status);
   }
 
@@ -171,6 +174,9 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
     if (closed || status.isOk()) {
       close();
       return;
+    }
+    if (ended.established()) {
+      source.wasEstablished();
     }
     if (!source.resumesAfter(status)) {
       throw RetryingManagerConnection.translate(status);

@@ -63,7 +63,7 @@ import java.util.function.Supplier;
  */
 @PublicApi
 public final class SwarmClient implements AutoCloseable {
-  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration MANAGERS_REFRESH = Duration.ofSeconds(30);
 

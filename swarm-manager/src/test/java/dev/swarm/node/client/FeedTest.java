@@ -3,6 +3,7 @@ package dev.swarm.node.client;
 import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -13,6 +14,7 @@ import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.SubscribeLogsMessage;
 import docker.swarmkit.v1.Task;
+import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -109,8 +111,8 @@ class FeedTest {
 
   @Test
   void resumedLogsSkipOnlyDeliveredLinesIfTimestampsAreEqual() {
-    LogLineSource source =
-        new LogLineSource(LogSelector.getDefaultInstance(), LogQuery.all(), Instant.EPOCH);
+    LogLineSource<LogLine> source =
+        LogLineSource.ofLines(LogSelector.getDefaultInstance(), LogQuery.all(), Instant.EPOCH);
     var unused = source.request();
     assertEquals(2, source.items(simultaneous("a", "b")).size());
 
@@ -119,6 +121,35 @@ class FeedTest {
     assertEquals(
         List.of("c"),
         source.items(simultaneous("a", "b", "c")).stream().map(LogLine::text).toList());
+  }
+
+  @Test
+  void emptyTailIsRequestedAgainOnlyUntilACallWasEstablished() {
+    LogLineSource<LogLine> source =
+        LogLineSource.ofLines(
+            LogSelector.getDefaultInstance(), LogQuery.tail(1).follow(), Instant.ofEpochSecond(7));
+    var first = source.request();
+    assertEquals(first, source.request());
+
+    source.wasEstablished();
+
+    assertEquals(
+        LogQuery.all().since(Instant.ofEpochSecond(7)).follow().options(),
+        source.request().getOptions());
+  }
+
+  @Test
+  void resumedLogsOmitRemovedServicesAndFailWithoutAny() {
+    LogSelector stack = LogSelector.newBuilder().addServiceIds("s1").addServiceIds("s2").build();
+    LogLineSource<LogLine> source =
+        LogLineSource.ofLines(stack, LogQuery.all().follow(), Instant.EPOCH);
+    assertEquals(stack, source.request().getSelector());
+    assertTrue(source.resumesAfter(Status.UNAVAILABLE));
+    assertEquals(stack, source.request().getSelector());
+
+    assertTrue(source.resumesAfter(Status.NOT_FOUND.withDescription("service s1 not found")));
+    assertEquals(List.of("s2"), source.request().getSelector().getServiceIdsList());
+    assertFalse(source.resumesAfter(Status.NOT_FOUND.withDescription("service s2 not found")));
   }
 
   private static SubscribeLogsMessage simultaneous(String... lines) {

@@ -544,6 +544,41 @@ class EngineApiServerTest {
   }
 
   @Test
+  void followedRawLogIsAbortedAfterAnError() throws Exception {
+    assertEquals(
+        201,
+        client.post("/services/create", WEB.replace("\"Image", "\"TTY\":true,\"Image")).status());
+    leader.logsEnd = Status.NOT_FOUND.withDescription("it was removed");
+    try (SocketChannel channel = follow("/services/web/logs?stdout=1&follow=1")) {
+      String body = FakeEngine.readAll(channel);
+      assertTrue(body.strip().endsWith("Error grabbing logs: it was removed"), body);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/services/web/logs?stdout=1&follow=1", "/events"})
+  void streamWithoutErrorFramesIsAbortedWhenTheServerStops(String target) throws Exception {
+    assertEquals(
+        201,
+        client.post("/services/create", WEB.replace("\"Image", "\"TTY\":true,\"Image")).status());
+    try (SocketChannel channel = follow(target)) {
+      server.close();
+
+      String body = FakeEngine.readAll(channel);
+      assertFalse(body.endsWith("0\r\n\r\n"), body);
+    }
+  }
+
+  /** Returns a connection at the start of the chunked response body. */
+  private SocketChannel follow(String target) throws IOException {
+    SocketChannel channel = client.open();
+    ApiServerFixture.write(channel, "GET " + target + " HTTP/1.1\r\nHost: x\r\n\r\n");
+    String head = FakeEngine.head(channel);
+    assertTrue(head.startsWith("HTTP/1.1 200 OK") && head.contains("chunked"), head);
+    return channel;
+  }
+
+  @Test
   void socketHasMode0660AndOnlyStaleSocketsAreReplaced() throws IOException {
     assertEquals(
         "rw-rw----", PosixFilePermissions.toString(Files.getPosixFilePermissions(client.socket())));

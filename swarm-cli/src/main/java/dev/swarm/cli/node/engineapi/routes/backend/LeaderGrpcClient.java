@@ -15,8 +15,6 @@ import docker.swarmkit.v1.ListNetworksRequest;
 import docker.swarmkit.v1.ListNodesRequest;
 import docker.swarmkit.v1.ListServicesRequest;
 import docker.swarmkit.v1.ListTasksRequest;
-import docker.swarmkit.v1.LogsGrpc;
-import docker.swarmkit.v1.LogsGrpc.LogsBlockingStub;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.Service;
@@ -62,14 +60,6 @@ public final class LeaderGrpcClient {
         .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         // A list of many tasks is larger than gRPC's 4 MiB.
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
-  }
-
-  /**
-   * Returns a gRPC stub for service logs. It has no deadline, because a followed log lasts until
-   * the client disconnects.
-   */
-  public LogsBlockingStub logs() {
-    return LogsGrpc.newBlockingStub(channel());
   }
 
   /**

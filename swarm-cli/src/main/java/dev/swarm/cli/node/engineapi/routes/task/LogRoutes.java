@@ -7,10 +7,12 @@ import dev.swarm.cli.node.engineapi.http.UnixTimestampCodec;
 import dev.swarm.cli.node.engineapi.routes.backend.LeaderGrpcClient;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.node.client.LogMessages;
 import docker.swarmkit.v1.ListServicesRequest;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogStream;
 import docker.swarmkit.v1.LogSubscriptionOptions;
+import docker.swarmkit.v1.LogsGrpc;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.SubscribeLogsRequest;
 import docker.swarmkit.v1.Task;
@@ -19,7 +21,6 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -94,13 +95,13 @@ public final class LogRoutes {
     if (apiExchange.caller().role() != Role.ADMIN) {
       requirePermission(request);
     }
-    ServiceLogStreamer relay = new ServiceLogStreamer(swarm.logs(), request, serving);
     String type =
         multiplexed && apiExchange.apiMinor() >= MULTIPLEXED_TYPE_SINCE
             ? "application/vnd.docker.multiplexed-stream"
             : "application/vnd.docker.raw-stream";
-    try (OutputStream out = apiExchange.stream(type)) {
-      relay.copy(apiExchange.request(), new ServiceLogEncoder(style), out);
+    try (var batches = LogMessages.open(swarm.channels(), request)) {
+      new ServiceLogStreamer(batches, options.getFollow(), serving)
+          .copy(apiExchange.request(), new ServiceLogEncoder(style), apiExchange.stream(type));
     }
   }
 
@@ -110,7 +111,7 @@ public final class LogRoutes {
     noLines.getOptionsBuilder().setFollow(false).setTail(tail("0"));
     try {
       swarm
-          .logs()
+          .stub(LogsGrpc::newBlockingStub)
           .withDeadlineAfter(PERMISSION_TIMEOUT)
           .subscribeLogs(noLines.build())
           .forEachRemaining(_ -> {});
