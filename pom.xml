@@ -640,10 +640,12 @@
             <runOrderStatisticsFileChecksum>unit</runOrderStatisticsFileChecksum>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <testFailureIgnore>${test.failures.deferred}</testFailureIgnore>
-            <!-- Only C1 runs, as in the daemon: C2 costs these JVMs about as much as it saves. The
-                 initial sizes avoid full collections, which can outlast an election timeout.
+            <!-- Only C1 runs, as in the daemon: C2 costs these JVMs about as much as it saves.
+                 On a busy machine, a full collection outlasts an election timeout. So the old
+                 generation and the metaspace start large, and SweeperThreshold keeps the growth of
+                 the code cache from starting one. G1 would cost more CPU time.
                  FreePorts reads test.fork. -->
-            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xms1g -Xmx2g -XX:MetaspaceSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${module.test.options} -Dtest.fork=${surefire.forkNumber}</argLine>
+            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xms2g -Xmx2g -Xmn340m -XX:SweeperThreshold=100 -XX:MetaspaceSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${module.test.options} -Dtest.fork=${surefire.forkNumber}</argLine>
             <systemPropertyVariables>
               <tests.full>${unit.full}</tests.full>
             </systemPropertyVariables>

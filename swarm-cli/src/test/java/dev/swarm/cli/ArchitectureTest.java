@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -31,8 +32,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Enforces the allowed dependencies between packages, and limits which classes may use clocks,
  * randomness and threads directly.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
-  private static final JavaClasses CLASSES =
+  // Not static: these 300 MB would outlive this test, and a full collection of them pauses the JVM
+  // for long enough that the Raft leader of a later test steps down.
+  private final JavaClasses imported =
       new ClassFileImporter()
           .withImportOption(location -> !location.contains("/test-classes/"))
           .withImportOption(location -> !location.contains("swarm-proto"))
@@ -463,7 +467,7 @@ class ArchitectureTest {
             "org.apache.ratis..",
             "org.slf4j..")
         .because("core decides, and leaves it to others to act")
-        .check(CLASSES);
+        .check(imported);
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.core..")
@@ -482,7 +486,7 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage("javax.net..", "org.bouncycastle..")
         .because("only the certificates' checks are handed the socket they are for")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -494,28 +498,28 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "dev.swarm.host..", "dev.swarm.manager..", "dev.swarm.worker..", "dev.swarm.cli..")
-        .check(CLASSES);
+        .check(imported);
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.host..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.swarm.manager..", "dev.swarm.worker..", "dev.swarm.cli..")
-        .check(CLASSES);
+        .check(imported);
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.manager..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.swarm.worker..", "dev.swarm.cli..")
-        .check(CLASSES);
+        .check(imported);
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.worker..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.swarm.manager..", "dev.swarm.cli..")
-        .check(CLASSES);
+        .check(imported);
   }
 
   static List<String> corePackages() {
@@ -537,7 +541,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(others)
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -555,7 +559,7 @@ class ArchitectureTest {
                 access ->
                     access.getTargetOwner().isEquivalentTo(Service.class)
                         && Set.of("<init>", "create", "withSpec").contains(access.getName())))
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -569,7 +573,7 @@ class ArchitectureTest {
                     CORE.keySet().stream().map(name -> "dev.swarm.core." + name),
                     CONTROL.keySet().stream().map(kind -> "dev.swarm.core.control." + kind))
                 .toArray(String[]::new))
-        .check(CLASSES);
+        .check(imported);
   }
 
   static List<String> controlKinds() {
@@ -592,7 +596,7 @@ class ArchitectureTest {
                             && !CONTROL.getOrDefault(kind, Set.of()).contains(other))
                 .map(other -> "dev.swarm.core.control." + other)
                 .toArray(String[]::new))
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -604,14 +608,14 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage("org.junit..")
         .because("JUnit is not a runtime dependency")
-        .check(CLASSES);
+        .check(imported);
     noClasses()
         .that()
         .resideOutsideOfPackage("dev.swarm.testkit")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.swarm.testkit")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -622,7 +626,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.swarm.node..")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -633,7 +637,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.swarm.cli..", "org.eclipse.jetty..")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -644,7 +648,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.swarm.worker.lifecycle")
-        .check(CLASSES);
+        .check(imported);
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.cli.node.engineapi..")
@@ -652,7 +656,7 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage("dev.swarm.cli.node.daemon")
         .because("a request flows from the routes to the node API, and never back to the daemon")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -677,7 +681,7 @@ class ArchitectureTest {
                     forbidden
                         .getOrDefault(access.getTargetOwner().getName(), Set.of())
                         .contains(access.getName())))
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -688,7 +692,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("org.apache.ratis..")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -700,21 +704,21 @@ class ArchitectureTest {
         .resideInAnyPackage(
             Stream.concat(Stream.of(CLIENT_PACKAGES), Stream.of("dev.swarm.cli.node.."))
                 .toArray(String[]::new))
-        .check(CLASSES);
+        .check(imported);
     noClasses()
         .that()
         .resideInAnyPackage(CLIENT_PACKAGES)
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.swarm.cli.node..")
-        .check(CLASSES);
+        .check(imported);
     noClasses()
         .that()
         .resideOutsideOfPackages("dev.swarm.cli", "dev.swarm.cli.client..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.swarm.cli.client..")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -773,7 +777,7 @@ class ArchitectureTest {
                 .or(type(TextFileReader.class))
                 .or(type(dev.swarm.host.tls.UserCredential.class)))
         .because("its class path has nothing else, and every command waits for what it loads")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -785,19 +789,19 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "dev.swarm.cli.node.engineapi.proxy", "dev.swarm.cli.node.engineapi.routes..")
-        .check(CLASSES);
+        .check(imported);
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.cli.node.engineapi.proxy")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.swarm.cli.node.engineapi.routes..")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
   void packagesHaveNoCycles() {
-    slices().assignedFrom(new Packages()).should().beFreeOfCycles().check(CLASSES);
+    slices().assignedFrom(new Packages()).should().beFreeOfCycles().check(imported);
   }
 
   private static final class Packages implements SliceAssignment {
@@ -829,7 +833,7 @@ class ArchitectureTest {
 
   @Test
   void onlyExemptClassesUseClocksRandomnessOrThreadsDirectly() {
-    classes().should(new NoDirectClockRandomOrThreadUse()).check(CLASSES);
+    classes().should(new NoDirectClockRandomOrThreadUse()).check(imported);
   }
 
   @Test
@@ -841,12 +845,12 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .haveFullyQualifiedName("java.security.Security")
         .because("a library must not change the providers of the JVM that embeds it")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
   void everyClassExemptFromTheClockAndThreadRuleExists() {
-    EXEMPT_CLASSES.forEach(CLASSES::get);
+    EXEMPT_CLASSES.forEach(imported::get);
   }
 
   private static final class NoDirectClockRandomOrThreadUse extends ArchCondition<JavaClass> {
