@@ -300,13 +300,18 @@ public final class EngineApiServer implements AutoCloseable {
   /** Stops listening, aborts open requests and removes the sockets. */
   @Override
   public void close() throws IOException {
-    var _ = serving.cancel(null);
+    abortStreams();
     userPort.close();
     try {
       server.stop();
     } catch (Exception e) {
       throw new IOException("the API server did not stop: " + e.getMessage(), e);
     }
+  }
+
+  /** Makes the streams of logs and events fail, while their connections are still open. */
+  void abortStreams() {
+    var _ = serving.cancel(null);
   }
 
   static Connector unixConnector(Server server, Path path) {

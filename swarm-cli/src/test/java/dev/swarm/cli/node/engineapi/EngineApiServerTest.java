@@ -562,10 +562,25 @@ class EngineApiServerTest {
         201,
         client.post("/services/create", WEB.replace("\"Image", "\"TTY\":true,\"Image")).status());
     try (SocketChannel channel = follow(target)) {
-      server.close();
+      server.abortStreams();
 
       String body = FakeEngine.readAll(channel);
       assertFalse(body.endsWith("0\r\n\r\n"), body);
+    }
+  }
+
+  @Test
+  void followedLogEndsWithAnErrorFrameWhenTheServerStops() throws Exception {
+    assertEquals(201, client.post("/services/create", WEB).status());
+    try (SocketChannel channel = client.open()) {
+      ApiServerFixture.write(
+          channel, "GET /services/web/logs?stdout=1&follow=1 HTTP/1.0\r\nHost: x\r\n\r\n");
+      assertTrue(FakeEngine.head(channel).startsWith("HTTP/1.1 200 OK"));
+
+      server.abortStreams();
+
+      String body = FakeEngine.readAll(channel);
+      assertTrue(body.contains("Error grabbing logs: the daemon is stopping"), body);
     }
   }
 
