@@ -11,6 +11,7 @@ import docker.swarmkit.v1.RaftMemberStatus.Reachability;
 import docker.swarmkit.v1.WeightedPeer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Read-only view of the Raft voters. It reports which managers vote and are reachable, and whether
@@ -47,7 +48,13 @@ public final class LogVoters implements Voters {
 
   @Override
   public boolean canDoWithout(NodeId node) {
-    List<Peer> left = log.peers().stream().filter(peer -> !peer.id().equals(node.value())).toList();
+    return canDoWithoutAll(Set.of(node));
+  }
+
+  @Override
+  public boolean canDoWithoutAll(Set<NodeId> nodes) {
+    List<Peer> left =
+        log.peers().stream().filter(peer -> !nodes.contains(new NodeId(peer.id()))).toList();
     long answering = left.stream().filter(peer -> log.reachable(peer.id())).count();
     return answering > left.size() / 2;
   }

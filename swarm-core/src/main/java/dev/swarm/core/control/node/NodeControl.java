@@ -36,6 +36,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Handles requests to update, promote, demote and remove nodes. */
@@ -130,7 +132,7 @@ public final class NodeControl {
             Refuse.precondition(
                 "attempting to demote the last manager of the swarm: promote another node first"));
       }
-      if (!voters.canDoWithout(old.id())) {
+      if (!keepsQuorum(old, voters, draft)) {
         return Optional.of(
             Refuse.precondition(
                 "can't remove member from the raft: this would result in a loss of quorum"));
@@ -145,6 +147,16 @@ public final class NodeControl {
                       .formatted(old.id())));
     }
     return Checks.OK;
+  }
+
+  /** Accepted demotions take effect later, so the quorum must also survive all of them together. */
+  private static boolean keepsQuorum(Node demoted, Voters voters, Snapshot draft) {
+    Set<NodeId> leaving = new TreeSet<>();
+    leaving.add(demoted.id());
+    draft.nodes().stream()
+        .filter(node -> node.role() == NodeRole.MANAGER && RoleDecisions.differs(node))
+        .forEach(node -> leaving.add(node.id()));
+    return voters.canDoWithoutAll(leaving);
   }
 
   /** Whether no other voting manager would remain. Nodes still being promoted do not count. */

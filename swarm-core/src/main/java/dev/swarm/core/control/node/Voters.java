@@ -2,6 +2,7 @@ package dev.swarm.core.control.node;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import java.util.Set;
 
 /** Queries the Raft group's voting members, to validate role changes. Must not block. */
 public interface Voters {
@@ -31,4 +32,11 @@ public interface Voters {
 
   /** Whether the remaining reachable managers would have a quorum without {@code node}. */
   boolean canDoWithout(NodeId node);
+
+  /**
+   * Whether the remaining reachable managers would have a quorum without all of the {@code nodes}.
+   */
+  default boolean canDoWithoutAll(Set<NodeId> nodes) {
+    return nodes.stream().allMatch(this::canDoWithout);
+  }
 }

@@ -38,6 +38,7 @@ class NodeControlTest {
   private final class FakeVoters implements Voters {
     private final boolean any;
     private Set<NodeId> needed = Set.of();
+    private int spare = Integer.MAX_VALUE;
 
     private FakeVoters(boolean any) {
       this.any = any;
@@ -56,6 +57,11 @@ class NodeControlTest {
     @Override
     public boolean canDoWithout(NodeId node) {
       return !needed.contains(node);
+    }
+
+    @Override
+    public boolean canDoWithoutAll(Set<NodeId> nodes) {
+      return nodes.size() <= spare && Voters.super.canDoWithoutAll(nodes);
     }
   }
 
@@ -112,6 +118,22 @@ class NodeControlTest {
     voters.needed = Set.of();
     controlApiFixture.accept(NodeControl.update(demote, voters));
     assertEquals(NodeRole.WORKER, node(first).spec().getDesiredRole());
+  }
+
+  @Test
+  void demotionCountsTheDemotionsThatAreNotCarriedOutYet() {
+    NodeId first = controlApiFixture.node("m1", Node.State.READY, NodeRole.MANAGER);
+    NodeId second = controlApiFixture.node("m2", Node.State.READY, NodeRole.MANAGER);
+    controlApiFixture.node("m3", Node.State.READY, NodeRole.MANAGER);
+    voters.spare = 1;
+    controlApiFixture.accept(
+        NodeControl.update(update(first, s -> s.setDesiredRole(NodeRole.WORKER)), voters));
+
+    UpdateNodeRequest demote = update(second, s -> s.setDesiredRole(NodeRole.WORKER));
+
+    assertEquals(
+        "can't remove member from the raft: this would result in a loss of quorum",
+        controlApiFixture.reject(NodeControl.update(demote, voters)).message());
   }
 
   @Test
