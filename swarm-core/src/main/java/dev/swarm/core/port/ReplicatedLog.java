@@ -56,6 +56,14 @@ public interface ReplicatedLog extends AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * Returns whether this leader has missed the last heartbeat replies of a majority, if this log
+   * measures that. A partitioned leader takes longer to step down.
+   */
+  default boolean isIsolated() {
+    return false;
+  }
+
   /** Makes {@code peer} a voting member; it must already be listening. Leader only. */
   CompletionStage<Void> addPeer(Peer peer);
 

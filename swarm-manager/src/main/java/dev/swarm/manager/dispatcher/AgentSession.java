@@ -84,8 +84,8 @@ final class AgentSession {
   /** The unanswered requests by ID; null until the first request. */
   private @Nullable Map<Long, CompletableFuture<AgentAnswer>> requests;
 
-  /** Whether the forwarding manager was unreachable since the last heartbeat. */
-  private volatile boolean relayLost;
+  /** Whether a manager may have made the agent give up this session since the last heartbeat. */
+  private volatile boolean mayBeReconnecting;
 
   AgentSession(
       NodeId node,
@@ -115,7 +115,7 @@ final class AgentSession {
     // The count comes first: a check that sees a shorter period must also see this heartbeat.
     BEATS.incrementAndGet(this);
     plan = given;
-    relayLost = false;
+    mayBeReconnecting = false;
   }
 
   /**
@@ -194,12 +194,12 @@ final class AgentSession {
     return open && !sessionId.isEmpty() && (sessionId.equals(id) || sessionId.equals(previousId));
   }
 
-  void markRelayLost() {
-    relayLost = true;
+  void allowReconnect() {
+    mayBeReconnecting = true;
   }
 
-  boolean isRelayLost() {
-    return relayLost;
+  boolean mayBeReconnecting() {
+    return mayBeReconnecting;
   }
 
   @Nullable SentAssignmentsTracker assigned() {

@@ -589,7 +589,7 @@ public final class Dispatcher implements CommitListener {
     return CompletableFuture.supplyAsync(
         () ->
             sessions.all().stream()
-                .filter(session -> session.isNative && !session.isRelayLost())
+                .filter(session -> session.isNative && !session.mayBeReconnecting())
                 .collect(Collectors.toMap(session -> session.node, AgentSession::heartbeatAge)),
         events::execute);
   }

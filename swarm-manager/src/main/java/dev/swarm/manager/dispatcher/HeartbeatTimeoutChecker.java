@@ -61,7 +61,7 @@ final class HeartbeatTimeoutChecker {
       }
       Duration heartbeatAge = Duration.ofNanos(ageNanos);
       if (hasLostRelay(session, isConnectedTo)) {
-        session.markRelayLost();
+        session.allowReconnect();
       }
       if (heartbeatAge.compareTo(limit(session)) > 0) {
         down.add(session.node);
@@ -107,7 +107,7 @@ final class HeartbeatTimeoutChecker {
 
   private static Duration limit(AgentSession session) {
     Duration timeout = session.timeout();
-    return session.isRelayLost() ? timeout.plus(REGISTER_WITHIN) : timeout;
+    return session.mayBeReconnecting() ? timeout.plus(REGISTER_WITHIN) : timeout;
   }
 
   /** Returns {@code whole - part}, or zero if that is negative. */

@@ -48,6 +48,9 @@ final class NodeFailureDetector {
    */
   private static final Duration HANDED_ON_WITHIN = Duration.ofMillis(20);
 
+  /** After this time, the agent may have stopped waiting for its session. */
+  private static final Duration SLOW_REGISTRATION = Duration.ofSeconds(1);
+
   private static final Duration DOWN_RETRY = Duration.ofMillis(500);
 
   /**
@@ -70,7 +73,7 @@ final class NodeFailureDetector {
   private final ReceiveBacklog backlog;
   private final PauseDetector pauses;
   private final Set<NodeId> confirming = new HashSet<>();
-  private final Set<NodeId> registering = new HashSet<>();
+  private final Map<NodeId, Long> registeringSinceNanos = new HashMap<>();
   private PendingRegistrations pending = new PendingRegistrations();
 
   /** The last other manager that was known to lead, and when it no longer was. */
@@ -228,10 +231,15 @@ final class NodeFailureDetector {
       restoring = false;
       expectRegistrations(); // the end of a restore closes sessions
     }
+    // An entry from a partitioned leader can still be committed when the partition ends.
+    boolean isolated = control.isIsolated();
+    if (isolated) {
+      sessions.all().forEach(AgentSession::allowReconnect);
+    }
     confirmTimeouts(
         HeartbeatTimeoutChecker.findTimedOut(
             sessions.all(), elapsedTime, control::hears, control::sinceReply));
-    if (elapsedTime.paused()) {
+    if (elapsedTime.paused() || isolated) {
       pending.restart(plan.get().registerWithin());
     }
     List<NodeId> late = pending.advance(elapsedTime.counted(), sessions.all().size());
@@ -253,7 +261,7 @@ final class NodeFailureDetector {
       if (!watching || node == null || node.isDown() || sessions.contains(id) || pending.has(id)) {
         continue;
       }
-      if (registering.contains(id)) {
+      if (registeringSinceNanos.containsKey(id)) {
         expect(id, RECONNECT_WITHIN); // the registration may still fail
       } else {
         String why =
@@ -271,7 +279,7 @@ final class NodeFailureDetector {
    * meanwhile.
    */
   void registers(NodeId node) {
-    registering.add(node);
+    registeringSinceNanos.put(node, clock.nanoTime());
   }
 
   /**
@@ -279,8 +287,12 @@ final class NodeFailureDetector {
    * deadlines for registering or restarting.
    */
   void registered(NodeId node) {
-    registering.remove(node);
-    if (sessions.contains(node)) {
+    Long sinceNanos = registeringSinceNanos.remove(node);
+    AgentSession session = sessions.get(node);
+    if (session != null) {
+      if (sinceNanos != null && clock.nanoTime() - sinceNanos > SLOW_REGISTRATION.toNanos()) {
+        session.allowReconnect();
+      }
       pending.registered(node);
       if (node.equals(dueFirst)) {
         dueFirst = NodeId.NONE;
@@ -340,7 +352,7 @@ final class NodeFailureDetector {
           // A node whose registration waits for a commit is alive.
           if (sessions.get(session.node) == session
               && session.heartbeats() == heartbeatCount
-              && !registering.contains(session.node)) {
+              && !registeringSinceNanos.containsKey(session.node)) {
             silent.add(session);
           }
         });

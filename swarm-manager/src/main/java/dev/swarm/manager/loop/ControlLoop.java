@@ -151,6 +151,11 @@ public final class ControlLoop implements Requests {
     return log.sinceReply(manager.value());
   }
 
+  /** See {@link ReplicatedLog#isIsolated}. Thread-safe. */
+  public boolean isIsolated() {
+    return log.isIsolated();
+  }
+
   public boolean isLeader(NodeId node) {
     return log.leadership().leaderId().equals(node.value());
   }

@@ -63,6 +63,11 @@ final class TimedReplicatedLog implements ReplicatedLog {
   }
 
   @Override
+  public boolean isIsolated() {
+    return log.isIsolated();
+  }
+
+  @Override
   public CompletionStage<Void> addPeer(Peer peer) {
     return log.addPeer(peer);
   }
