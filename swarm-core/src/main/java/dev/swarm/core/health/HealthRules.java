@@ -4,6 +4,7 @@ import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
+import dev.swarm.core.health.internal.LogPosition;
 import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Node;
@@ -53,13 +54,24 @@ public final class HealthRules {
       ImageCopies images,
       List<String> foreignHosts,
       Optional<Diagnosis> previous) {
+    return diagnose(facts, state, images, foreignHosts, List.of(), previous);
+  }
+
+  /** Without a quorum, also names the manager that has the newest of the {@code logs}. */
+  public static Diagnosis diagnose(
+      HealthFacts facts,
+      Snapshot state,
+      ImageCopies images,
+      List<String> foreignHosts,
+      List<LogPosition> logs,
+      Optional<Diagnosis> previous) {
     Quorum quorum = Quorum.of(facts.managers());
     boolean changes = quorum.isThere() && facts.managers().stream().anyMatch(ManagerHealth::serves);
     ProblemList problems = new ProblemList(new ProblemOrigins(facts, state, previous));
     if (changes) {
       ManagerHealthRules.checkPromotions(facts, state, problems);
     } else {
-      checkQuorum(facts, quorum, problems);
+      QuorumHealthRules.check(facts, quorum, state, logs, problems);
     }
     checkSplit(foreignHosts, problems);
     checkPauses(facts, state, problems);
@@ -210,45 +222,6 @@ public final class HealthRules {
         .forEach(wait -> explained.merge(wait.serviceName(), (long) wait.tasks(), Long::sum));
     for (ServiceHealth service : facts.services()) {
       ServiceHealthRules.check(service, explained.getOrDefault(service.name(), 0L), problems);
-    }
-  }
-
-  private static void checkQuorum(HealthFacts facts, Quorum quorum, ProblemList problems) {
-    if (quorum.managers() == 0) {
-      problems.add(
-          ProblemKind.NO_QUORUM,
-          "",
-          "this manager has not joined the Raft group yet and is retrying",
-          "run 'swarm info' for the reason");
-    } else if (!quorum.isThere()) {
-      List<String> unresponsive =
-          facts.managers().stream()
-              .filter(manager -> manager.answer().isEmpty())
-              .map(ManagerHealth::name)
-              .toList();
-      problems.add(
-          ProblemKind.NO_QUORUM,
-          "",
-          "running tasks continue, but the swarm accepts no changes and replaces no failed tasks",
-          (unresponsive.size() == 1 ? "start the daemon of " : "start the daemons of ")
-              + String.join(", ", unresponsive)
-              + "; if a majority is permanently lost or has new IP addresses, force a new cluster:"
-              + " run 'swarm init --force-new-cluster' on a surviving manager");
-    } else if (facts.managers().stream().anyMatch(ManagerHealth::leads)) {
-      problems.add(
-          ProblemKind.NO_QUORUM,
-          "",
-          "no quorum: enough managers respond, but none can commit a change",
-          "; ",
-          "check their daemon logs and disks");
-    } else {
-      problems.add(
-          ProblemKind.NO_QUORUM,
-          "",
-          "no leader: enough managers respond, but no election succeeds",
-          "; ",
-          "check that they can reach each other at their advertised addresses, and check their"
-              + " daemon logs");
     }
   }
 

@@ -8,9 +8,13 @@ import dev.swarm.core.health.ManagerHealth.Answer;
 import dev.swarm.core.health.ManagerHealth.Disk;
 import dev.swarm.core.health.ManagerHealth.Trial;
 import dev.swarm.core.health.NodeHealth.Beat;
+import dev.swarm.core.health.internal.LogPosition;
+import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -312,5 +316,26 @@ class HealthRulesTest {
     assertTrue(
         HealthRules.judge(sole).problems().getLast().contains("'swarm join --rejoin m1:2377'"));
     assertEquals(1, HealthRules.judge(with(lost)).problems().size());
+  }
+
+  @Test
+  void lostQuorumNamesTheManagerWithTheNewestLogEvenIfItIsUnlisted() {
+    LogPosition longer =
+        new LogPosition(new Peer(manager("m1", LEADERLESS).id(), "m1:2377"), 2, 90);
+    LogPosition laterTerm = new LogPosition(new Peer("m4", "m4:2377"), 3, 80);
+
+    assertTrue(recoveryAdvice(longer).endsWith("(m1:2377)"));
+    assertTrue(recoveryAdvice(longer, laterTerm).endsWith("on manager m4 (m4:2377)"));
+    assertTrue(recoveryAdvice(laterTerm).endsWith("that lost contact with the leader last"));
+  }
+
+  private static String recoveryAdvice(LogPosition... logs) {
+    HealthFacts facts =
+        facts(List.of(manager("m1", LEADERLESS), unresponsive("m2"), unresponsive("m3")));
+    return HealthRules.diagnose(
+            facts, Snapshot.EMPTY, ImageCopies.NONE, List.of(), List.of(logs), Optional.empty())
+        .report()
+        .problems()
+        .getFirst();
   }
 }

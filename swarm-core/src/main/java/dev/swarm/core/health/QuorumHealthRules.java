@@ -1,0 +1,89 @@
+package dev.swarm.core.health;
+
+import dev.swarm.core.health.HealthReport.Quorum;
+import dev.swarm.core.health.internal.LogPosition;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.store.Snapshot;
+import java.util.Comparator;
+import java.util.List;
+
+/** Explains why a swarm accepts no changes, and names the manager to recover from. */
+final class QuorumHealthRules {
+  /** Raft's order. The ID breaks a tie, so that all managers give the same advice. */
+  private static final Comparator<LogPosition> OLDEST_FIRST =
+      Comparator.comparingLong(LogPosition::term)
+          .thenComparingLong(LogPosition::index)
+          .thenComparing(log -> log.manager().id());
+
+  private QuorumHealthRules() {}
+
+  static void check(
+      HealthFacts facts,
+      Quorum quorum,
+      Snapshot state,
+      List<LogPosition> logs,
+      ProblemList problems) {
+    if (quorum.managers() == 0) {
+      problems.add(
+          ProblemKind.NO_QUORUM,
+          "",
+          "this manager has not joined the Raft group yet and is retrying",
+          "run 'swarm info' for the reason");
+    } else if (!quorum.isThere()) {
+      List<String> unresponsive =
+          facts.managers().stream()
+              .filter(manager -> manager.answer().isEmpty())
+              .map(ManagerHealth::name)
+              .toList();
+      problems.add(
+          ProblemKind.NO_QUORUM,
+          "",
+          "running tasks continue, but the swarm accepts no changes and replaces no failed tasks",
+          (unresponsive.size() == 1 ? "start the daemon of " : "start the daemons of ")
+              + String.join(", ", unresponsive)
+              + "; if a majority is permanently lost or has new IP addresses, "
+              + recovery(facts, state, logs));
+    } else if (facts.managers().stream().anyMatch(ManagerHealth::leads)) {
+      problems.add(
+          ProblemKind.NO_QUORUM,
+          "",
+          "no quorum: enough managers respond, but none can commit a change",
+          "; ",
+          "check their daemon logs and disks");
+    } else {
+      problems.add(
+          ProblemKind.NO_QUORUM,
+          "",
+          "no leader: enough managers respond, but no election succeeds",
+          "; ",
+          "check that they can reach each other at their advertised addresses, and check their"
+              + " daemon logs");
+    }
+  }
+
+  private static String recovery(HealthFacts facts, Snapshot state, List<LogPosition> logs) {
+    List<String> known = logs.stream().map(log -> log.manager().id()).toList();
+    boolean comparable =
+        facts.managers().stream()
+            .allMatch(manager -> manager.answer().isEmpty() || known.contains(manager.id()));
+    return logs.stream()
+        .max(OLDEST_FIRST)
+        .filter(newest -> comparable)
+        .map(
+            newest ->
+                "force a new cluster from the newest Raft log that is reachable: run 'swarm init"
+                    + " --force-new-cluster' on manager "
+                    + nameOf(newest.manager(), state))
+        .orElse(
+            "force a new cluster: run 'swarm init --force-new-cluster' on the surviving manager"
+                + " that lost contact with the leader last");
+  }
+
+  /** A manager with an outdated log may not know the node. */
+  private static String nameOf(Peer manager, Snapshot state) {
+    String name = state.nodes().find(new NodeId(manager.id())).map(Node::name).orElse(manager.id());
+    return manager.address().isEmpty() ? name : name + " (" + manager.address() + ")";
+  }
+}
