@@ -266,7 +266,9 @@ public final class Manager implements AutoCloseable {
     localName = "swarm-" + ids.next();
     GrpcProviders.registerMissing();
     localChannel = InProcessChannelBuilder.forName(localName).build();
-    checkups = new HealthFeature(context, images.storage()::copies, log::dial, localChannel);
+    checkups =
+        new HealthFeature(
+            context, images.storage()::copies, log::knownPositions, log::dial, localChannel);
     alerts = new AlertFeature(context, checkups.cluster()::diagnose);
 
     try {
@@ -275,7 +277,8 @@ public final class Manager implements AutoCloseable {
       log.log().start(measured.machine(control.stateMachine()));
       acceptConnectionsWhenUseful(servers);
       log.ended().whenComplete(this::logEnded);
-      blocking.execute(this::joinRaftGroup);
+      log.onUnreachableCandidate(this::relocate);
+      blocking.execute(this::keepMembership);
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
@@ -502,6 +505,16 @@ public final class Manager implements AutoCloseable {
     checkups.own().foreignNodes().record(machine, host, foreign);
   }
 
+  /**
+   * Returns whether this manager has stored any part of the Raft log. Works after it has stopped.
+   */
+  @PublicApi.Excluded
+  public boolean hasStoredLog() throws IOException {
+    Optional<Path> entries = options.directory().map(ManagerRaftLog::entries);
+    return entries.isPresent()
+        && RatisLog.exists(entries.get(), options.identity().current().clusterId());
+  }
+
   /** Returns the Raft voters, whose reachability only the leader knows. */
   @PublicApi.Excluded
   public LogVoters voters() {
@@ -586,13 +599,16 @@ public final class Manager implements AutoCloseable {
     return open == null ? CompletableFuture.completedFuture(null) : open.caughtUp();
   }
 
-  private void joinRaftGroup() {
-    try {
-      log.joinRaftGroup(membership.roles()::enter);
+  private void keepMembership() {
+    if (!log.isShared()) {
       entered.complete(null);
+      return;
+    }
+    try {
+      log.keepMembership(membership.roles()::enter, () -> entered.complete(null));
+      logEnded(null, null);
     } catch (IOException e) {
-      // The manager was closed while joining, so there is no caller to notify.
-      LOG.debug("this manager stopped before it joined the Raft group", e);
+      LOG.debug("this manager is stopping, and no longer checks its Raft membership", e);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.swarm.manager;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.codec.ImageWriter;
+import dev.swarm.core.health.internal.LogPosition;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
@@ -26,12 +27,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Opens and owns a manager's Raft log, in memory or on disk, and its connections to other managers.
@@ -102,10 +106,14 @@ final class ManagerRaftLog implements AutoCloseable {
             () -> moved.before(options.managers().get()),
             to -> channels.open(moved.addressOf(to)),
             new SystemClock());
-    if (options.comesBack() && join.prepare().outside()) {
+    if (options.comesBack() && join.wasRemoved()) {
       RatisLog.delete(entries);
     }
     boolean exists = RatisLog.exists(entries, clusterId);
+    if (!exists && options.forceNewCluster()) {
+      throw new IOException(
+          "this manager has no Raft log: use another manager, or restore a backup");
+    }
     DataKeysFile file = new DataKeysFile(directory.resolve(KEYS), random);
     DataKeys keys = keys(options, directory, file, exists, join, random);
     Sealer sealer = new Sealer(keys, random);
@@ -117,8 +125,8 @@ final class ManagerRaftLog implements AutoCloseable {
         new RatisLog(
             RaftOptions.of(entries, clusterId, self, start(options, exists)),
             sealer,
-            to -> control.open(moved.addressOf(to)),
-            to -> channels.open(moved.addressOf(to)));
+            to -> control.open(moved.addressOf(to), to.id()),
+            to -> channels.open(moved.addressOf(to), to.id()));
     return new DiskLog(log, keys, file, channels, loops, join, moved, directory.resolve(LEVEL));
   }
 
@@ -146,7 +154,9 @@ final class ManagerRaftLog implements AutoCloseable {
       ManagerJoin join,
       SecureRandom random)
       throws IOException {
-    if (file.exists()) {
+    boolean begins = options.founding().isPresent() || options.restored().isPresent();
+    // Keys without a log are fetched again, so that a voter cannot start with an empty log.
+    if (file.exists() && (exists || begins)) {
       DataKeys loaded = file.load(options.unlock());
       if (options.unlock().isPresent() && !file.isEncrypted()) {
         // A certificate renewal encrypted the node's key while this manager was lagging.
@@ -154,7 +164,7 @@ final class ManagerRaftLog implements AutoCloseable {
       }
       return loaded;
     }
-    boolean begins = options.founding().isPresent() || options.restored().isPresent();
+
     if (!exists && !begins && options.managers().get().isEmpty()) {
       throw new IOException(
           "cannot start the manager: no Raft log of cluster "
@@ -208,13 +218,13 @@ final class ManagerRaftLog implements AutoCloseable {
   /** Opens a connection to another manager; the caller shuts it down. */
   ManagedChannel dial(Peer to) {
     DiskLog own = shared.orElseThrow();
-    return own.channels().open(own.moved().addressOf(to));
+    return own.channels().open(own.moved().addressOf(to), to.id());
   }
 
   /** Like {@link #dial(Peer)}, for exec and volume data. */
   ManagedChannel dialBulk(Peer to) {
     DiskLog own = shared.orElseThrow();
-    return own.channels().openBulk(own.moved().addressOf(to));
+    return own.channels().openBulk(own.moved().addressOf(to), to.id());
   }
 
   /**
@@ -239,15 +249,33 @@ final class ManagerRaftLog implements AutoCloseable {
     return ByteString.copyFrom(shared.orElseThrow().keys().encode());
   }
 
-  /**
-   * Blocks until this manager is a Raft voter at its current address.
-   *
-   * @param alone updates the membership locally if this is the only manager
-   */
-  void joinRaftGroup(Function<Peer, CompletionStage<Void>> alone) throws IOException {
-    if (shared.isPresent()) {
-      shared.get().join().enter(log, alone);
-    }
+  /** See {@link ManagerJoin#keepMembership}. Only for a log that {@link #isShared}. */
+  void keepMembership(Function<Peer, CompletionStage<Void>> asLeader, Runnable entered)
+      throws IOException {
+    DiskLog own = shared.orElseThrow();
+    own.join().keepMembership(own.log(), asLeader, entered);
+  }
+
+  /** Reports the address of each candidate that does not answer where this manager dials it. */
+  void onUnreachableCandidate(Consumer<Peer> listener) {
+    Consumer<Peer> filter =
+        candidate -> {
+          if (!log.reachable(candidate.id())) {
+            listener.accept(candidate);
+          }
+        };
+    shared.ifPresent(own -> own.log().onCandidate(filter));
+  }
+
+  Optional<LogPosition> position() {
+    return shared.flatMap(own -> own.log().position());
+  }
+
+  /** Returns the end of this log, and those of the candidates that ask for this manager's vote. */
+  List<LogPosition> knownPositions() {
+    return Stream.concat(
+            position().stream(), shared.stream().flatMap(own -> own.log().candidates().stream()))
+        .toList();
   }
 
   /** Completes when the log stops; exceptionally if it failed. */

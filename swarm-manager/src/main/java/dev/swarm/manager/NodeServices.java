@@ -79,7 +79,8 @@ record NodeServices(FeatureContext context, Dispatcher dispatcher, ManagerRaftLo
         GrpcService.of(health, LOG_MEMBER, OF_NODES).onAnyManager(),
         GrpcService.of(new ImageReplicasService(pushedImages), LOG_MEMBER, OF_NODES).onAnyManager(),
         GrpcService.of(
-                new ManagerCheckupService(ownCheckup, () -> control.snapshot().index()),
+                new ManagerCheckupService(
+                    ownCheckup, () -> control.snapshot().index(), log::position),
                 LOG_MEMBER,
                 OF_NODES)
             .onAnyManager(),

@@ -10,9 +10,11 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.ManagerOptions;
+import dev.swarm.manager.members.ManagerJoin;
 import dev.swarm.manager.metrics.Measures;
 import dev.swarm.manager.raft.storage.UnlockKey;
 import dev.swarm.worker.address.NodeAddresses;
+import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.NodeDirectory;
 import dev.swarm.worker.lifecycle.ManagerRole;
@@ -27,6 +29,7 @@ import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,6 +47,7 @@ final class LocalManagerRunner implements ManagerRole {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration FIRST_LEADER_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration KEYS_STORED_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration RESTART_AFTER_REMOVAL = Duration.ofSeconds(2);
   private static final Duration RESERVE_AFTER_START = Duration.ofSeconds(10);
   private static final Duration RESERVE_AFTER_FAILURE = Duration.ofMinutes(10);
 
@@ -125,8 +129,26 @@ final class LocalManagerRunner implements ManagerRole {
     Manager started = Manager.start(options, settings.measures());
     catchUp = Optional.of(new ManagerCatchUp(started));
     started.onFollowing(node.followsLeader());
+    node.loop().schedule(FIRST_LEADER_TIMEOUT, unknownVoterSeeker(started));
     fillReserve(failed ? RESERVE_AFTER_FAILURE : RESERVE_AFTER_START);
     return started;
+  }
+
+  /** A node that stopped just after a change of the managers has an outdated list of them. */
+  private Runnable unknownVoterSeeker(Manager started) {
+    List<String> known =
+        node.state().get().managers().stream().map(LocalNodeStatus.Peer::nodeId).toList();
+    List<LocalNodeStatus.Peer> unknown =
+        started.voters().weighted().stream()
+            .map(
+                voter ->
+                    new LocalNodeStatus.Peer(
+                        voter.getPeer().getNodeId(), voter.getPeer().getAddr()))
+            .filter(
+                voter ->
+                    !known.contains(voter.nodeId()) && !voter.nodeId().equals(nodeId().value()))
+            .toList();
+    return () -> node.seekManagers().accept(unknown);
   }
 
   private synchronized void fillReserve(Duration delay) {
@@ -154,9 +176,24 @@ final class LocalManagerRunner implements ManagerRole {
     if (startup.kind() == Startup.Kind.RESUME) {
       resume();
     } else {
-      Waits.await(
-          startFirst().ready(), startup.patience(), "this node's swarm manager did not start");
+      awaitReady(startFirst(), startup);
       firstReady.run();
+    }
+  }
+
+  /**
+   * A failed join deletes the node's files. Once the leader sends its log, it can make this manager
+   * a voter at any moment, so the join must continue in the background instead.
+   */
+  private static void awaitReady(Manager started, Startup startup) throws IOException {
+    try {
+      Waits.await(started.ready(), startup.patience(), "this node's swarm manager did not start");
+    } catch (IOException e) {
+      if (startup.kind() != Startup.Kind.JOIN || !started.hasStoredLog()) {
+        throw e;
+      }
+      var unused = Thread.interrupted();
+      LOG.warn("this manager continues to join in the background: {}", e.getMessage());
     }
   }
 
@@ -167,7 +204,7 @@ final class LocalManagerRunner implements ManagerRole {
   private void resume() {
     try {
       Manager started = startFirst();
-      if (node.state().get().managers().size() <= 1) {
+      if (started.voters().weighted().size() == 1 && started.voters().votes(nodeId())) {
         Waits.await(started.ready(), READY_TIMEOUT, "the managers did not elect a leader");
       }
     } catch (IOException e) {
@@ -324,6 +361,9 @@ final class LocalManagerRunner implements ManagerRole {
         LOG.info("this node is now a manager");
         return started;
       } catch (IOException e) {
+        if (e instanceof ManagerJoin.RefusedException) {
+          node.renewCertificate().run(); // the certificate may predate a demotion
+        }
         throw new IOException("cannot start this node's manager: " + e.getMessage(), e);
       }
     }
@@ -355,6 +395,9 @@ final class LocalManagerRunner implements ManagerRole {
     @Override
     public void dismissed() {
       node.renewCertificate().run();
+      // The renewal needs a leader, whose election can need this manager if its removal is
+      // unfinished.
+      node.loop().schedule(RESTART_AFTER_REMOVAL, componentSupervisor::reconcile);
     }
 
     @Override

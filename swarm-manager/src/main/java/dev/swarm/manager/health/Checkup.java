@@ -9,6 +9,7 @@ import dev.swarm.core.health.ManagerHealth.Answer;
 import dev.swarm.core.health.ManagerHealth.Disk;
 import dev.swarm.core.health.NodeHealth;
 import dev.swarm.core.health.NodeHealth.Beat;
+import dev.swarm.core.health.internal.LogPosition;
 import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -39,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +61,7 @@ public final class Checkup {
   private final String self;
   private final OwnCheckup own;
   private final Supplier<ImageCopies> images;
+  private final Supplier<List<LogPosition>> knownLogs;
   private final Function<Peer, ManagedChannel> dial;
   private final Channel leader;
   private final Clock clock;
@@ -71,6 +74,7 @@ public final class Checkup {
    * Creates a health checker on the manager with node ID {@code self}.
    *
    * @param images asks the managers for their copies of the pushed images; may block
+   * @param knownLogs the logs of this manager and of the candidates that ask for its vote
    * @param dial opens a channel to another manager; this class shuts it down
    * @param blocking runs blocking work, one thread per task
    */
@@ -80,6 +84,7 @@ public final class Checkup {
       String self,
       OwnCheckup own,
       Supplier<ImageCopies> images,
+      Supplier<List<LogPosition>> knownLogs,
       Function<Peer, ManagedChannel> dial,
       Channel leader,
       Clock clock,
@@ -89,6 +94,7 @@ public final class Checkup {
     this.self = self;
     this.own = own;
     this.images = images;
+    this.knownLogs = knownLogs;
     this.dial = dial;
     this.leader = leader;
     this.clock = clock;
@@ -137,9 +143,12 @@ public final class Checkup {
     CompletableFuture<Optional<ListBeatsResponse>> leaderResponse =
         CompletableFuture.supplyAsync(this::askLeader, blocking);
     Set<String> foreignHosts = new ConcurrentSkipListSet<>();
+    List<LogPosition> logs = new CopyOnWriteArrayList<>();
     List<CompletableFuture<ManagerHealth>> asked =
         log.peers().stream()
-            .map(peer -> CompletableFuture.supplyAsync(() -> ask(peer, foreignHosts), blocking))
+            .map(
+                peer ->
+                    CompletableFuture.supplyAsync(() -> ask(peer, foreignHosts, logs), blocking))
             .toList();
     ImageCopies copies = images.get();
     List<ManagerHealth> managers =
@@ -148,6 +157,7 @@ public final class Checkup {
             .sorted(Comparator.comparing(ManagerHealth::name).thenComparing(ManagerHealth::id))
             .toList();
     Optional<ListBeatsResponse> response = leaderResponse.join();
+    logs.addAll(knownLogs.get());
     Snapshot now = state.get();
     Diagnosis report =
         HealthRules.diagnose(
@@ -161,6 +171,7 @@ public final class Checkup {
             now,
             copies,
             List.copyOf(foreignHosts),
+            logs,
             last);
     last = Optional.of(report);
     return report;
@@ -191,11 +202,17 @@ public final class Checkup {
     return heartbeats;
   }
 
-  /** Also adds the nodes of other swarms that the manager knows to {@code foreignHosts}. */
-  private ManagerHealth ask(Peer peer, Set<String> foreignHosts) {
+  /**
+   * Also adds the nodes of other swarms that the manager knows to {@code foreignHosts}, and the end
+   * of its log to {@code logs}.
+   */
+  private ManagerHealth ask(Peer peer, Set<String> foreignHosts, List<LogPosition> logs) {
     try {
       CheckManagerResponse response = check(peer);
       foreignHosts.addAll(response.getForeignHostsList());
+      if (response.getLastLogTerm() > 0) {
+        logs.add(new LogPosition(peer, response.getLastLogTerm(), response.getLastLogIndex()));
+      }
       return healthOf(peer, Optional.of(answer(response)), "");
     } catch (StatusRuntimeException e) {
       String why = HealthCheckErrorClassifier.of(e);

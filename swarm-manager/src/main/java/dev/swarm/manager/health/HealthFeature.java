@@ -1,10 +1,12 @@
 package dev.swarm.manager.health;
 
+import dev.swarm.core.health.internal.LogPosition;
 import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.manager.loop.FeatureContext;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -16,6 +18,7 @@ public final class HealthFeature {
   public HealthFeature(
       FeatureContext context,
       Supplier<ImageCopies> imageCopies,
+      Supplier<List<LogPosition>> knownLogs,
       Function<Peer, ManagedChannel> dial,
       Channel localChannel) {
     own =
@@ -28,6 +31,7 @@ public final class HealthFeature {
             context.self().value(),
             own,
             imageCopies,
+            knownLogs,
             dial,
             localChannel,
             context.clock(),

@@ -1,5 +1,6 @@
 package dev.swarm.manager.health;
 
+import dev.swarm.core.health.internal.LogPosition;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.v1.CheckManagerRequest;
@@ -8,7 +9,9 @@ import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.TellFeatureLevelRequest;
 import dev.swarm.v1.TellFeatureLevelResponse;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The gRPC service through which other managers fetch this manager's health and the newest Raft log
@@ -17,20 +20,28 @@ import java.util.function.LongSupplier;
 public final class ManagerCheckupService extends ManagerCheckupGrpc.ManagerCheckupImplBase {
   private final OwnCheckup own;
   private final LongSupplier appliedIndex;
+  private final Supplier<Optional<LogPosition>> position;
 
-  public ManagerCheckupService(OwnCheckup own, LongSupplier appliedIndex) {
+  public ManagerCheckupService(
+      OwnCheckup own, LongSupplier appliedIndex, Supplier<Optional<LogPosition>> position) {
     this.own = own;
     this.appliedIndex = appliedIndex;
+    this.position = position;
   }
 
   @Override
   public void checkManager(
       CheckManagerRequest request, StreamObserver<CheckManagerResponse> observer) {
-    Replies.answer(
-        own.check()
-            .thenApply(
-                check -> check.toBuilder().setAppliedIndex(appliedIndex.getAsLong()).build()),
-        observer);
+    Replies.answer(own.check().thenApply(this::withProgress), observer);
+  }
+
+  private CheckManagerResponse withProgress(CheckManagerResponse check) {
+    CheckManagerResponse.Builder response =
+        check.toBuilder().setAppliedIndex(appliedIndex.getAsLong());
+    position
+        .get()
+        .ifPresent(last -> response.setLastLogTerm(last.term()).setLastLogIndex(last.index()));
+    return response.build();
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.retry.Backoff;
 import dev.swarm.host.grpc.GrpcStatusText;
+import dev.swarm.manager.raft.RatisLog;
 import dev.swarm.manager.raft.storage.DataKeys;
 import dev.swarm.v1.EnterManagerRequest;
 import dev.swarm.v1.ManagersGrpc;
@@ -29,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins this manager to an existing Raft group, by asking the other managers until it is a voter at
- * its current address. Methods block and can be interrupted safely.
+ * Joins this manager to an existing Raft group, by asking the other managers whenever it may not be
+ * a voter at its current address. Methods block and can be interrupted safely.
  */
 public final class ManagerJoin {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerJoin.class);
@@ -41,6 +42,7 @@ public final class ManagerJoin {
   private static final int PREPARE_SECONDS_MAX = 5;
   private static final int ENTER_SECONDS_MAX = 60;
   private static final Duration PREPARED_WITHIN = Duration.ofSeconds(20);
+  private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(4));
 
   private final Peer self;
@@ -62,6 +64,15 @@ public final class ManagerJoin {
     this.clock = clock;
   }
 
+  /** The swarm does not accept this node's certificate as a manager's. */
+  public static final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private RefusedException(String message) {
+      super(message);
+    }
+  }
+
   private interface ManagerCall<T> {
     T ask(ManagersGrpc.ManagersBlockingStub manager);
   }
@@ -79,9 +90,13 @@ public final class ManagerJoin {
    * for about 20 s.
    */
   public Prepared prepare() throws IOException {
+    return prepare(PREPARED_WITHIN);
+  }
+
+  private Prepared prepare(Duration timeout) throws IOException {
     PrepareManagerResponse response =
         ask(
-            PREPARED_WITHIN,
+            timeout,
             stub ->
                 stub.withDeadlineAfter(PREPARE_SECONDS_MAX, TimeUnit.SECONDS)
                     .prepare(
@@ -107,36 +122,89 @@ public final class ManagerJoin {
   }
 
   /**
-   * Blocks until {@code log} lists this manager as a voter at its current address.
-   *
-   * @param alone records that address locally if this manager is the only voter
+   * Returns whether the leader confirms that this manager is no voter. Without a leader, the
+   * manager must keep its log and run, because the election may need its vote.
    */
-  public void enter(ReplicatedLog log, Function<Peer, CompletionStage<Void>> alone)
+  public boolean wasRemoved() throws IOException {
+    try {
+      return prepare(Duration.ZERO).outside();
+    } catch (RefusedException e) {
+      return prepare().outside(); // the node's new certificate is on its way
+    } catch (IOException e) {
+      LOG.debug("cannot ask whether this manager was removed from the Raft group", e);
+      return false;
+    }
+  }
+
+  /**
+   * Keeps this manager a voter at its current address, and returns when the swarm has removed it.
+   * The local voter list counts only while a leader calls: the list may be outdated or uncommitted.
+   *
+   * @param asLeader records the address if this manager leads
+   * @param entered runs whenever {@code log} lists that address
+   * @throws IOException if interrupted
+   */
+  public void keepMembership(
+      RatisLog log, Function<Peer, CompletionStage<Void>> asLeader, Runnable entered)
       throws IOException {
     Duration pause = BACKOFF.first();
-    while (!log.peers().contains(self)) {
-      try {
-        if (isOnlyVoter(log)) {
-          await(alone.apply(self));
-          continue;
-        }
-        ask(
-            Duration.ZERO,
-            stub ->
-                stub.withDeadlineAfter(ENTER_SECONDS_MAX, TimeUnit.SECONDS)
-                    .enter(
-                        EnterManagerRequest.newBuilder()
-                            .setAddr(self.address())
-                            .setFeatureLevel(FeatureLevel.known())
-                            .build()));
-      } catch (IOException e) {
-        LOG.warn("this manager has not joined the Raft group yet, retrying: {}", e.getMessage());
+    while (true) {
+      boolean listed = log.peers().contains(self);
+      if (listed) {
+        entered.run();
       }
-      if (!log.peers().contains(self)) {
+      if ((listed || isBeingRemoved(log)) && !log.hasLostLeader()) {
+        pause = BACKOFF.first();
+        sleep(CHECK_EVERY);
+        continue;
+      }
+      try {
+        if (!enter(log, asLeader)) {
+          return;
+        }
+      } catch (RefusedException e) {
+        // A leader that still calls may be adding this manager, and would then need it for the
+        // removal.
+        if (log.hasLostLeader()) {
+          LOG.info("the swarm does not accept this node as a manager: {}", e.getMessage());
+          return;
+        }
+      } catch (IOException e) {
+        if (!listed) {
+          LOG.warn("this manager has not joined the Raft group yet, retrying: {}", e.getMessage());
+        }
+      }
+      if (listed || !log.peers().contains(self)) {
         sleep(pause);
       }
       pause = BACKOFF.after(pause);
     }
+  }
+
+  /** Returns false if this manager was removed: a forced new cluster may have forked its log. */
+  private boolean enter(RatisLog log, Function<Peer, CompletionStage<Void>> asLeader)
+      throws IOException {
+    if (isOnlyVoter(log) || log.leadership().self()) {
+      await(asLeader.apply(self));
+      return true;
+    }
+    if (!log.isJoining() && prepare(Duration.ZERO).outside()) {
+      return false;
+    }
+    EnterManagerRequest request =
+        EnterManagerRequest.newBuilder()
+            .setAddr(self.address())
+            .setFeatureLevel(FeatureLevel.known())
+            .build();
+    var unused =
+        ask(
+            Duration.ZERO,
+            stub -> stub.withDeadlineAfter(ENTER_SECONDS_MAX, TimeUnit.SECONDS).enter(request));
+    return true;
+  }
+
+  private boolean isBeingRemoved(RatisLog log) {
+    return !log.isJoining() && log.peers().stream().noneMatch(peer -> peer.id().equals(self.id()));
   }
 
   private boolean isOnlyVoter(ReplicatedLog log) {
@@ -159,6 +227,7 @@ public final class ManagerJoin {
     long startNanos = clock.nanoTime();
     while (true) {
       List<String> failures = new ArrayList<>();
+      boolean refused = false;
       for (String address : managers.get()) {
         if (address.equals(self.address())) {
           continue;
@@ -170,12 +239,16 @@ public final class ManagerJoin {
           if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
             throw new IOException(DOCKER_ENGINE_MANAGERS_ERROR, e);
           }
+          refused |= e.getStatus().getCode() == Status.Code.PERMISSION_DENIED;
           failures.add(address + ": " + GrpcStatusText.of(e.getStatus()));
         } finally {
           channel.shutdownNow();
         }
       }
       if (clock.nanoTime() - startNanos >= timeout.toNanos()) {
+        if (refused) {
+          throw new RefusedException(String.join("; ", failures));
+        }
         throw new IOException(
             failures.isEmpty()
                 ? "this node does not know the address of any other manager"

@@ -15,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -48,7 +49,7 @@ final class FollowerReplicator extends LogAppenderBase {
   private static final long COMMIT_NOTIFY_DELAY_MILLIS = 15;
 
   private final RaftTransport transport;
-  private final HeartbeatStream heartbeats = new HeartbeatStream();
+  private final HeartbeatStream heartbeats;
   private final AtomicLong callIds = new AtomicLong();
   private final Queue<Runnable> replies = new ConcurrentLinkedQueue<>();
   private final Semaphore signals = new Semaphore(0);
@@ -71,6 +72,7 @@ final class FollowerReplicator extends LogAppenderBase {
       RaftTransport transport) {
     super(server, leader, follower);
     this.transport = transport;
+    heartbeats = transport.openHeartbeats();
   }
 
   @Override
@@ -85,6 +87,10 @@ final class FollowerReplicator extends LogAppenderBase {
 
   private void replicate() throws InterruptedException, RaftLogIOException {
     while (isRunning()) {
+      if (wasRemoved()) {
+        getLeaderState().restart(this); // Ratis starts a new replicator only for a voter
+        return;
+      }
       for (Runnable reply = replies.poll(); reply != null; reply = replies.poll()) {
         reply.run();
       }
@@ -187,6 +193,58 @@ final class FollowerReplicator extends LogAppenderBase {
     }
     AppendEntriesRequestProto request = nextEntries();
     if (request == null || request.getEntriesCount() == 0) {
+      return;
+    }
+    sendEntries(isBeingRemoved() ? withEntriesOfRemainingVoters(request) : request);
+  }
+
+  /**
+   * A leader that is elected during a removal completes it, but Ratis then keeps the replicator,
+   * and cannot add the same node again.
+   */
+  private boolean wasRemoved() {
+    return !getLeaderState().isFollowerBootstrapping(getFollower())
+        && getServer().getRaftConf().getPeer(getFollowerId()) == null;
+  }
+
+  private boolean isBeingRemoved() {
+
+    return !getLeaderState().isFollowerBootstrapping(getFollower())
+        && getServer().getRaftConf().getCurrentPeers().stream()
+            .noneMatch(peer -> peer.getId().equals(getFollowerId()));
+  }
+
+  /**
+   * Leaves out the entries that a majority of the remaining voters has not stored. Ratis lets no
+   * replica campaign after it has read of its removal. If that replica had the longest log, it
+   * would also refuse the vote that the others need.
+   */
+  private AppendEntriesRequestProto withEntriesOfRemainingVoters(
+      AppendEntriesRequestProto request) {
+    long[] stored =
+        getServer().getRaftConf().getCurrentPeers().stream()
+            .map(RaftPeer::getId)
+            .mapToLong(
+                id ->
+                    id.equals(getServer().getId())
+                        ? getRaftLog().getFlushIndex()
+                        : transport.confirmations().matchIndex(id))
+            .sorted()
+            .toArray();
+    long byMajority = stored[(stored.length - 1) / 2];
+    return request.toBuilder()
+        .clearEntries()
+        .addAllEntries(
+            request.getEntriesList().stream()
+                .filter(entry -> entry.getIndex() <= byMajority)
+                .toList())
+        .setLeaderCommit(Math.min(request.getLeaderCommit(), byMajority))
+        .build();
+  }
+
+  private void sendEntries(AppendEntriesRequestProto request) {
+    if (request.getEntriesCount() == 0) {
+      pause(PAUSE_MILLIS_MIN);
       return;
     }
     entriesInFlight = true;

@@ -1,9 +1,6 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.host.DurableFiles;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.InaccessibleObjectException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
@@ -58,10 +55,7 @@ record GuardedRatisStorage(RaftStorage ratis, Consumer<Throwable> failed)
    * Ratis's write also fails on a healthy disk, if a snapshot notice saves a list at the same time.
    */
   synchronized void saveVoters(long term, long index, RaftConfigurationProto voters) {
-    Path file = current().resolve(RaftLogFileInspector.VOTERS);
-    if (savedIndex(file) >= index) {
-      return;
-    }
+
     LogEntryProto entry =
         LogEntryProto.newBuilder()
             .setTerm(term)
@@ -69,18 +63,9 @@ record GuardedRatisStorage(RaftStorage ratis, Consumer<Throwable> failed)
             .setConfigurationEntry(voters)
             .build();
     try {
-      save(() -> DurableFiles.replace(file, entry.toByteArray()));
+      save(() -> RaftLogFileInspector.saveVotersIfNewer(current(), entry));
     } catch (IOException e) {
       LOG.debug("cannot save the Raft voters", e);
-    }
-  }
-
-  private static long savedIndex(Path file) {
-    try (InputStream in = new FileInputStream(file.toFile())) {
-      LogEntryProto saved = LogEntryProto.parseFrom(in);
-      return saved.hasConfigurationEntry() ? saved.getIndex() : -1;
-    } catch (IOException e) {
-      return -1;
     }
   }
 

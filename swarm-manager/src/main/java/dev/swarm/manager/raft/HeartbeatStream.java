@@ -8,8 +8,10 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +22,13 @@ final class HeartbeatStream implements AutoCloseable {
   /** The receiver moves a call from its event loop to a thread pool after 8 KiB. */
   private static final int BYTES_PER_CALL = 7 << 10;
 
+  private final Duration deadline;
   private @Nullable Call call;
+
+  /** A heartbeat that is unanswered after {@code deadline} fails when the next one is due. */
+  HeartbeatStream(Duration deadline) {
+    this.deadline = deadline;
+  }
 
   /** Returns empty while the connection is not ready or the last heartbeat is unanswered. */
   Optional<CompletableFuture<RaftMessage>> send(ManagedChannel channel, RaftMessage heartbeat) {
@@ -29,6 +37,9 @@ final class HeartbeatStream implements AutoCloseable {
       return Optional.empty();
     }
     if (call != null && !call.reply.isDone()) {
+      if (call.sentAt.elapsedTimeMs() > deadline.toMillis()) {
+        close();
+      }
       return Optional.empty();
     }
     if (call == null || call.ended != null || call.bytes > BYTES_PER_CALL) {
@@ -51,6 +62,7 @@ final class HeartbeatStream implements AutoCloseable {
     volatile CompletableFuture<RaftMessage> reply = new CompletableFuture<>();
     volatile @Nullable Status ended;
     int bytes;
+    Timestamp sentAt = Timestamp.currentTime();
 
     Call(ManagedChannel channel) {
       wire =
@@ -63,6 +75,7 @@ final class HeartbeatStream implements AutoCloseable {
     CompletableFuture<RaftMessage> send(RaftMessage heartbeat) {
       reply = new CompletableFuture<>();
       bytes += heartbeat.getSerializedSize();
+      sentAt = Timestamp.currentTime();
       wire.sendMessage(heartbeat);
       failIfEnded();
       return reply;

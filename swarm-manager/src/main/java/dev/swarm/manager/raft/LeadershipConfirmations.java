@@ -2,30 +2,33 @@ package dev.swarm.manager.raft;
 
 import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Confirms for a read that this manager still leads: a majority must answer heartbeats that were
  * sent after the read began. Ratis does that only once for each commit index. Thread-safe.
  */
 final class LeadershipConfirmations {
-  private record Read(long round, RaftConfiguration voters, CompletableFuture<Void> confirmed) {}
+  private record Read(
+      long round, Supplier<List<Collection<RaftPeer>>> groups, CompletableFuture<Void> confirmed) {}
 
   private final String self;
   private final Set<LogAppender> replicators = ConcurrentHashMap.newKeySet();
 
   // Guarded by this:
-  private final List<Read> waiting = new ArrayList<>();
+  private final Set<Read> waiting = new LinkedHashSet<>();
   private final Map<String, Long> answeredRounds = new HashMap<>();
   private Leadership leadership = RaftLogStatusTracker.NO_LEADER;
   private long round;
@@ -42,21 +45,39 @@ final class LeadershipConfirmations {
     replicators.remove(replicator);
   }
 
-  /** Fails with {@link NotLeaderException} when the leadership ends. Has no timeout. */
-  CompletableFuture<Void> confirm(RaftConfiguration voters) {
-    CompletableFuture<Void> confirmed = new CompletableFuture<>();
+  /** Returns the last entry that a follower has acknowledged to this leader, or -1. */
+  long matchIndex(RaftPeerId follower) {
+    return replicators.stream()
+        .filter(replicator -> replicator.getFollowerId().equals(follower))
+        .mapToLong(replicator -> replicator.getFollower().getMatchIndex())
+        .min()
+        .orElse(RaftLog.INVALID_LOG_INDEX);
+  }
+
+  /**
+   * Completes when a majority in each of the {@code groups} has answered. The groups are read again
+   * for every answer, because a removed voter gets no more heartbeats. Fails with {@link
+   * NotLeaderException} when the leadership ends. Cancel the result to stop waiting.
+   */
+  CompletableFuture<Void> confirm(Supplier<List<Collection<RaftPeer>>> groups) {
+    Read read;
     synchronized (this) {
       if (!leadership.self()) {
         return CompletableFuture.failedFuture(new NotLeaderException(leadership.leaderId()));
       }
-      Read read = new Read(++round, voters, confirmed);
+      read = new Read(++round, groups, new CompletableFuture<>());
       if (isConfirmed(read)) {
         return CompletableFuture.completedFuture(null);
       }
       waiting.add(read);
     }
+    var unused = read.confirmed().whenComplete((done, failure) -> forget(read));
     replicators.forEach(LogAppender::triggerHeartbeat);
-    return confirmed;
+    return read.confirmed();
+  }
+
+  private synchronized void forget(Read read) {
+    waiting.remove(read);
   }
 
   /** Returns the round that a heartbeat confirms, if it is sent after this call. */
@@ -66,22 +87,27 @@ final class LeadershipConfirmations {
 
   /** Records that a follower was still in {@code term} when it answered a round's heartbeat. */
   void answered(String follower, long term, long heartbeatRound) {
-    List<Read> confirmed;
+
     synchronized (this) {
       if (waiting.isEmpty() || term != leadership.term()) {
         return;
       }
       answeredRounds.merge(follower, heartbeatRound, Math::max);
-      confirmed = waiting.stream().takeWhile(this::isConfirmed).toList();
-      waiting.subList(0, confirmed.size()).clear();
+    }
+    completeConfirmed();
+  }
+
+  /** Completes the reads that have their majority. Call when the voters have changed. */
+  void completeConfirmed() {
+    List<Read> confirmed;
+    synchronized (this) {
+      confirmed = waiting.stream().filter(this::isConfirmed).toList();
     }
     confirmed.forEach(read -> read.confirmed().complete(null));
   }
 
   private boolean isConfirmed(Read read) {
-    Collection<RaftPeer> previous = read.voters().getPreviousPeers();
-    return hasMajority(read.voters().getCurrentPeers(), read.round())
-        && (previous.isEmpty() || hasMajority(previous, read.round()));
+    return read.groups().get().stream().allMatch(group -> hasMajority(group, read.round()));
   }
 
   private boolean hasMajority(Collection<RaftPeer> voters, long needed) {

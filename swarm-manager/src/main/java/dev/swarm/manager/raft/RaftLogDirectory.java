@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,11 +71,12 @@ final class RaftLogDirectory implements AutoCloseable {
    *
    * @throws IOException if it is in use, damaged, another cluster's, or wrong for the start mode
    */
-  static RaftLogDirectory open(RaftOptions options, Sealer sealer) throws IOException {
+  static RaftLogDirectory open(RaftOptions options, Sealer sealer, JoinMark join)
+      throws IOException {
     DurableFiles.createDirectory(options.directory());
     FileChannel lock = lock(options.directory());
     try {
-      return prepare(options, sealer, lock);
+      return prepare(options, sealer, join, lock);
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;
@@ -100,8 +102,8 @@ final class RaftLogDirectory implements AutoCloseable {
     }
   }
 
-  private static RaftLogDirectory prepare(RaftOptions options, Sealer sealer, FileChannel lock)
-      throws IOException {
+  private static RaftLogDirectory prepare(
+      RaftOptions options, Sealer sealer, JoinMark join, FileChannel lock) throws IOException {
     Path storage = storage(options.directory());
     UUID group = RaftLogFileInspector.group(options.clusterId());
     var files = new RaftLogFileInspector(storage, group);
@@ -120,8 +122,21 @@ final class RaftLogDirectory implements AutoCloseable {
         // An interrupted join may have left part of the leader's log, which is reused.
       }
     }
+    join.open(options.start() == Start.JOIN && !exists);
+    Optional<LogEntryProto> presentVoters = join.voters();
+    if (exists && presentVoters.isPresent()) {
+      files.saveVotersIfNewer(presentVoters.get());
+    }
     files.dropCovered(covered(snapshots));
     if (options.start() == Start.FORCE_NEW_CLUSTER) {
+      if (join.isUnfinished()) {
+        require(
+            !join.isCopying(lastEntry(files, snapshots).index()),
+            options,
+            "contains only a part of the Raft log, because this manager has not finished joining:"
+                + " use another manager, or restore a backup");
+        join.remove();
+      }
       DurableFiles.replace(options.directory().resolve(FORCED), new byte[0]);
       dropDamaged(options.directory(), files, covered(snapshots));
     }

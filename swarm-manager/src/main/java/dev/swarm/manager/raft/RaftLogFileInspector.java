@@ -3,6 +3,7 @@ package dev.swarm.manager.raft;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.manager.raft.LogSegmentVerifier.ReadablePrefix;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -26,8 +27,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 final class RaftLogFileInspector {
   private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
   private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
+  private static final Pattern TERM = Pattern.compile("term=(\\d{1,18})");
   private static final String VOTE = "raft-meta";
   static final String VOTERS = "raft-meta.conf";
+
+  /** More elections than a manager can have missed before it forces a new cluster. */
+  private static final long FORCED_TERM_JUMP = 1_000_000;
 
   private final Path storage;
   private final UUID group;
@@ -217,7 +222,8 @@ final class RaftLogFileInspector {
 
   /**
    * Rewrites Ratis's voter file to list only {@code self}. The file gets the Raft index after
-   * {@code last}, the log's last entry, and so overrides every membership change in the log.
+   * {@code last}, the log's last entry, and so overrides every membership change in the log. Also
+   * raises the term, so that no former manager's log counts as newer in a later election.
    */
   void makeOnlyVoter(Peer self, LastEntry last) throws IOException {
     var voters =
@@ -232,7 +238,37 @@ final class RaftLogFileInspector {
             .setIndex(last.index() + 1)
             .setConfigurationEntry(voters)
             .build();
+    writeVote(current, Math.max(savedTerm(), last.term()) + FORCED_TERM_JUMP, "");
     DurableFiles.replace(current.resolve(VOTERS), entry.toByteArray());
+  }
+
+  void saveVotersIfNewer(LogEntryProto entry) throws IOException {
+    saveVotersIfNewer(current, entry);
+  }
+
+  /** Ratis starts with the newest voter list among this file and the log's entries. */
+  static void saveVotersIfNewer(Path current, LogEntryProto entry) throws IOException {
+    Path file = current.resolve(VOTERS);
+    if (savedIndex(file) < entry.getIndex()) {
+      DurableFiles.replace(file, entry.toByteArray());
+    }
+  }
+
+  private static long savedIndex(Path file) {
+    try (InputStream in = new FileInputStream(file.toFile())) {
+      LogEntryProto saved = LogEntryProto.parseFrom(in);
+      return saved.hasConfigurationEntry() ? saved.getIndex() : -1;
+    } catch (IOException e) {
+      return -1;
+    }
+  }
+
+  /** Returns 0 if the file is missing or damaged. */
+  private long savedTerm() throws IOException {
+    Path file = current.resolve(VOTE);
+    Matcher term =
+        TERM.matcher(Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");
+    return term.find() ? Long.parseLong(term.group(1)) : 0;
   }
 
   /** Saves the term and the vote in Ratis's format. {@code votedFor} is a node ID, or empty. */

@@ -3,6 +3,7 @@ package dev.swarm.manager.raft;
 import dev.swarm.core.port.ReplicatedLog.Leadership;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 
 /** Tracks a Raft log's status: the current leader, and whether the log has failed or stopped. */
 final class RaftLogStatusTracker implements RatisStateMachineAdapter.Listener {
@@ -13,9 +14,15 @@ final class RaftLogStatusTracker implements RatisStateMachineAdapter.Listener {
   private volatile Leadership announced = NO_LEADER;
   private volatile boolean expected;
   private final LeadershipConfirmations confirmations;
+  private final JoinMark join;
 
-  RaftLogStatusTracker(LeadershipConfirmations confirmations) {
+  RaftLogStatusTracker(LeadershipConfirmations confirmations, JoinMark join) {
     this.confirmations = confirmations;
+    this.join = join;
+  }
+
+  JoinMark join() {
+    return join;
   }
 
   CompletableFuture<Throwable> failure() {
@@ -69,6 +76,19 @@ final class RaftLogStatusTracker implements RatisStateMachineAdapter.Listener {
   @Override
   public void leads(Leadership leadership) {
     announce(failure.isDone() ? NO_LEADER : leadership);
+  }
+
+  @Override
+  public void votersSaved(long index, RaftConfigurationProto voters) {
+    if (stopped()) {
+      return; // the save may have failed
+    }
+    confirmations.completeConfirmed();
+    try {
+      join.votersSaved(index, voters);
+    } catch (IOException e) {
+      failed(e);
+    }
   }
 
   private void announce(Leadership leadership) {

@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -18,6 +21,10 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
 
 /**
  * Reads and changes the Raft voters, and transfers leadership. Only the leader can make changes.
@@ -26,22 +33,28 @@ final class RaftMembershipAdmin {
   private final RaftServer server;
   private final RaftServer.Division division;
   private final RatisRequestTracker ratisRequestTracker;
+  private final LeadershipConfirmations confirmations;
+  private final JoinMark join;
   private final Duration timeout;
   private final Duration transferTimeout;
 
   /**
    * {@code timeout} limits a voter change; {@code transferTimeout} limits each attempt to transfer
-   * leadership.
+   * leadership, and the wait for the voters that remain after a removal.
    */
   RaftMembershipAdmin(
       RaftServer server,
       RaftServer.Division division,
       RatisRequestTracker ratisRequestTracker,
+      LeadershipConfirmations confirmations,
+      JoinMark join,
       Duration timeout,
       Duration transferTimeout) {
     this.server = server;
     this.division = division;
     this.ratisRequestTracker = ratisRequestTracker;
+    this.confirmations = confirmations;
+    this.join = join;
     this.timeout = timeout;
     this.transferTimeout = transferTimeout;
   }
@@ -61,8 +74,38 @@ final class RaftMembershipAdmin {
         .build();
   }
 
+  /** Returns the last entry of the log, or else of the snapshot. */
+  TermIndex lastEntry() {
+    TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+    if (last != null) {
+      return last;
+    }
+    SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
+    return snapshot == null
+        ? TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX)
+        : snapshot.getTermIndex();
+  }
+
+  /** Returns whether this replica is joining, and has not yet copied the present voter list. */
+  boolean isCopying() {
+    return join.isUnfinished() && join.isCopying(lastEntry().getIndex());
+  }
+
+  /** Returns the groups in which a majority is needed: two while the voters change. */
+  List<Collection<RaftPeer>> groups() {
+    RaftConfiguration voters = division.getRaftConf();
+    return voters.getPreviousPeers().isEmpty()
+        ? List.of(voters.getCurrentPeers())
+        : List.of(voters.getCurrentPeers(), voters.getPreviousPeers());
+  }
+
   List<Peer> all() {
-    return division.getRaftConf().getCurrentPeers().stream()
+    Optional<RaftConfiguration> voters =
+        isCopying()
+            ? join.voters().map(LogProtoUtils::toRaftConfiguration)
+            : Optional.of(division.getRaftConf());
+    return voters.stream()
+        .flatMap(list -> list.getCurrentPeers().stream())
         .map(peer -> new Peer(peer.getId().toString(), peer.getAddress()))
         .sorted(Comparator.comparing(Peer::id))
         .toList();
@@ -100,7 +143,10 @@ final class RaftMembershipAdmin {
         .orElse(0);
   }
 
-  /** Removes a voter; does nothing for a non-voter. Fails for the last voter. */
+  /**
+   * Removes a voter; does nothing for a non-voter. Fails for the last voter, and unless a majority
+   * of the others answers now: a removal cannot be undone without them.
+   */
   CompletableFuture<Void> remove(String peerId) {
     List<RaftPeer> left = new ArrayList<>(division.getRaftConf().getCurrentPeers());
     if (!left.removeIf(peer -> peer.getId().toString().equals(peerId))) {
@@ -110,7 +156,15 @@ final class RaftMembershipAdmin {
       return CompletableFuture.failedFuture(
           new IOException("cannot remove the last manager from the Raft group"));
     }
-    return set(left, SetConfigurationRequest.Mode.SET_UNCONDITIONALLY);
+    return ratisRequestTracker
+        .read(confirmations.confirm(() -> List.of(left)), transferTimeout)
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    failure instanceof TimeoutException
+                        ? new IOException("too few of the other managers respond to keep a quorum")
+                        : failure))
+        .thenCompose(unused -> set(left, SetConfigurationRequest.Mode.SET_UNCONDITIONALLY));
   }
 
   private CompletableFuture<Void> set(List<RaftPeer> peers, SetConfigurationRequest.Mode mode) {

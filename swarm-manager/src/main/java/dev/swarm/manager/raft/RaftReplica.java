@@ -74,6 +74,8 @@ final class RaftReplica {
             server,
             division,
             ratisRequestTracker,
+            confirmations,
+            state.join(),
             options.membershipTimeout(),
             options.electionTimeoutMax().multipliedBy(2));
     RatisTimers.stop(server, division);
@@ -201,6 +203,10 @@ final class RaftReplica {
     return server;
   }
 
+  RatisVotes votes() {
+    return new RatisVotes(division, members);
+  }
+
   RaftMembershipAdmin members() {
     return members;
   }
@@ -238,7 +244,7 @@ final class RaftReplica {
     return members.isAlone()
         ? CompletableFuture.completedFuture(null)
         : ratisRequestTracker.read(
-            confirmations.confirm(division.getRaftConf()), options.proposeTimeout());
+            confirmations.confirm(members::groups), options.proposeTimeout());
   }
 
   /**

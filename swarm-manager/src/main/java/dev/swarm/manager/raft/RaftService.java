@@ -41,6 +41,9 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   private final Supplier<Optional<Snapshots>> snapshots;
   private final CatchUpTracker catchUpTracker;
   private final CrossingPreVotes preVotes;
+  private final Supplier<Optional<RatisVotes>> votes;
+  private final JoinMark join;
+  private final PeerSightings sightings;
   private final SnapshotNotices snapshotNotices = new SnapshotNotices();
   private CompletableFuture<?> lastAppend = CompletableFuture.completedFuture(null);
   private @Nullable RaftServer lastServer;
@@ -55,13 +58,19 @@ final class RaftService extends RaftGrpc.RaftImplBase {
       Supplier<Optional<RaftServer>> server,
       Supplier<Optional<Snapshots>> snapshots,
       CatchUpTracker catchUpTracker,
-      CrossingPreVotes preVotes) {
+      CrossingPreVotes preVotes,
+      Supplier<Optional<RatisVotes>> votes,
+      JoinMark join,
+      PeerSightings sightings) {
     this.preVotes = preVotes;
     this.options = options;
     this.executors = executors;
     this.server = server;
     this.snapshots = snapshots;
     this.catchUpTracker = catchUpTracker;
+    this.votes = votes;
+    this.join = join;
+    this.sightings = sightings;
   }
 
   @Override
@@ -72,8 +81,12 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         raft -> {
           RequestVoteRequestProto vote = RequestVoteRequestProto.parseFrom(payload(request));
           requireRecipient(vote.getServerRequest());
+          sightings.candidateCalled(vote, request.getCandidateAddr());
           Optional<RequestVoteReplyProto> rejection = preVotes.rejection(vote);
-          return done(rejection.isPresent() ? rejection.get() : raft.requestVote(vote));
+          return done(
+              rejection.isPresent()
+                  ? rejection.get()
+                  : votes.get().orElseThrow(RaftService::closed).answer(vote));
         });
   }
 
@@ -143,9 +156,13 @@ final class RaftService extends RaftGrpc.RaftImplBase {
       throws IOException {
     AppendEntriesRequestProto append = AppendEntriesRequestProto.parseFrom(payload(request));
     requireRecipient(append.getServerRequest());
+    join.requireNotice();
     return raft.appendEntriesAsync(append)
         .whenComplete(
             (reply, failure) -> {
+              if (failure == null && reply.getResult() != AppendResult.NOT_LEADER) {
+                sightings.leaderCalled();
+              }
               if (failure == null && reply.getResult() == AppendResult.SUCCESS) {
                 catchUpTracker.onLeaderMessage(append.getLeaderTerm(), committed(append));
               }
@@ -173,6 +190,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         raft -> {
           var install = InstallSnapshotRequestProto.parseFrom(payload(request));
           requireRecipient(install.getServerRequest());
+          join.noticed(install.getLastRaftConfigurationLogEntryProto());
           return done(snapshotNotices.deliver(raft, install));
         });
   }
@@ -201,15 +219,13 @@ final class RaftService extends RaftGrpc.RaftImplBase {
       throw new IOException(
           "cannot send a Raft snapshot: the requesting manager belongs to another cluster");
     }
-    Snapshots stored =
-        snapshots
-            .get()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "this manager's Raft log is closed because the manager is starting or"
-                            + " stopping"));
+    Snapshots stored = snapshots.get().orElseThrow(RaftService::closed);
     return SnapshotPieces.read(stored, request);
+  }
+
+  private static IOException closed() {
+    return new IOException(
+        "this manager's Raft log is closed because the manager is starting or stopping");
   }
 
   private interface Call {
@@ -230,14 +246,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         executor,
         observer,
         () -> {
-          RaftServer raft =
-              server
-                  .get()
-                  .orElseThrow(
-                      () ->
-                          new IOException(
-                              "this manager's Raft log is closed because the manager is starting or"
-                                  + " stopping"));
+          RaftServer raft = server.get().orElseThrow(RaftService::closed);
           CompletableFuture<?> unused =
               call.to(raft)
                   .whenComplete(

@@ -58,6 +58,7 @@ final class RaftTransport implements RaftServerRpc {
   record Deadlines(Duration control, Duration bulk) {}
 
   private final RaftPeerId self;
+  private final String advertised;
   private final InetSocketAddress address;
   private final PeerConnections connections;
   private final Executor callbacks;
@@ -86,6 +87,7 @@ final class RaftTransport implements RaftServerRpc {
       Runnable candidate,
       Runnable removed) {
     this.self = RaftPeerId.valueOf(self.id());
+    this.advertised = self.address();
     HostPort at = HostPort.exact(self.address());
     this.address = InetSocketAddress.createUnresolved(at.host(), at.port());
     this.connections = connections;
@@ -113,6 +115,10 @@ final class RaftTransport implements RaftServerRpc {
   long heartbeatMillis(String peerId) {
     int timeout = electionTimeouts.getOrDefault(peerId, 0);
     return (timeout > 0 ? timeout : OLDER_ELECTION_TIMEOUT_MILLIS) / 2;
+  }
+
+  HeartbeatStream openHeartbeats() {
+    return new HeartbeatStream(deadlines.control());
   }
 
   CompletableFuture<AppendEntriesReplyProto> heartbeat(
@@ -199,7 +205,9 @@ final class RaftTransport implements RaftServerRpc {
             request.getServerRequest().getReplyId().toStringUtf8(),
             TrafficClass.CONTROL,
             request,
-            (stub, message) -> stub.withExecutor(callbacks).requestVote(message),
+            (stub, message) ->
+                stub.withExecutor(callbacks)
+                    .requestVote(message.toBuilder().setCandidateAddr(advertised).build()),
             RequestVoteReplyProto::parseFrom)
         .whenComplete((reply, failure) -> ended.run());
   }

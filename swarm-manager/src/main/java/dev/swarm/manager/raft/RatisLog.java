@@ -1,5 +1,6 @@
 package dev.swarm.manager.raft;
 
+import dev.swarm.core.health.internal.LogPosition;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.core.port.ReplicatedLog.Peer;
@@ -11,12 +12,15 @@ import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.ratis.protocol.RaftPeer;
 
 /**
  * The replicated Raft log, built on Apache Ratis. Entries are encrypted before Ratis sees them.
@@ -36,6 +40,7 @@ public final class RatisLog implements ReplicatedLog {
   private final RaftService service;
   private final RaftLogStatusTracker state;
   private final CatchUpTracker catchUpTracker = new CatchUpTracker();
+  private final PeerSightings sightings = new PeerSightings();
   private volatile Optional<RaftReplica> replica = Optional.empty();
   private volatile Optional<RaftLogDirectory> directory = Optional.empty();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -62,7 +67,7 @@ public final class RatisLog implements ReplicatedLog {
     var deadlines =
         new RaftTransport.Deadlines(options.electionTimeoutMax(), options.proposeTimeout());
     var confirmations = new LeadershipConfirmations(options.self().id());
-    this.state = new RaftLogStatusTracker(confirmations);
+    this.state = new RaftLogStatusTracker(confirmations, new JoinMark(options));
     this.transport =
         new RaftTransport(
             options.self(),
@@ -79,7 +84,10 @@ public final class RatisLog implements ReplicatedLog {
             () -> replica.map(RaftReplica::server),
             () -> directory.map(RaftLogDirectory::snapshots),
             catchUpTracker,
-            transport.preVotes());
+            transport.preVotes(),
+            () -> replica.map(RaftReplica::votes),
+            state.join(),
+            sightings);
   }
 
   /** Returns whether {@code directory} contains a log to restart from. */
@@ -140,7 +148,7 @@ public final class RatisLog implements ReplicatedLog {
     if (closed || replica.isPresent()) {
       throw new IllegalStateException("the Raft log can be started only once");
     }
-    RaftLogDirectory opened = RaftLogDirectory.open(options, sealer);
+    RaftLogDirectory opened = RaftLogDirectory.open(options, sealer, state.join());
     try {
       replica =
           Optional.of(
@@ -192,9 +200,57 @@ public final class RatisLog implements ReplicatedLog {
         && peers().stream().allMatch(peer -> peer.id().equals(options.self().id()));
   }
 
+  /** Returns whether this replica began a join, and has not seen its admission committed. */
+  public boolean isJoining() {
+    return state.join().isUnfinished();
+  }
+
+  /** Returns whether no leader has called this replica for longer than an election takes. */
+  public boolean hasLostLeader() {
+    Duration election = options.electionTimeoutMax().plus(options.electionTimeoutMin());
+    return !leadership().self() && sightings.sinceLeaderCalled().compareTo(election) > 0;
+  }
+
+  /** Returns the end of this log; empty if the log is stopped or is still being copied. */
+  public Optional<LogPosition> position() {
+    return replica
+        .map(RaftReplica::members)
+        .filter(members -> !members.isCopying())
+        .map(RaftMembershipAdmin::lastEntry)
+        .map(last -> new LogPosition(options.self(), last.getTerm(), last.getIndex()));
+  }
+
+  /** Returns the managers that recently asked for this replica's vote, even unknown ones. */
+  public List<LogPosition> candidates() {
+    return sightings.candidates();
+  }
+
+  /** Sets a listener for each candidate's present address. It must not block. */
+  public void onCandidate(Consumer<Peer> listener) {
+    sightings.onCandidate(listener);
+  }
+
   @Override
   public boolean reachable(String peerId) {
     Duration within = options.electionTimeoutMax().plus(options.electionTimeoutMin().dividedBy(2));
+    return hasReplied(peerId, within);
+  }
+
+  @Override
+  public boolean isIsolated() {
+    return replica.stream()
+        .flatMap(running -> running.members().groups().stream())
+        .anyMatch(this::lacksMajority);
+  }
+
+  private boolean lacksMajority(Collection<RaftPeer> voters) {
+    return voters.stream()
+            .filter(voter -> hasReplied(voter.getId().toString(), options.electionTimeoutMax()))
+            .count()
+        <= voters.size() / 2;
+  }
+
+  private boolean hasReplied(String peerId, Duration within) {
     return sinceReply(peerId).filter(age -> age.compareTo(within) < 0).isPresent();
   }
 

@@ -83,12 +83,15 @@ final class RatisRequestTracker {
    */
   CompletableFuture<Void> read(CompletableFuture<Void> confirmed, Duration timeout) {
     RaftClientRequest request = request(Message.EMPTY, RaftClientRequest.readRequestType());
-    return administer(
-        () ->
-            requests
-                .submitClientRequestAsync(request)
-                .thenCombine(confirmed, (reply, unused) -> reply),
-        timeout);
+    CompletableFuture<Void> result =
+        administer(
+            () ->
+                requests
+                    .submitClientRequestAsync(request)
+                    .thenCombine(confirmed, (reply, unused) -> reply),
+            timeout);
+    var unusedFuture = result.whenComplete((done, failure) -> confirmed.cancel(false));
+    return result;
   }
 
   private RaftClientRequest request(Message message, RaftClientRequest.Type type) {

@@ -65,6 +65,9 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
     void ended(boolean votes);
 
     void leads(Leadership leadership);
+
+    /** Called when the voter list at {@code index} has been saved. */
+    void votersSaved(long index, RaftConfigurationProto voters);
   }
 
   private final String self;
@@ -267,6 +270,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
   @Override
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto voters) {
     storage.ifPresent(files -> files.saveVoters(term, index, voters));
+    listener.votersSaved(index, voters);
     votersTerm = term;
     loop.execute(
         () -> {

@@ -60,11 +60,20 @@ public final class ManagerChannels {
     return builder(manager, sslContext).build();
   }
 
-  /** Like {@link #open(HostPort)}, with native TLS, which saves CPU time in a bulk transfer. */
-  public ManagedChannel openBulk(HostPort manager) {
-    return builder(manager, new NativeClientSslContext(identity))
-        .channelFactory(BulkConnections::newSocket, InetSocketAddress.class)
-        .build();
+  /** Like {@link #open(HostPort)}, but calls fail unless the manager has the given node ID. */
+  public ManagedChannel open(HostPort manager, String nodeId) {
+    return PeerChannelGuard.build(builder(manager, sslContext), identity, nodeId);
+  }
+
+  /**
+   * Like {@link #open(HostPort, String)}, with native TLS, which saves CPU time in a bulk transfer.
+   */
+  public ManagedChannel openBulk(HostPort manager, String nodeId) {
+    return PeerChannelGuard.build(
+        builder(manager, new NativeClientSslContext(identity))
+            .channelFactory(BulkConnections::newSocket, InetSocketAddress.class),
+        identity,
+        nodeId);
   }
 
   private NettyChannelBuilder builder(HostPort manager, SslContext tls) {

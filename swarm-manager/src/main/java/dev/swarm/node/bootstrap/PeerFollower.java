@@ -179,8 +179,8 @@ final class PeerFollower {
       case QUORUM_LOST ->
           Optional.of(
               "this swarm cannot elect a leader, because too many bootstrap peers have lost their"
-                  + " disks: run 'swarm init --force-new-cluster' on a remaining manager, or"
-                  + " restore a backup");
+                  + " disks: run 'swarm init --force-new-cluster' on the manager that 'swarm"
+                  + " health' names, or restore a backup");
     };
   }
 

@@ -11,8 +11,7 @@ public final class InterruptedForce {
 
   public static void beforeFirstCommit(Path log, String clusterId, Peer self, Sealer sealer)
       throws IOException {
-    RaftLogDirectory.open(
-            RaftOptions.of(log, clusterId, self, RaftOptions.Start.FORCE_NEW_CLUSTER), sealer)
-        .close();
+    RaftOptions options = RaftOptions.of(log, clusterId, self, RaftOptions.Start.FORCE_NEW_CLUSTER);
+    RaftLogDirectory.open(options, sealer, new JoinMark(options)).close();
   }
 }

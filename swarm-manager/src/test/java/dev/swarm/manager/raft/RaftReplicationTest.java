@@ -314,12 +314,13 @@ class RaftReplicationTest {
   @Test
   void uncommittedMembershipChangeIsVisibleButBlocksLaterCommits() throws IOException {
     Manager one = three().getFirst();
-    raftTestCluster.makeUnreachable("two");
-    raftTestCluster.makeUnreachable("three");
+    raftTestCluster.batchesLeft.set(0);
     var unused = one.log().removePeer("three");
     while (one.log().peers().size() > 2) {
       RaftTestCluster.waitALittle(one.stateMachine());
     }
+    raftTestCluster.makeUnreachable("two");
+    raftTestCluster.makeUnreachable("three");
     failure(one.log().propose(bytes("after")));
     assertFalse(one.stateMachine().entries().contains("after"));
   }

@@ -35,18 +35,23 @@ class RaftServiceTest {
                   return diskWrite.get(1, TimeUnit.MINUTES);
                 });
     try (var executors = new RaftExecutors("follower")) {
+      RaftOptions options =
+          RaftOptions.of(
+              Path.of("unused"),
+              "cluster",
+              new Peer("follower", "127.0.0.1:2377"),
+              RaftOptions.Start.JOIN);
       var service =
           new RaftService(
-              RaftOptions.of(
-                  Path.of("unused"),
-                  "cluster",
-                  new Peer("follower", "127.0.0.1:2377"),
-                  RaftOptions.Start.JOIN),
+              options,
               executors,
               () -> Optional.of(slowServer),
               Optional::empty,
               new CatchUpTracker(),
-              new CrossingPreVotes());
+              new CrossingPreVotes(),
+              Optional::empty,
+              new JoinMark(options),
+              new PeerSightings());
       assertEquals(
           Status.Code.UNAVAILABLE,
           sendNotice(service, "former owner of the address").get(1, TimeUnit.MINUTES));

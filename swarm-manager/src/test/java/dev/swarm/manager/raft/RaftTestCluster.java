@@ -10,6 +10,7 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /** Test cluster of Raft replicas in one JVM, with in-process channels and real disks. */
@@ -55,12 +57,20 @@ final class RaftTestCluster implements AutoCloseable {
   /** Runs before a manager sends a piece of its snapshot. */
   volatile Runnable beforeSnapshotRead = () -> {};
 
+  /** How many more batches of entries the managers receive. Heartbeats always arrive. */
+  final AtomicInteger batchesLeft = new AtomicInteger(Integer.MAX_VALUE);
+
   private final class CallObserver implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
       if (call.getMethodDescriptor().getFullMethodName().endsWith("/ReadSnapshot")) {
         beforeSnapshotRead.run();
+      }
+      if (call.getMethodDescriptor().getFullMethodName().endsWith("/AppendEntries")
+          && batchesLeft.getAndDecrement() <= 0) {
+        call.close(Status.UNAVAILABLE, new Metadata());
+        return new ServerCall.Listener<>() {};
       }
       return next.startCall(call, headers);
     }

@@ -3,6 +3,7 @@ package dev.swarm.worker.lifecycle;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.identity.MembershipFiles;
 import dev.swarm.worker.identity.NodeDirectory;
@@ -11,9 +12,11 @@ import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -39,6 +42,7 @@ public interface ManagerRole extends AutoCloseable {
    * @param reconnectAgent must be called after the manager has started or stopped
    * @param followsLeader must be called when the manager begins to follow a leader
    * @param renewCertificate requests a new certificate, which shows the node's current role
+   * @param seekManagers gives further managers to an agent that has no session
    */
   record Context(
       NodeDirectory directory,
@@ -49,7 +53,8 @@ public interface ManagerRole extends AutoCloseable {
       Executor blocking,
       Runnable reconnectAgent,
       Runnable followsLeader,
-      Runnable renewCertificate) {
+      Runnable renewCertificate,
+      Consumer<List<LocalNodeStatus.Peer>> seekManagers) {
     public boolean hasManagerCertificate() {
       return identity.current().role() == NodeRole.MANAGER;
     }

@@ -137,7 +137,8 @@ public final class Membership implements AutoCloseable {
                 reconnectAgent(
                     "the manager on this node started or stopped, so the agent must reconnect"),
             this::connectThroughLocalManager,
-            this::renewCertificate);
+            this::renewCertificate,
+            this::seek);
     manager = startup.manager().create(context);
     certificate =
         new NodeCertificateUpdater(
