@@ -98,6 +98,7 @@
     <junit.version>6.1.3</junit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <archunit.version>1.5.0</archunit.version>
+    <byte-buddy.version>1.18.3</byte-buddy.version>
     <jmh.version>1.37</jmh.version>
     <google-java-format.version>1.36.0</google-java-format.version>
   </properties>
@@ -340,6 +341,16 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy</artifactId>
+        <version>${byte-buddy.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy-agent</artifactId>
+        <version>${byte-buddy.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

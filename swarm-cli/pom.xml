@@ -238,6 +238,29 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>net.bytebuddy</groupId>
+      <artifactId>byte-buddy</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.bytebuddy</groupId>
+      <artifactId>byte-buddy-agent</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Only tests use these three. The test scope would hide them from swarm-manager at run time. -->
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-proto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
       <!-- The shared test code uses it. The test scope would hide it from swarm-core at run time. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
@@ -609,6 +632,8 @@
               <goal>verify</goal>
             </goals>
             <configuration>
+              <!-- ManagerChangesIT instruments classes, and runs dozens of nodes in this JVM. -->
+              <argLine>-Xms2g -Xmx3g -Xmn340m -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:SweeperThreshold=100 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
               <groups>alone</groups>
               <excludedGroups>${e2e.excluded.tag}</excludedGroups>
               <reportsDirectory>${project.build.directory}/failsafe-reports-alone</reportsDirectory>
