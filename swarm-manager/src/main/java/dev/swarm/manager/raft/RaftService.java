@@ -20,11 +20,14 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
@@ -157,7 +160,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
     AppendEntriesRequestProto append = AppendEntriesRequestProto.parseFrom(payload(request));
     requireRecipient(append.getServerRequest());
     join.requireNotice();
-    return raft.appendEntriesAsync(append)
+    return appendKeepingVoters(raft, append)
         .whenComplete(
             (reply, failure) -> {
               if (failure == null && reply.getResult() != AppendResult.NOT_LEADER) {
@@ -170,6 +173,28 @@ final class RaftService extends RaftGrpc.RaftImplBase {
                 snapshotNotices.afterEntries(raft, append, reply.getResult());
               }
             });
+  }
+
+  /**
+   * If a batch replaces uncommitted entries, Ratis also forgets the batch's own voter lists, and
+   * continues with an outdated list. Repeating the batch before it is committed restores them.
+   */
+  private static CompletableFuture<AppendEntriesReplyProto> appendKeepingVoters(
+      RaftServer raft, AppendEntriesRequestProto append) throws IOException {
+    if (append.getEntriesList().stream().noneMatch(LogEntryProto::hasConfigurationEntry)
+        || !overlapsLog(raft, append)) {
+      return raft.appendEntriesAsync(append);
+    }
+    var stored =
+        raft.appendEntriesAsync(
+            append.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build());
+    return stored.thenCombine(raft.appendEntriesAsync(append), (first, repeated) -> repeated);
+  }
+
+  private static boolean overlapsLog(RaftServer raft, AppendEntriesRequestProto append)
+      throws IOException {
+    RaftGroupId group = RaftGroupId.valueOf(append.getServerRequest().getRaftGroupId().getId());
+    return append.getEntries(0).getIndex() < raft.getDivision(group).getRaftLog().getNextIndex();
   }
 
   /**

@@ -136,6 +136,26 @@ class VoterChangeTest {
     assertEquals(List.of(leader.peer(), second.peer()), leader.log().peers());
   }
 
+  @Test
+  void replicaKeepsTheVotersOfABatchThatReplacesItsUncommittedEntries() throws IOException {
+    Manager first = cluster.bootstrap("one");
+    cluster.join("two");
+    cluster.join("three");
+    cluster.stop("two");
+    cluster.stop("three");
+    var unused = failure(first.log().propose(RaftTestCluster.bytes("uncommitted")));
+    cluster.stop("one");
+    cluster.start("two", Start.RESTART);
+    cluster.start("three", Start.RESTART);
+    cluster.join("four");
+    cluster.leader().propose("after");
+
+    Manager returned = cluster.start("one", Start.RESTART);
+
+    returned.stateMachine().awaitEntry("after");
+    assertEquals(cluster.leader().log().peers(), returned.log().peers());
+  }
+
   private void await(BooleanSupplier condition) {
     for (int tries = 0; !condition.getAsBoolean(); tries++) {
       assertTrue(tries < 1200, "the condition does not hold");
