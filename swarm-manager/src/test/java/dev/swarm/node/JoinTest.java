@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.host.DurableFiles;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.JoinRequest;
@@ -13,6 +14,7 @@ import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import dev.swarm.worker.node.WorkerNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -63,6 +65,25 @@ class JoinTest {
 
     busy.join(swarm.joinTokens().worker(), address); // a worker does not listen
     assertEquals(2, swarm.nodes().list().size());
+  }
+
+  @Test
+  void nodeSavesANewManagerListOnceItsDiskWorksAgain() throws Exception {
+    SwarmNode first = nodes.initialized("first");
+    Path state = nodes.dataDir("first").resolve("swarm/state.json");
+    Path obstacle = state.resolveSibling("state.json" + DurableFiles.UNFINISHED).resolve("full");
+    EmbeddedNodes.await(
+        "no write is in progress", () -> Files.exists(Files.createDirectories(obstacle)));
+    SwarmNode second = nodes.start("second");
+    EmbeddedNodes.join(
+        () -> second.join(first.client().joinTokens().manager(), nodes.address("first")),
+        second::status);
+    EmbeddedNodes.await("the write fails", () -> first.status().error().contains("cannot save"));
+
+    Files.delete(obstacle);
+
+    EmbeddedNodes.await("the error has ended", () -> first.status().error().isEmpty());
+    assertTrue(Files.readString(state).contains(second.id()));
   }
 
   private static void assertFails(String reason, Runnable join) {

@@ -7,6 +7,7 @@ import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.SessionError;
 import dev.swarm.host.NodeThreads;
@@ -63,6 +64,7 @@ public final class Membership implements AutoCloseable {
   private static final Duration AGENT_START_TIMEOUT = Duration.ofSeconds(30);
   static final Duration TASKS_STOP_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration RESTART_NOTICE_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration STORE_RETRY = Duration.ofSeconds(2);
   private static final Duration LOOP_STOP_TIMEOUT = Duration.ofSeconds(10);
 
   /** The data directory, runtime and settings that a node keeps after it leaves a swarm. */
@@ -100,7 +102,9 @@ public final class Membership implements AutoCloseable {
   private final Consumer<Membership> followAddresses;
   private final AtomicBoolean following = new AtomicBoolean();
   private volatile NodeDirectory.State state;
-  private volatile String problem = "";
+  private volatile String storeProblem = "";
+  private Cancellable storeRetry = () -> {}; // guarded by this
+
   private volatile Optional<SessionError> refusedAsCopy = Optional.empty();
   private volatile boolean connectsRemotely;
   private volatile boolean connected;
@@ -317,7 +321,7 @@ public final class Membership implements AutoCloseable {
       SessionError error = SessionError.decode(cause);
       if (error.kind() == SessionError.Kind.COPY_OF_NODE) {
         refusedAsCopy = Optional.of(error);
-        problem = cause;
+
         blocking.execute(manager::close); // it would ask for Raft votes in the original's name
       }
     }
@@ -361,10 +365,16 @@ public final class Membership implements AutoCloseable {
   private synchronized void storeState() {
     try {
       files.store(state);
+      storeProblem = "";
     } catch (IOException e) {
-      problem =
+      boolean repeated = !storeProblem.isEmpty();
+      storeProblem =
           "cannot save the list of manager addresses to the data directory: " + e.getMessage();
-      LOG.error(problem);
+      if (!repeated) {
+        LOG.error(storeProblem);
+      }
+      storeRetry.cancel();
+      storeRetry = loop.schedule(STORE_RETRY, () -> blocking.execute(this::storeState));
     }
   }
 
@@ -477,6 +487,7 @@ public final class Membership implements AutoCloseable {
   }
 
   LocalNodeStatus status() {
+    String problem = refusedAsCopy.map(SessionError::message).orElse(storeProblem);
     String error = problem.isEmpty() ? manager.problem() : problem;
     if (error.isEmpty()) {
       error = CertificateProblem.of(identity.current(), clock.now());
