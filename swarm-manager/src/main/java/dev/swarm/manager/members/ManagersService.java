@@ -190,6 +190,13 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
     Snapshot now = requests.snapshot();
     Node node = now.nodes().get(id);
     boolean wanted = node != null && node.spec().getDesiredRole() == NodeRole.MANAGER;
+    if (node != null
+        && !wanted
+        && log.peers().stream().anyMatch(peer -> peer.id().equals(id.value()))) {
+      // A denial would stop the manager, whose removal can need its vote.
+      return Optional.of(
+          new Rejection(Rejection.Kind.UNAVAILABLE, "node " + id + " is being demoted"));
+    }
     return wanted
         ? FeatureLevels.refusalOfManager(now, featureLevel)
         : Optional.of(

@@ -430,6 +430,12 @@ final class FollowerReplicator extends LogAppenderBase {
             });
   }
 
+  /** Ratis would take the server's lock, under which a step-down waits 5 s for this thread. */
+  @Override
+  public boolean onFollowerTerm(long followerTerm) {
+    return isRunning() && getLeaderState().onFollowerTerm(getFollower(), followerTerm);
+  }
+
   @Override
   public long getHeartbeatWaitTimeMs() {
     return filling ? FILLING_MILLIS : super.getHeartbeatWaitTimeMs();

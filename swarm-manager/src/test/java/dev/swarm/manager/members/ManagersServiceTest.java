@@ -193,6 +193,13 @@ class ManagersServiceTest {
   }
 
   @Test
+  void voterThatIsBeingDemotedIsNotDeniedButGetsNoKeys() {
+    log.peers.add(new Peer("leaving", ADDRESS));
+    assertEquals(
+        "node leaving is being demoted", prepare(caller("leaving")).refusal(Code.UNAVAILABLE));
+  }
+
+  @Test
   void joinWithoutDesiredRoleManagerIsDenied() throws IOException {
     listen(Status.OK);
     for (String id : List.of("w", "leaving", "unknown")) {
