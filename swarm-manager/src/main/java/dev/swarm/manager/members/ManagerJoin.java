@@ -17,6 +17,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class ManagerJoin {
       "the managers of this swarm are Docker Engines, and a node that runs the 'swarm' daemon"
           + " cannot join their Raft group: remove this node with 'docker node rm --force' on a"
           + " manager and 'swarm leave --force' here, then join this node again as a worker";
+  private static final String INTERRUPTED = "interrupted while contacting the other managers";
   private static final int PREPARE_SECONDS_MAX = 5;
   private static final int ENTER_SECONDS_MAX = 60;
   private static final Duration PREPARED_WITHIN = Duration.ofSeconds(20);
@@ -232,6 +234,9 @@ public final class ManagerJoin {
         if (address.equals(self.address())) {
           continue;
         }
+        if (Thread.currentThread().isInterrupted()) {
+          throw new InterruptedIOException(INTERRUPTED); // the channels may already be closed
+        }
         ManagedChannel channel = dial.apply(new Peer("", address));
         try {
           return managerCall.ask(ManagersGrpc.newBlockingStub(channel));
@@ -263,7 +268,7 @@ public final class ManagerJoin {
       Thread.sleep(pause);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while contacting the other managers", e);
+      throw new IOException(INTERRUPTED, e);
     }
   }
 }

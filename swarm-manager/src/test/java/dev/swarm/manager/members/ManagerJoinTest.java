@@ -18,6 +18,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,5 +83,26 @@ class ManagerJoinTest {
     assertTrue(join.prepare().outside());
     outside = false;
     assertFalse(join.prepare().outside());
+  }
+
+  /** A stopping manager interrupts the call, and then closes the event loops of its channels. */
+  @Test
+  void interruptedManagerDialsNoFurtherManager() {
+    List<String> dialed = new ArrayList<>();
+    ManagerJoin stopping =
+        new ManagerJoin(
+            new Peer("n", "10.0.0.2:2377"),
+            () -> List.of("absent", address),
+            to -> {
+              dialed.add(to.address());
+              Thread.currentThread().interrupt();
+              return InProcessChannelBuilder.forName(to.address()).build();
+            },
+            new FakeClockEventLoop());
+
+    assertThrows(IOException.class, stopping::prepare);
+
+    assertTrue(Thread.interrupted());
+    assertEquals(List.of("absent"), dialed);
   }
 }
