@@ -45,6 +45,7 @@ public final class Host {
   private long firstProcess;
   private Runnable endDelay = () -> {};
   private @Nullable Path memoryGroup;
+  private volatile boolean hasSecondAddress;
 
   Host(TestEnvironment testEnvironment, int number, String name) {
     this.testEnvironment = testEnvironment;
@@ -60,7 +61,20 @@ public final class Host {
   }
 
   public String address() {
-    return "10.89.0." + number;
+    return "10.89.0." + (hasSecondAddress ? number + 128 : number);
+  }
+
+  /** Replaces the interface's address. The next call restores the first one. */
+  public void changeAddress() {
+    hasSecondAddress = !hasSecondAddress;
+    run("ip", "-4", "addr", "flush", "dev", "eth0").ok();
+    configureInterface();
+  }
+
+  private void configureInterface() {
+    run("ip", "addr", "add", address() + "/24", "dev", "eth0").ok();
+    run("ip", "link", "set", "eth0", "up").ok();
+    run("ip", "route", "add", "default", "via", "10.89.0.254").ok();
   }
 
   public Path disk() {
@@ -145,9 +159,7 @@ public final class Host {
             "netns",
             Long.toString(firstProcess))
         .ok();
-    run("ip", "addr", "add", address() + "/24", "dev", "eth0").ok();
-    run("ip", "link", "set", "eth0", "up").ok();
-    run("ip", "route", "add", "default", "via", "10.89.0.254").ok();
+    configureInterface();
     testEnvironment.plugIn(port);
   }
 

@@ -127,9 +127,9 @@ enum Fault {
    */
   boolean canHit(FaultTestNode faultTestNode) {
     return switch (this) {
-      case POWER_OFF -> !faultTestNode.hasSmallDisk();
+      case POWER_OFF -> !faultTestNode.hasSmallDisk() && !faultTestNode.isLost();
       case FULL_DISK -> faultTestNode.hasSmallDisk();
-      case KILL, CUT, DEAF, MUTE, FROZEN, DELAY, CLOCK -> true;
+      case KILL, CUT, DEAF, MUTE, FROZEN, DELAY, CLOCK -> !faultTestNode.isLost();
     };
   }
 

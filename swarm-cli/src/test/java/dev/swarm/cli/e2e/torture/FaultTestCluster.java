@@ -3,39 +3,35 @@ package dev.swarm.cli.e2e.torture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * The cluster for fault-injection tests: three managers, one with a small disk, and two workers.
+ * The cluster for fault-injection tests. It starts with three managers, one with a small disk, and
+ * two workers.
  */
 final class FaultTestCluster {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  private final List<FaultTestNode> managers;
-  private final List<FaultTestNode> workers;
+  private final List<FaultTestNode> machines;
+  private final Set<FaultTestNode> managers = ConcurrentHashMap.newKeySet();
   private final Map<String, Integer> services = new TreeMap<>();
 
   private FaultTestCluster(List<FaultTestNode> managers, List<FaultTestNode> workers) {
-    this.managers = managers;
-    this.workers = workers;
+    machines = Stream.concat(managers.stream(), workers.stream()).toList();
+    this.managers.addAll(managers);
   }
 
   static FaultTestCluster start(TestEnvironment testEnvironment) {
@@ -52,32 +48,29 @@ final class FaultTestCluster {
 
   static FaultTestCluster start(List<FaultTestNode> managers, List<FaultTestNode> workers) {
     FaultTestCluster faultTestCluster = new FaultTestCluster(managers, workers);
-    together(faultTestCluster.machines(), FaultTestNode::start);
+    Concurrently.forEach(faultTestCluster.machines(), FaultTestNode::start);
     FaultTestNode first = managers.getFirst();
     first.host().swarm("init", "--advertise-addr", first.host().address()).ok();
     managers.stream().skip(1).forEach(manager -> manager.join(first, "manager"));
-    together(workers, worker -> worker.join(first, "worker"));
+    Concurrently.forEach(workers, worker -> worker.join(first, "worker"));
     return faultTestCluster;
   }
 
-  private static void together(List<FaultTestNode> machines, Consumer<FaultTestNode> what) {
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<CompletableFuture<Void>> all =
-          machines.stream()
-              .map(
-                  faultTestNode ->
-                      CompletableFuture.runAsync(() -> what.accept(faultTestNode), threads))
-              .toList();
-      all.forEach(CompletableFuture::join);
-    }
+  List<FaultTestNode> managers() {
+    return machines.stream().filter(managers::contains).toList();
   }
 
-  List<FaultTestNode> managers() {
-    return managers;
+  List<FaultTestNode> workers() {
+    return machines.stream().filter(machine -> !managers.contains(machine)).toList();
+  }
+
+  /** Records the role that an operator has asked for. */
+  void expectManager(FaultTestNode machine, boolean manager) {
+    var _ = manager ? managers.add(machine) : managers.remove(machine);
   }
 
   List<FaultTestNode> machines() {
-    return Stream.of(managers, workers).flatMap(Collection::stream).toList();
+    return machines;
   }
 
   FaultTestNode leader() {
@@ -86,7 +79,7 @@ final class FaultTestCluster {
         "there is a leader",
         LIMIT,
         () -> {
-          managers.stream()
+          managers().stream()
               .flatMap(asked -> leader(asked).stream())
               .findFirst()
               .ifPresent(found::add);
@@ -97,10 +90,10 @@ final class FaultTestCluster {
 
   private Optional<FaultTestNode> leader(FaultTestNode asked) {
     try {
-      for (JsonNode node : nodes(asked)) {
+      for (JsonNode node : asked.get("nodes")) {
         if (node.path("ManagerStatus").path("Leader").asBoolean()) {
           String name = node.path("Description").path("Hostname").asText();
-          return managers.stream().filter(one -> one.host().name().equals(name)).findFirst();
+          return managers().stream().filter(one -> one.host().name().equals(name)).findFirst();
         }
       }
       return Optional.empty();
@@ -110,7 +103,7 @@ final class FaultTestCluster {
   }
 
   void create(String service, int replicas) {
-    Host first = managers.getFirst().host();
+    Host first = managers().getFirst().host();
     first
         .swarm(
             "service",
@@ -129,7 +122,7 @@ final class FaultTestCluster {
   }
 
   void remove(String service) {
-    Host asked = managers.getFirst().host();
+    Host asked = managers().getFirst().host();
     Poller.await(
         service + " is removed",
         LIMIT,
@@ -140,7 +133,7 @@ final class FaultTestCluster {
   }
 
   void scale(String service, int replicas) {
-    Host asked = managers.getFirst().host();
+    Host asked = managers().getFirst().host();
     Poller.await(
         service + " is scaled",
         LIMIT,
@@ -150,8 +143,9 @@ final class FaultTestCluster {
 
   /** Waits until all nodes are ready and each replica runs exactly once, on its assigned node. */
   void awaitConvergence() {
-    managers.forEach(
-        asked -> Poller.await("all are ready, says " + asked, LIMIT, () -> allAreReady(asked)));
+    managers()
+        .forEach(
+            asked -> Poller.await("all are ready, says " + asked, LIMIT, () -> allAreReady(asked)));
     Poller.await(
         "engines and managers agree",
         LIMIT,
@@ -165,6 +159,44 @@ final class FaultTestCluster {
         });
   }
 
+  /** Waits until each node has its role, and each manager serves and counts all voters. */
+  void awaitRoles() {
+    Map<String, String> voters = new TreeMap<>();
+    managers.forEach(manager -> voters.put(manager.toString(), manager.host().address() + ":2377"));
+    for (FaultTestNode machine : machines) {
+      boolean manager = managers.contains(machine);
+      Poller.await(
+          machine + " is a " + (manager ? "manager" : "worker"),
+          LIMIT,
+          () -> machine.hasRole(manager));
+    }
+    for (FaultTestNode asked : managers()) {
+      Poller.await(
+          asked + " reports the voters " + voters,
+          LIMIT,
+          () -> {
+            assertEquals(voters, voters(asked));
+            JsonNode quorum = asked.get("swarm", "health").path("Quorum");
+            assertEquals(voters.size(), quorum.path("Managers").asInt(), quorum::toString);
+            assertEquals(voters.size(), quorum.path("Answering").asInt(), quorum::toString);
+            return allAreReady(asked);
+          });
+    }
+  }
+
+  /** Returns the address of each reachable voter, by hostname. */
+  private static Map<String, String> voters(FaultTestNode asked) throws IOException {
+    Map<String, String> voters = new TreeMap<>();
+    for (JsonNode node : asked.get("nodes")) {
+      JsonNode status = node.path("ManagerStatus");
+      if (status.path("Reachability").asText().equals("reachable")) {
+        voters.put(
+            node.path("Description").path("Hostname").asText(), status.path("Addr").asText());
+      }
+    }
+    return voters;
+  }
+
   static long runningSlots(List<FaultTestNode> machines) {
     return machines.stream()
         .flatMap(one -> one.tasks().stream())
@@ -175,23 +207,17 @@ final class FaultTestCluster {
 
   private boolean allAreReady(FaultTestNode asked) throws IOException {
     int ready = 0;
-    for (JsonNode node : nodes(asked)) {
+    for (JsonNode node : asked.get("nodes")) {
       ready += node.path("Status").path("State").asText().equals("ready") ? 1 : 0;
     }
     return ready == machines().size();
-  }
-
-  private static JsonNode nodes(FaultTestNode asked) throws IOException {
-    try (ApiClient api = new ApiClient(Endpoint.parse(asked.host().daemon().url()))) {
-      return api.get(RequestTarget.of("nodes"));
-    }
   }
 
   private List<RunningTask> wanted() {
     if (services.isEmpty()) {
       return List.of();
     }
-    Host asked = managers.getLast().host();
+    Host asked = managers().getLast().host();
     List<String> words = new ArrayList<>(List.of("service", "ps", "--no-trunc"));
     words.addAll(List.of("-f", "desired-state=running", "--format", "{{.ID}} {{.Name}} {{.Node}}"));
     words.addAll(services.keySet());

@@ -1,8 +1,12 @@
 package dev.swarm.cli.e2e.torture;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.e2e.lab.Faketime;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,6 +24,7 @@ final class FaultTestNode {
 
   private final Host host;
   private final boolean smallDisk;
+  private volatile boolean lost;
 
   /**
    * @param smallDisk whether the data directory is a small tmpfs, which a power loss erases
@@ -31,6 +36,10 @@ final class FaultTestNode {
     // Namespaces share the wall clock, so libfaketime gives the daemon its own.
     Faketime.environment("FAKETIME_TIMESTAMP_FILE", clock().toString())
         .forEach(host.daemon()::with);
+    mountSmallDisk();
+  }
+
+  private void mountSmallDisk() {
     if (smallDisk) {
       String data = host.daemon().data().toString();
       host.run("mkdir", "-p", data).ok();
@@ -56,16 +65,52 @@ final class FaultTestNode {
 
   void start() {
     host.daemon().start("--engine", "none", "--runtime", "process", "--process-user", "nobody");
+    lost = false;
+  }
+
+  /** Kills the daemon, which no fault then restarts. */
+  void lose() {
+    host.daemon().kill();
+    lost = true;
+  }
+
+  boolean isLost() {
+    return lost;
+  }
+
+  /** Reboots the host with an empty data directory. */
+  void reinstall() {
+    host.powerOff();
+    host.powerOn();
+    host.run("rm", "-rf", host.daemon().data().toString()).ok();
+    mountSmallDisk();
+    start();
+  }
+
+  /** Reads from the daemon's API, which is cheaper to poll than the CLI. */
+  JsonNode get(String... path) throws IOException {
+    try (ApiClient api = new ApiClient(Endpoint.parse(host.daemon().url()))) {
+      return api.get(RequestTarget.of(path));
+    }
+  }
+
+  String state() throws IOException {
+    return get("info").path("Swarm").path("LocalNodeState").asText();
+  }
+
+  /** Returns whether the daemon acts as a manager, or as a worker without a Raft log. */
+  boolean hasRole(boolean manager) throws IOException {
+    JsonNode swarm = get("info").path("Swarm");
+    return swarm.path("LocalNodeState").asText().equals("active")
+        && swarm.path("ControlAvailable").asBoolean() == manager
+        && (manager || !Files.exists(host.file(host.daemon().data() + "/swarm/manager")));
   }
 
   void join(FaultTestNode manager, String role) {
     String token = manager.host.swarm("join-token", "-q", role).line();
     host.swarm("join", "--token", token, manager.host.address() + ":2377");
     // On a busy machine the join continues in the background.
-    Poller.await(
-        host + " is in the swarm",
-        LIMIT,
-        () -> host.swarm("info", "--format", "{{.Swarm.LocalNodeState}}").line().equals("active"));
+    Poller.await(host + " is in the swarm", LIMIT, () -> state().equals("active"));
   }
 
   /** Sets the daemon's wall clock ahead of real time. Takes effect within two seconds. */

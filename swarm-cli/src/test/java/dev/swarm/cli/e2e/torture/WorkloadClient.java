@@ -31,6 +31,7 @@ final class WorkloadClient implements Runnable {
 
   private static final int OLD_NAME_ONE_IN = 6;
   private static final int LIST_ONE_IN = 40;
+  private static final int NAMES_PER_LIST_TURN = 4;
 
   private final Endpoint manager;
   private final AtomicInteger turns;
@@ -97,7 +98,8 @@ final class WorkloadClient implements Runnable {
     int newest = turns.getAndIncrement() / TURNS_A_NAME;
     boolean old = newest > 0 && random.nextInt(OLD_NAME_ONE_IN) == 0;
     try {
-      if (random.nextInt(LIST_ONE_IN) == 0) {
+      // Lists become rarer as they grow, so that a long run's history fits into memory.
+      if (random.nextInt(LIST_ONE_IN + newest / NAMES_PER_LIST_TURN) == 0) {
         list(api);
       } else if (onlyReads) {
         var _ = read(api, "config-" + newest);

@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs a reader and two writers per manager, so that requests continue while one manager is down.
+ * Runs a reader and two writers per machine, so that requests continue while one manager is down. A
+ * worker refuses them until it is promoted.
  */
 final class WorkloadClients implements AutoCloseable {
-  private static final int CLIENTS_PER_MANAGER = 3;
+  private static final int CLIENTS_PER_MACHINE = 3;
 
   /** The time in which a pending call must succeed or fail once all faults have ended. */
   private static final Duration LAST_ANSWER = Duration.ofMinutes(3);
@@ -21,15 +22,15 @@ final class WorkloadClients implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
 
   WorkloadClients(
-      List<FaultTestNode> managers,
+      List<FaultTestNode> machines,
       long seed,
       OperationHistory operationHistory,
       AcknowledgedWrites acknowledgedWrites) {
     AtomicInteger turns = new AtomicInteger();
-    for (FaultTestNode manager : managers) {
-      for (int i = 0; i < CLIENTS_PER_MANAGER; i++) {
-        String id = manager + "-" + i;
-        String url = manager.host().daemon().url();
+    for (FaultTestNode machine : machines) {
+      for (int i = 0; i < CLIENTS_PER_MACHINE; i++) {
+        String id = machine + "-" + i;
+        String url = machine.host().daemon().url();
         WorkloadClient workloadClient =
             new WorkloadClient(
                 id,
