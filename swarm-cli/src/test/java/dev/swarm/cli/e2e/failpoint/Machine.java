@@ -85,7 +85,8 @@ final class Machine {
   /** Runs a command on this machine. Returns early if the machine crashes. */
   void run(Consumer<SwarmNode> command) {
     Boot running = boot;
-    running.onOwnThread(() -> command.accept(running.node().orElseThrow()));
+    SwarmNode node = running.node().orElseThrow(() -> new IllegalStateException(name + " is off"));
+    running.onOwnThread(() -> command.accept(node));
   }
 
   void start() {
