@@ -164,7 +164,6 @@ final class ManagerRaftLog implements AutoCloseable {
       }
       return loaded;
     }
-
     if (!exists && !begins && options.managers().get().isEmpty()) {
       throw new IOException(
           "cannot start the manager: no Raft log of cluster "

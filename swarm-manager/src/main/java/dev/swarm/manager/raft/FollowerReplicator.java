@@ -208,7 +208,6 @@ final class FollowerReplicator extends LogAppenderBase {
   }
 
   private boolean isBeingRemoved() {
-
     return !getLeaderState().isFollowerBootstrapping(getFollower())
         && getServer().getRaftConf().getCurrentPeers().stream()
             .noneMatch(peer -> peer.getId().equals(getFollowerId()));

@@ -55,7 +55,6 @@ record GuardedRatisStorage(RaftStorage ratis, Consumer<Throwable> failed)
    * Ratis's write also fails on a healthy disk, if a snapshot notice saves a list at the same time.
    */
   synchronized void saveVoters(long term, long index, RaftConfigurationProto voters) {
-
     LogEntryProto entry =
         LogEntryProto.newBuilder()
             .setTerm(term)

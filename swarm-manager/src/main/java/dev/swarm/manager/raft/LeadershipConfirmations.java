@@ -87,7 +87,6 @@ final class LeadershipConfirmations {
 
   /** Records that a follower was still in {@code term} when it answered a round's heartbeat. */
   void answered(String follower, long term, long heartbeatRound) {
-
     synchronized (this) {
       if (waiting.isEmpty() || term != leadership.term()) {
         return;

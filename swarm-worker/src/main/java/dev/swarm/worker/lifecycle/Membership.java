@@ -104,7 +104,6 @@ public final class Membership implements AutoCloseable {
   private volatile NodeDirectory.State state;
   private volatile String storeProblem = "";
   private Cancellable storeRetry = () -> {}; // guarded by this
-
   private volatile Optional<SessionError> refusedAsCopy = Optional.empty();
   private volatile boolean connectsRemotely;
   private volatile boolean connected;
@@ -321,7 +320,6 @@ public final class Membership implements AutoCloseable {
       SessionError error = SessionError.decode(cause);
       if (error.kind() == SessionError.Kind.COPY_OF_NODE) {
         refusedAsCopy = Optional.of(error);
-
         blocking.execute(manager::close); // it would ask for Raft votes in the original's name
       }
     }

@@ -33,7 +33,6 @@ final class Operator {
   final TrialSwarm swarm;
   private final Map<Machine, NodeRole> roles = new ConcurrentHashMap<>();
   private final Set<String> unlockKeys = ConcurrentHashMap.newKeySet();
-
   private final Set<String> lostVoters = ConcurrentHashMap.newKeySet();
 
   Operator(TrialSwarm swarm) {

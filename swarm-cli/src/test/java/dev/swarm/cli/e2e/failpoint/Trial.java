@@ -72,7 +72,6 @@ final class Trial {
   private void repair(Interruption interruption, List<Machine> voters, List<Machine> changing) {
     workload.startWriting();
     Machine machine = swarm.machine(interruption.machine());
-
     Poller.pause(OUTAGE_MIN);
     if (machine.isPartitioned() && machine.role() == LocalRole.LEADER && workload.read(machine)) {
       workload.acceptBystanderDown();

@@ -111,12 +111,10 @@ final class Workload implements AutoCloseable {
                 config.getSpec().getData().toStringUtf8()));
       }
       long returned = System.nanoTime();
-
       if (boot.hasCrashed()) {
         return false;
       }
       history.listed(called, returned, seen);
-
       return true;
     } catch (StatusRuntimeException | SwarmException unanswered) {
       return false;
@@ -126,7 +124,6 @@ final class Workload implements AutoCloseable {
   /** Checks every state, because a node can be Down for less than the pause between two reads. */
   private void watchBystander(Boot boot, Manager manager) {
     NodeId bystander = new NodeId(swarm.machine(TrialSwarm.BYSTANDER).id());
-
     manager
         .when(state -> state.nodes().find(bystander).filter(Node::isDown).isPresent())
         .thenRun(
