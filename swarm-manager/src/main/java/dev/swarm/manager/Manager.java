@@ -381,7 +381,8 @@ public final class Manager implements AutoCloseable {
                 certificate -> CertificateStanding.of(control.snapshot(), certificate),
                 GrpcService.accessOf(services),
                 this::leads)
-            .withUsers(users);
+            .withUsers(users)
+            .reportingRefusedManagers(checkups.own().rivalLeaders()::refused);
     OpenCalls calls = new OpenCalls(authority, blocking);
     control.listen(calls);
     P521NodeDetector p521Nodes = new P521NodeDetector();

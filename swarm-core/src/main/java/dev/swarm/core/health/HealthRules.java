@@ -4,7 +4,7 @@ import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
-import dev.swarm.core.health.internal.LogPosition;
+import dev.swarm.core.health.internal.RaftObservations;
 import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Node;
@@ -54,31 +54,32 @@ public final class HealthRules {
       ImageCopies images,
       List<String> foreignHosts,
       Optional<Diagnosis> previous) {
-    return diagnose(facts, state, images, foreignHosts, List.of(), previous);
+    return diagnose(facts, state, images, foreignHosts, RaftObservations.NONE, previous);
   }
 
-  /** Without a quorum, also names the manager that has the newest of the {@code logs}. */
+  /** Also names the manager to recover from, and reports a split by a forced new cluster. */
   public static Diagnosis diagnose(
       HealthFacts facts,
       Snapshot state,
       ImageCopies images,
       List<String> foreignHosts,
-      List<LogPosition> logs,
+      RaftObservations raft,
       Optional<Diagnosis> previous) {
     Quorum quorum = Quorum.of(facts.managers());
     boolean changes = quorum.isThere() && facts.managers().stream().anyMatch(ManagerHealth::serves);
     ProblemList problems = new ProblemList(new ProblemOrigins(facts, state, previous));
     if (changes) {
+      QuorumHealthRules.checkForcedSplit(facts, state, raft, problems);
       ManagerHealthRules.checkPromotions(facts, state, problems);
     } else {
-      QuorumHealthRules.check(facts, quorum, state, logs, problems);
+      QuorumHealthRules.check(facts, quorum, state, raft, problems);
     }
     checkSplit(foreignHosts, problems);
     checkPauses(facts, state, problems);
     DateHealthRules.check(facts, problems);
     DateHealthRules.checkJoinTokens(state, facts.at(), problems);
-    facts
-        .managers()
+    facts.managers().stream()
+        .filter(manager -> !raft.refusingVoters().contains(manager.id()))
         .forEach(manager -> ManagerHealthRules.check(manager, facts, changes, problems));
     // Choosing a copy keeps the data that the remedies for a Down node would give up.
     VolumeHealthRules.checkConflicts(state, problems);
@@ -164,7 +165,12 @@ public final class HealthRules {
   private static void checkNodes(HealthFacts facts, Snapshot state, ProblemList problems) {
     for (NodeHealth node : facts.nodes()) {
       if (!Copies.hasDeparted(state, node.id())) {
-        NodeHealthRules.check(node, problems.nameOf(node.id(), node.name()), facts.at(), problems);
+        NodeHealthRules.check(
+            node,
+            problems.nameOf(node.id(), node.name()),
+            NodeHealthRules.rejoinRemedy(node, facts.managers(), state),
+            facts.at(),
+            problems);
       }
     }
     checkUnreached(facts, problems);

@@ -2,6 +2,8 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.text.DurationAndSizeFormatter;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,12 +16,17 @@ final class NodeHealthRules {
   /** Renewal is overdue if less than a sixth of a certificate's lifetime remains. */
   private static final int LATE_FRACTION = 6;
 
+  /** The longest usual time from a node's last contact until it is Down. */
+  private static final Duration DOWN_DELAY_MAX = Duration.ofSeconds(70);
+
   private NodeHealthRules() {}
 
   /**
    * Adds the node's problems; {@code nodeReference} is the name or ID to use in suggested commands.
+   * {@code rejoin} is the node's {@link #rejoinRemedy}.
    */
-  static void check(NodeHealth node, String nodeReference, Instant now, ProblemList problems) {
+  static void check(
+      NodeHealth node, String nodeReference, String rejoin, Instant now, ProblemList problems) {
     String who = "node " + node.name();
     String age = DurationAndSizeFormatter.time(Duration.between(node.since(), now));
     boolean down = node.state() == Node.State.DOWN;
@@ -28,8 +35,8 @@ final class NodeHealthRules {
           ProblemKind.NODE_DOWN,
           nodeReference,
           who + " has been down for " + age,
-          "start its daemon; if the node is permanently gone, remove it: run 'swarm node rm %s'; if the downtime is planned, drain it"
-              .formatted(nodeReference));
+          "start its daemon%s; if the node is permanently gone, remove it: run 'swarm node rm %s'; if the downtime is planned, drain it"
+              .formatted(rejoin, nodeReference));
     }
     if (node.state() == Node.State.DISCONNECTED && !node.drained()) {
       problems.add(
@@ -73,6 +80,32 @@ final class NodeHealthRules {
                             DurationAndSizeFormatter.time(ahead.abs()),
                             ahead.isNegative() ? "behind" : "ahead of"),
                     "enable time synchronization on both (chrony, systemd-timesyncd)"));
+  }
+
+  /**
+   * Returns a further remedy for a Down worker that may know none of the present managers, or else
+   * an empty string. A promotion and a new address both change the manager's node.
+   */
+  static String rejoinRemedy(NodeHealth node, List<ManagerHealth> managers, Snapshot state) {
+    Instant lastContact = node.since().minus(DOWN_DELAY_MAX);
+    boolean allAreNew =
+        managers.stream()
+            .allMatch(
+                manager ->
+                    !manager.id().equals(node.id().value())
+                        && state
+                            .nodes()
+                            .find(new NodeId(manager.id()))
+                            .filter(voter -> voter.meta().updatedAt().isAfter(lastContact))
+                            .isPresent());
+    return managers.stream()
+        .filter(manager -> allAreNew && manager.serves())
+        .findFirst()
+        .map(
+            manager ->
+                "; if the daemon runs but knows only former managers, run 'swarm join --rejoin %s' on the node"
+                    .formatted(manager.address()))
+        .orElse("");
   }
 
   private static void check(

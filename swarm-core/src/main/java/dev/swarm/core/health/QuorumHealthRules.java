@@ -2,14 +2,16 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.internal.LogPosition;
+import dev.swarm.core.health.internal.RaftObservations;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 
-/** Explains why a swarm accepts no changes, and names the manager to recover from. */
+/** Reports a lost quorum with the manager to recover from, and a split after that recovery. */
 final class QuorumHealthRules {
   /** Raft's order. The ID breaks a tie, so that all managers give the same advice. */
   private static final Comparator<LogPosition> OLDEST_FIRST =
@@ -23,7 +25,7 @@ final class QuorumHealthRules {
       HealthFacts facts,
       Quorum quorum,
       Snapshot state,
-      List<LogPosition> logs,
+      RaftObservations raft,
       ProblemList problems) {
     if (quorum.managers() == 0) {
       problems.add(
@@ -31,6 +33,13 @@ final class QuorumHealthRules {
           "",
           "this manager has not joined the Raft group yet and is retrying",
           "run 'swarm info' for the reason");
+    } else if (!raft.refusingVoters().isEmpty()) {
+      problems.add(
+          ProblemKind.NO_QUORUM,
+          "",
+          "manager %s no longer accepts this node as a manager"
+              .formatted(names(raft.refusingVoters(), state)),
+          "wait until this node has its new role, and check the health on that manager");
     } else if (!quorum.isThere()) {
       List<String> unresponsive =
           facts.managers().stream()
@@ -44,7 +53,7 @@ final class QuorumHealthRules {
           (unresponsive.size() == 1 ? "start the daemon of " : "start the daemons of ")
               + String.join(", ", unresponsive)
               + "; if a majority is permanently lost or has new IP addresses, "
-              + recovery(facts, state, logs));
+              + recovery(facts, state, raft.logs()));
     } else if (facts.managers().stream().anyMatch(ManagerHealth::leads)) {
       problems.add(
           ProblemKind.NO_QUORUM,
@@ -61,6 +70,45 @@ final class QuorumHealthRules {
           "check that they can reach each other at their advertised addresses, and check their"
               + " daemon logs");
     }
+  }
+
+  /** Reports either side of the split. Both sides have a quorum, and give the same advice. */
+  static void checkForcedSplit(
+      HealthFacts facts, Snapshot state, RaftObservations raft, ProblemList problems) {
+    if (!raft.refusingVoters().isEmpty()) {
+      List<String> former =
+          facts.managers().stream()
+              .map(ManagerHealth::id)
+              .filter(id -> !raft.refusingVoters().contains(id))
+              .toList();
+      addSplit(
+          "manager %s is in a forced new cluster, and this swarm continues beside it"
+              .formatted(names(raft.refusingVoters(), state)),
+          names(former, state),
+          problems);
+    } else if (!raft.rivalLeaders().isEmpty()) {
+      String leaders = names(raft.rivalLeaders(), state);
+      addSplit(
+          "the former manager %s leads a second swarm beside this forced new cluster"
+              .formatted(leaders),
+          leaders + " and the other former managers",
+          problems);
+    }
+  }
+
+  private static void addSplit(String what, String formerManagers, ProblemList problems) {
+    problems.add(
+        ProblemKind.SWARM_SPLIT,
+        "",
+        what + ", so both accept changes and tasks may run twice",
+        "stop the daemons of "
+            + formerManagers
+            + "; then start one at a time, and wait until it is a worker. That discards the"
+            + " changes made through those managers since the new cluster was forced");
+  }
+
+  private static String names(List<String> ids, Snapshot state) {
+    return ids.stream().map(id -> state.nodeName(new NodeId(id))).collect(Collectors.joining(", "));
   }
 
   private static String recovery(HealthFacts facts, Snapshot state, List<LogPosition> logs) {

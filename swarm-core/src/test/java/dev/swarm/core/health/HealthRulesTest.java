@@ -9,11 +9,13 @@ import dev.swarm.core.health.ManagerHealth.Disk;
 import dev.swarm.core.health.ManagerHealth.Trial;
 import dev.swarm.core.health.NodeHealth.Beat;
 import dev.swarm.core.health.internal.LogPosition;
+import dev.swarm.core.health.internal.RaftObservations;
 import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
@@ -329,13 +331,59 @@ class HealthRulesTest {
     assertTrue(recoveryAdvice(laterTerm).endsWith("that lost contact with the leader last"));
   }
 
+  @Test
+  void refusedManagerWithoutAQuorumDoesNotAdviseANewCluster() {
+    HealthFacts facts =
+        facts(List.of(manager("m1", LEADERLESS), unresponsive("m2"), unresponsive("m3")));
+
+    assertEquals(
+        List.of(
+            "manager m2 no longer accepts this node as a manager: wait until this node has its new"
+                + " role, and check the health on that manager"),
+        problems(facts, new RaftObservations(List.of(), List.of("m2"), List.of())));
+  }
+
+  @Test
+  void refusingVoterIsASplitAndNoFailedManager() {
+    HealthFacts facts =
+        facts(List.of(manager("m1", WELL), manager("m2", WELL), unresponsive("m3")));
+
+    List<String> problems =
+        problems(facts, new RaftObservations(List.of(), List.of("m3"), List.of()));
+
+    assertEquals(1, problems.size(), problems::toString);
+    assertTrue(problems.getFirst().startsWith("manager m3 is in a forced new cluster"));
+    assertTrue(problems.getFirst().contains("stop the daemons of m1, m2; then start one at a"));
+  }
+
+  @Test
+  void downWorkerIsToldToRejoinOnlyIfEveryManagerHasChangedSince() {
+    ClusterFixture cluster = new ClusterFixture();
+    cluster.advanceTime(Duration.between(cluster.now(), NOW.minus(Duration.ofHours(1))));
+    cluster.node("m1");
+    cluster.advanceTime(Duration.ofHours(1));
+    cluster.node("m2");
+    NodeHealth down = node(Node.State.DOWN, false, false, heartbeat(0));
+    ManagerHealth known = manager("m1", WELL);
+    ManagerHealth promoted = manager("m2", WELL);
+
+    assertEquals(
+        "", NodeHealthRules.rejoinRemedy(down, List.of(known, promoted), cluster.snapshot()));
+    assertTrue(
+        NodeHealthRules.rejoinRemedy(down, List.of(promoted), cluster.snapshot())
+            .contains("run 'swarm join --rejoin m2:2377'"));
+  }
+
+  private static List<String> problems(HealthFacts facts, RaftObservations raft) {
+    return HealthRules.diagnose(
+            facts, Snapshot.EMPTY, ImageCopies.NONE, List.of(), raft, Optional.empty())
+        .report()
+        .problems();
+  }
+
   private static String recoveryAdvice(LogPosition... logs) {
     HealthFacts facts =
         facts(List.of(manager("m1", LEADERLESS), unresponsive("m2"), unresponsive("m3")));
-    return HealthRules.diagnose(
-            facts, Snapshot.EMPTY, ImageCopies.NONE, List.of(), List.of(logs), Optional.empty())
-        .report()
-        .problems()
-        .getFirst();
+    return problems(facts, new RaftObservations(List.of(logs), List.of(), List.of())).getFirst();
   }
 }

@@ -10,6 +10,7 @@ import dev.swarm.core.health.ManagerHealth.Disk;
 import dev.swarm.core.health.NodeHealth;
 import dev.swarm.core.health.NodeHealth.Beat;
 import dev.swarm.core.health.internal.LogPosition;
+import dev.swarm.core.health.internal.RaftObservations;
 import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -28,6 +29,7 @@ import dev.swarm.v1.NodeBeat;
 import dev.swarm.v1.Trial;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -142,13 +144,10 @@ public final class Checkup {
   private Diagnosis examine() {
     CompletableFuture<Optional<ListBeatsResponse>> leaderResponse =
         CompletableFuture.supplyAsync(this::askLeader, blocking);
-    Set<String> foreignHosts = new ConcurrentSkipListSet<>();
-    List<LogPosition> logs = new CopyOnWriteArrayList<>();
+    Findings findings = new Findings();
     List<CompletableFuture<ManagerHealth>> asked =
         log.peers().stream()
-            .map(
-                peer ->
-                    CompletableFuture.supplyAsync(() -> ask(peer, foreignHosts, logs), blocking))
+            .map(peer -> CompletableFuture.supplyAsync(() -> ask(peer, findings), blocking))
             .toList();
     ImageCopies copies = images.get();
     List<ManagerHealth> managers =
@@ -157,7 +156,7 @@ public final class Checkup {
             .sorted(Comparator.comparing(ManagerHealth::name).thenComparing(ManagerHealth::id))
             .toList();
     Optional<ListBeatsResponse> response = leaderResponse.join();
-    logs.addAll(knownLogs.get());
+    findings.logs.addAll(knownLogs.get());
     Snapshot now = state.get();
     Diagnosis report =
         HealthRules.diagnose(
@@ -170,8 +169,8 @@ public final class Checkup {
                 response.isPresent()),
             now,
             copies,
-            List.copyOf(foreignHosts),
-            logs,
+            List.copyOf(findings.foreignHosts),
+            findings.raft(),
             last);
     last = Optional.of(report);
     return report;
@@ -202,20 +201,39 @@ public final class Checkup {
     return heartbeats;
   }
 
-  /**
-   * Also adds the nodes of other swarms that the manager knows to {@code foreignHosts}, and the end
-   * of its log to {@code logs}.
-   */
-  private ManagerHealth ask(Peer peer, Set<String> foreignHosts, List<LogPosition> logs) {
-    try {
-      CheckManagerResponse response = check(peer);
+  /** Collects what the managers' answers say beside their own health. Thread-safe. */
+  private static final class Findings {
+    final Set<String> foreignHosts = new ConcurrentSkipListSet<>();
+    final Set<String> refusingVoters = new ConcurrentSkipListSet<>();
+    final Set<String> rivalLeaders = new ConcurrentSkipListSet<>();
+    final List<LogPosition> logs = new CopyOnWriteArrayList<>();
+
+    void add(Peer peer, CheckManagerResponse response) {
       foreignHosts.addAll(response.getForeignHostsList());
+      rivalLeaders.addAll(response.getRivalLeadersList());
       if (response.getLastLogTerm() > 0) {
         logs.add(new LogPosition(peer, response.getLastLogTerm(), response.getLastLogIndex()));
       }
+    }
+
+    RaftObservations raft() {
+      return new RaftObservations(
+          List.copyOf(logs), List.copyOf(refusingVoters), List.copyOf(rivalLeaders));
+    }
+  }
+
+  private ManagerHealth ask(Peer peer, Findings findings) {
+    try {
+      CheckManagerResponse response = check(peer);
+      findings.add(peer, response);
       return healthOf(peer, Optional.of(answer(response)), "");
     } catch (StatusRuntimeException e) {
       String why = HealthCheckErrorClassifier.of(e);
+      if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+        // It also refuses this manager's Raft calls, so it does not count for the quorum.
+        findings.refusingVoters.add(peer.id());
+        return healthOf(peer, Optional.empty(), why);
+      }
       ManagerHealth.Trial refused = new ManagerHealth.Trial(Duration.ZERO, why);
       return HealthCheckErrorClassifier.isUnreachable(e)
           ? healthOf(peer, Optional.empty(), why)

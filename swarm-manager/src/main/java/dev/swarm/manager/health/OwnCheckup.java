@@ -47,6 +47,7 @@ public final class OwnCheckup {
   private final Clock clock;
   private final Executor blocking;
   private final ForeignNodes foreignNodes;
+  private final RivalLeaders rivalLeaders;
   private @Nullable CachedCheck last;
 
   private record CachedCheck(
@@ -66,6 +67,11 @@ public final class OwnCheckup {
     this.clock = clock;
     this.blocking = blocking;
     foreignNodes = new ForeignNodes(clock);
+    rivalLeaders = new RivalLeaders(clock);
+  }
+
+  public RivalLeaders rivalLeaders() {
+    return rivalLeaders;
   }
 
   public ForeignNodes foreignNodes() {
@@ -78,7 +84,12 @@ public final class OwnCheckup {
    */
   public CompletionStage<CheckManagerResponse> check() {
     return cachedCheck()
-        .thenApply(answer -> answer.toBuilder().addAllForeignHosts(foreignNodes.hosts()).build());
+        .thenApply(
+            answer ->
+                answer.toBuilder()
+                    .addAllForeignHosts(foreignNodes.hosts())
+                    .addAllRivalLeaders(rivalLeaders.nodeIds())
+                    .build());
   }
 
   private synchronized CompletionStage<CheckManagerResponse> cachedCheck() {

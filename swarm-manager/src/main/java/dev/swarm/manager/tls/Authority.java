@@ -8,6 +8,7 @@ import dev.swarm.core.pki.PeerCertificate;
 import docker.swarmkit.v1.NodeRole;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.net.ssl.SSLSession;
@@ -29,6 +30,7 @@ public final class Authority {
   private final Map<String, Access> levels;
   private final BooleanSupplier leads;
   private final Optional<UserAuthenticator> users;
+  private final BiConsumer<String, String> refusedManagers;
 
   /**
    * Creates an authorizer.
@@ -51,7 +53,7 @@ public final class Authority {
       Function<PeerCertificate, CertificateStanding> standing,
       Map<String, Access> levels,
       BooleanSupplier leads) {
-    this(clusterId, standing, levels, leads, Optional.empty());
+    this(clusterId, standing, levels, leads, Optional.empty(), (method, nodeId) -> {});
   }
 
   private Authority(
@@ -59,7 +61,9 @@ public final class Authority {
       Function<PeerCertificate, CertificateStanding> standing,
       Map<String, Access> levels,
       BooleanSupplier leads,
-      Optional<UserAuthenticator> users) {
+      Optional<UserAuthenticator> users,
+      BiConsumer<String, String> refusedManagers) {
+    this.refusedManagers = refusedManagers;
     this.users = users;
     this.leads = leads;
     this.clusterId = clusterId;
@@ -69,7 +73,16 @@ public final class Authority {
 
   /** Returns a copy that also accepts users. */
   public Authority withUsers(UserAuthenticator authenticator) {
-    return new Authority(clusterId, standing, levels, leads, Optional.of(authenticator));
+    return new Authority(
+        clusterId, standing, levels, leads, Optional.of(authenticator), refusedManagers);
+  }
+
+  /**
+   * Returns a copy that reports each denied call with a manager certificate of this swarm. The
+   * listener gets the method's full name and the node ID, and must not block.
+   */
+  public Authority reportingRefusedManagers(BiConsumer<String, String> listener) {
+    return new Authority(clusterId, standing, levels, leads, users, listener);
   }
 
   Optional<UserAuthenticator> users() {
@@ -103,7 +116,14 @@ public final class Authority {
    * @param method the full name, {@code package.Service/Method}
    */
   Verdict admit(String method, CallerCredentials presented) {
-    return authorize(method, presented, StateFreshness.FOR_CERTAIN);
+    Verdict verdict = authorize(method, presented, StateFreshness.FOR_CERTAIN);
+    if (verdict instanceof Verdict.Denied && presented instanceof CallerCredentials.Direct direct) {
+      direct
+          .peer()
+          .filter(this::isManagerCertificate)
+          .ifPresent(peer -> refusedManagers.accept(method, peer.holder().nodeId()));
+    }
+    return verdict;
   }
 
   /** Makes the final authorization decision, on the manager that serves the call. */
@@ -163,11 +183,7 @@ public final class Authority {
     if (forwarder.isPresent() && isManager(forwarder.get(), stateFreshness)) {
       return Optional.empty();
     }
-    boolean once =
-        forwarder
-            .filter(peer -> peer.holder().clusterId().equals(clusterId))
-            .filter(peer -> peer.holder().role() == NodeRole.MANAGER)
-            .isPresent();
+    boolean once = forwarder.filter(this::isManagerCertificate).isPresent();
     return Optional.of(
         once
             ? new Verdict.AskAnother(NONE_ANY_MORE)
@@ -225,13 +241,16 @@ public final class Authority {
    * is known to be demoted or removed.
    */
   private boolean isManager(PeerCertificate peer, StateFreshness stateFreshness) {
-    return peer.holder().clusterId().equals(clusterId)
-        && peer.holder().role() == NodeRole.MANAGER
+    return isManagerCertificate(peer)
         && switch (standing.apply(peer)) {
           case MANAGER -> true;
           case UNKNOWN, AHEAD -> stateFreshness == StateFreshness.FOR_CERTAIN;
           case WORKER, DEMOTED, REMOVED -> false;
         };
+  }
+
+  private boolean isManagerCertificate(PeerCertificate peer) {
+    return peer.holder().clusterId().equals(clusterId) && peer.holder().role() == NodeRole.MANAGER;
   }
 
   private String whyNoMember(PeerCertificate peer) {
