@@ -173,6 +173,9 @@ final class ClusterInitializer {
             AddressDefaults.listenOr(request.listenAddr(), now.state().listen()),
             request.advertiseAddr(),
             request.dataPathAddr());
+    LocalManagerRunner.of(now)
+        .running()
+        .ifPresent(manager -> new OtherManagersDemoter(manager, now.nodeId()).demoteIfPossible());
     Membership alone =
         lifecycle.forceNewCluster(addresses, managers.factory(ManagerOptions::withForceNewCluster));
     LocalManagerRunner.of(alone)

@@ -103,8 +103,8 @@ final class QuorumHealthRules {
         what + ", so both accept changes and tasks may run twice",
         "stop the daemons of "
             + formerManagers
-            + "; then start one at a time, and wait until it is a worker. That discards the"
-            + " changes made through those managers since the new cluster was forced");
+            + "; then start one at a time, and wait until it is a worker. That, like their next"
+            + " election, discards the changes that they accepted after the split");
   }
 
   private static String names(List<String> ids, Snapshot state) {

@@ -9,10 +9,33 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A majority that returns unnoticed after a forced new cluster continues as a second swarm. */
+/** The other managers can keep a quorum beside a forced new cluster. */
 final class ForcedSplitIT {
   @Test
-  void bothSidesReportTheSplitAndTheRemedyEndsIt(@TempDir Path directory) {
+  void forcingAFollowerOfAQuorumDemotesTheOthersAndLosesNoWrite(@TempDir Path directory)
+      throws InterruptedException {
+    try (TrialSwarm swarm = new TrialSwarm(directory);
+        Workload workload = new Workload(swarm)) {
+      Operator operator = new Operator(swarm);
+      Checks checks = new Checks(swarm, operator, workload);
+      var _ = operator.init();
+      Machine forced = operator.growTo(3);
+      operator.growTo(4).crash();
+      checks.awaitService();
+      workload.start();
+      workload.startWriting();
+
+      operator.forceNewCluster(forced);
+
+      checks.awaitRoles();
+      checks.awaitService();
+      workload.verify();
+    }
+  }
+
+  @Test
+  void majorityThatReturnsUnnoticedIsReportedOnBothSidesUntilTheRemedyEndsIt(
+      @TempDir Path directory) {
     try (TrialSwarm swarm = new TrialSwarm(directory);
         Workload workload = new Workload(swarm)) {
       Operator operator = new Operator(swarm);
