@@ -167,10 +167,12 @@ final class ClusterInitializer {
                 .flatMap(manager -> manager.requests().snapshot().cluster())
                 .map(cluster -> cluster.object().getSpec())
                 .orElseGet(ClusterBootstrap::defaultSpec));
+    // Otherwise the manager would restart for its new address just after this request.
+    NodeDirectory.State present = AddressDefaults.followed(now.state());
     NodeDirectory.State addresses =
         AddressDefaults.change(
-            now.state(),
-            AddressDefaults.listenOr(request.listenAddr(), now.state().listen()),
+            present,
+            AddressDefaults.listenOr(request.listenAddr(), present.listen()),
             request.advertiseAddr(),
             request.dataPathAddr());
     LocalManagerRunner.of(now)

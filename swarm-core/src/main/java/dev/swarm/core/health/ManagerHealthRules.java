@@ -38,7 +38,7 @@ final class ManagerHealthRules {
             name,
             "%s (%s) does not respond: %s".formatted(who, manager.address(), manager.silence()),
             ". ",
-            "Start its daemon; if the manager is permanently lost, demote and remove it: run 'swarm node demote %s' and 'swarm node rm --force %s', then add a new manager"
+            "Start its daemon, or run 'swarm info' on its node for the cause; if the manager is permanently lost, demote and remove it: run 'swarm node demote %s' and 'swarm node rm --force %s', then add a new manager"
                 .formatted(name, name));
       }
       return;

@@ -74,6 +74,11 @@ public record AddressDefaults(String listen, String advertise) {
     return monitor.changed(after, advertiseAddr, dataPathAddr);
   }
 
+  /** Replaces the lost addresses that the node would follow once it has a session. */
+  public static NodeDirectory.State followed(NodeDirectory.State state) {
+    return AddressMonitor.now().followed(state, false);
+  }
+
   /**
    * Returns the addresses that Docker Engine used, with a record of those that follow their
    * interface.

@@ -314,7 +314,7 @@ public final class NodeLifecycle implements AutoCloseable {
     Lock operation = machine.operationLock();
     operation.lock();
     try {
-      NodeDirectory.State after = AddressMonitor.now().followed(member.state(), false);
+      NodeDirectory.State after = AddressDefaults.followed(member.state());
       if (membership().equals(Optional.of(member)) && !after.equals(member.state())) {
         LOG.info(
             "this machine's address has changed: advertising {}, with data path address {}",

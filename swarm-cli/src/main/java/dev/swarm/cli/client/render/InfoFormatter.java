@@ -41,13 +41,26 @@ public final class InfoFormatter {
     line("Name", info.path("Name").asText());
     line("ID", swarm.path("NodeID").asText());
     if (state.equals("active")) {
-      line("Role", swarm.path("ControlAvailable").asBoolean() ? "manager" : "worker");
+      line("Role", role(swarm));
     }
     line("Address", swarm.path("NodeAddr").asText());
     List<String> managers = new ArrayList<>();
     swarm.path("RemoteManagers").forEach(manager -> managers.add(manager.path("Addr").asText()));
     line("Manager addresses", String.join(", ", managers));
     line("Error", DockerCommandHintRewriter.of(swarm.path("Error").asText()));
+  }
+
+  /** A manager that starts without a quorum has no control API yet, but lists itself. */
+  private static String role(JsonNode swarm) {
+    if (swarm.path("ControlAvailable").asBoolean()) {
+      return "manager";
+    }
+    boolean listed =
+        swarm
+            .path("RemoteManagers")
+            .findValuesAsText("NodeID")
+            .contains(swarm.path("NodeID").asText());
+    return listed ? "manager (not ready: run 'swarm health')" : "worker";
   }
 
   private static String meaning(String state) {

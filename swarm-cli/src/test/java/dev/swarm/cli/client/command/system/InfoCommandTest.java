@@ -45,6 +45,15 @@ class InfoCommandTest {
   }
 
   @Test
+  void managerWithoutALeaderIsNotShownAsAWorker() throws IOException {
+    String waiting = MANAGER.replace("'ControlAvailable':true", "'ControlAvailable':false");
+    String worker = waiting.replace("{'NodeID':'n1','Addr':'10.0.0.1:2377'},", "");
+
+    assertTrue(run(waiting, "info").out().contains(" manager (not ready: run 'swarm health')\n"));
+    assertTrue(run(worker, "info").out().contains(" worker\n"));
+  }
+
+  @Test
   void infoOnAManagerShowsNodeAndSwarmSettings() throws IOException {
     assertEquals(
         """
