@@ -18,13 +18,21 @@ public record SessionError(Kind kind, String message) {
     /** The manager's state predates a restore from a backup. */
     OUTDATED_MANAGER,
     HEARTBEAT_TIMEOUT,
-    OTHER
+    OTHER,
+    /** The connection to the manager failed, as opposed to that manager's call of the leader. */
+    UNREACHABLE
   }
+
+  /** How gRPC reports a socket's error. */
+  private static final String IO_ERROR = "UNAVAILABLE: io exception";
 
   /** Classifies a text that is, or ends with, an error of a manager or of its connection. */
   public static SessionError decode(String text) {
     if (text.startsWith(AgentLink.UNIMPLEMENTED)) {
       return new SessionError(Kind.UNIMPLEMENTED, text);
+    }
+    if (text.startsWith(IO_ERROR)) {
+      return new SessionError(Kind.UNREACHABLE, text);
     }
     if (text.contains(AgentLink.COPY_OF_NODE)) {
       return new SessionError(Kind.COPY_OF_NODE, text);

@@ -21,6 +21,7 @@ import docker.swarmkit.v1.SubscriptionMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -161,6 +162,7 @@ public final class Agent {
   private final AgentListener listener;
   private final ReconnectBackoff pauses = new ReconnectBackoff();
   private final Map<String, Long> unresponsiveSince = new HashMap<>();
+  private final Set<String> unreachable = new HashSet<>();
   private final FailureLogThrottle failureLogThrottle = new FailureLogThrottle();
   private final Session.Listener sessionListener = new SessionEvents();
 
@@ -369,8 +371,7 @@ public final class Agent {
     unresponsiveSince
         .values()
         .removeIf(since -> triedAt - since > SessionTimeouts.AVOID_UNRESPONSIVE_FOR.toNanos());
-    Optional<String> chosen =
-        reconnectAddress.or(() -> managers.chooseInTurn(random, unresponsiveSince.keySet()));
+    Optional<String> chosen = reconnectAddress.or(() -> managers.chooseInTurn(random, avoided()));
     reconnectAddress = Optional.empty();
     if (chosen.isEmpty()) {
       retry("this node does not know the address of any manager");
@@ -397,6 +398,13 @@ public final class Agent {
             .setMachine(work.machine())
             .setRefusedAsCopy(refusedAsCopy);
     next.register(caller, lastPeriod, SessionTimeouts.firstMessage(lastPeriod, retryQuickly));
+  }
+
+  /** Returns the managers that were unresponsive, unless no other one accepts connections. */
+  private Set<String> avoided() {
+    Set<String> unpromising = new HashSet<>(unreachable);
+    unpromising.addAll(unresponsiveSince.keySet());
+    return managers.hasOtherThan(unpromising) ? unresponsiveSince.keySet() : Set.of();
   }
 
   private void retry(String cause) {
@@ -518,6 +526,7 @@ public final class Agent {
       registeredAt = clock.nanoTime();
       managers.observe(address, true);
       unresponsiveSince.clear();
+      unreachable.clear();
       LOG.info("registered with the manager at {}", address);
       failureLogThrottle.reset();
       work.opened(current.link(), current.id(), cause -> current.fail(SessionError.decode(cause)));
@@ -595,6 +604,11 @@ public final class Agent {
               : error.kind() == SessionError.Kind.HEARTBEAT_TIMEOUT;
       if (unresponsive) {
         unresponsiveSince.put(address, clock.nanoTime());
+      }
+      if (error.kind() == SessionError.Kind.UNREACHABLE) {
+        unreachable.add(address);
+      } else {
+        unreachable.remove(address);
       }
       // A timeout already took long enough. Only a large cluster's managers need a further delay.
       boolean fewNodes = lastPeriod.compareTo(SessionTimeouts.FEW_NODES_PERIOD_MAX) <= 0;

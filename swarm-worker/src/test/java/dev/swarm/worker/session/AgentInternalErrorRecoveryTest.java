@@ -7,6 +7,7 @@ import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.sim.VirtualTime;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.NodeDescription;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -74,12 +76,7 @@ class AgentInternalErrorRecoveryTest {
   @Test
   void registrationThatTimesOutIsRetriedWithoutBackoff() {
     VirtualTime time = new VirtualTime();
-    AgentLink unresponsive =
-        (AgentLink)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {AgentLink.class},
-                (unused, method, ignored) -> (Cancellable) () -> {});
+    AgentLink unresponsive = link(receiver -> {});
     new Agent(
             time,
             time,
@@ -93,6 +90,43 @@ class AgentInternalErrorRecoveryTest {
 
     time.pass(SessionTimeouts.FIRST_MESSAGE.plusMillis(100).multipliedBy(20));
     assertEquals(20, refused.size());
+  }
+
+  /** After a short partition, the manager that timed out may be the only one at a known address. */
+  @Test
+  void unresponsiveManagerIsNotAvoidedIfTheOthersRefuseConnections() {
+    VirtualTime time = new VirtualTime();
+    AgentLink refusing =
+        link(receiver -> receiver.closed("UNAVAILABLE: io exception: Connection refused"));
+    AtomicInteger timeouts = new AtomicInteger();
+    AgentLink unresponsive = link(receiver -> timeouts.incrementAndGet());
+    new Agent(
+            time,
+            time,
+            new SplittableRandom(1),
+            address -> address.equals("192.0.2.1:2377") ? unresponsive : refusing,
+            new Managers(List.of("192.0.2.1:2377", "192.0.2.2:2377")),
+            () -> CompletableFuture.completedFuture(NodeDescription.getDefaultInstance()),
+            new RecordingWork(),
+            new AgentListener() {})
+        .start();
+
+    time.pass(SessionTimeouts.FIRST_MESSAGE.plusSeconds(1));
+    assertEquals(2, timeouts.get());
+  }
+
+  /** Returns a link that only reports each attempt to open a session. */
+  private AgentLink link(Consumer<StreamReceiver<?>> onSession) {
+    return (AgentLink)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {AgentLink.class},
+            (unused, method, arguments) -> {
+              if (method.getName().equals("session")) {
+                onSession.accept((StreamReceiver<?>) arguments[1]);
+              }
+              return (Cancellable) () -> {};
+            });
   }
 
   private CompletionStage<NodeDescription> describe() {
