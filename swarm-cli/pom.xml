@@ -30,6 +30,8 @@
     <e2e.forks>3</e2e.forks>
     <!-- The profiles "full" and "named-e2e-tests" override these. -->
     <e2e.full>false</e2e.full>
+    <!-- The optimizing compiler pays off only in the whole enumeration of ManagerChangesIT. -->
+    <e2e.alone.compiler.level>1</e2e.alone.compiler.level>
     <e2e.excluded.tag>full</e2e.excluded.tag>
   </properties>
 
@@ -633,7 +635,7 @@
             </goals>
             <configuration>
               <!-- ManagerChangesIT instruments classes, and runs dozens of nodes in this JVM. -->
-              <argLine>-Xms2g -Xmx3g -Xmn340m -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:SweeperThreshold=100 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
+              <argLine>-Xms2g -Xmx3g -Xmn340m -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:SweeperThreshold=100 -XX:+UseSerialGC -XX:TieredStopAtLevel=${e2e.alone.compiler.level} -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
               <groups>alone</groups>
               <excludedGroups>${e2e.excluded.tag}</excludedGroups>
               <reportsDirectory>${project.build.directory}/failsafe-reports-alone</reportsDirectory>
@@ -651,6 +653,7 @@
       <id>full</id>
       <properties>
         <e2e.full>true</e2e.full>
+        <e2e.alone.compiler.level>4</e2e.alone.compiler.level>
         <e2e.excluded.tag>nothing</e2e.excluded.tag>
       </properties>
     </profile>
@@ -664,6 +667,7 @@
       </activation>
       <properties>
         <e2e.full>true</e2e.full>
+        <e2e.alone.compiler.level>4</e2e.alone.compiler.level>
         <e2e.excluded.tag>nothing</e2e.excluded.tag>
       </properties>
     </profile>
