@@ -12,7 +12,8 @@ class SessionErrorTest {
     "UNKNOWN_NODE, heartbeats to the manager failed: NOT_FOUND: node not registered",
     "COPY_OF_NODE, the machine at 192.0.2.2 is a copy of node a",
     "UNIMPLEMENTED, UNIMPLEMENTED: unknown service",
-    "OTHER, UNAVAILABLE: io exception"
+    "UNREACHABLE, UNAVAILABLE: io exception",
+    "OTHER, UNAVAILABLE: this manager lost its connection to the leader (io exception)"
   })
   void aManagersTextIsDecodedAndKeepsItsKindAfterAPrefix(SessionError.Kind kind, String text) {
     assertEquals(
