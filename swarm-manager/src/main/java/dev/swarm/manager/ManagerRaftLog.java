@@ -156,15 +156,18 @@ final class ManagerRaftLog implements AutoCloseable {
       throws IOException {
     boolean begins = options.founding().isPresent() || options.restored().isPresent();
     // Keys without a log are fetched again, so that a voter cannot start with an empty log.
-    if (file.exists() && (exists || begins)) {
+    boolean joins = !exists && !begins && !options.managers().get().isEmpty();
+    if (file.exists() && !joins) {
       DataKeys loaded = file.load(options.unlock());
       if (options.unlock().isPresent() && !file.isEncrypted()) {
         // A certificate renewal encrypted the node's key while this manager was lagging.
         file.store(loaded, options.unlock());
       }
-      return loaded;
+      if (exists || begins) {
+        return loaded;
+      }
     }
-    if (!exists && !begins && options.managers().get().isEmpty()) {
+    if (!exists && !begins && !joins) {
       throw new IOException(
           "cannot start the manager: no Raft log of cluster "
               + options.identity().current().clusterId()

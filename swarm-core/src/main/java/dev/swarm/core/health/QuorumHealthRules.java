@@ -52,8 +52,8 @@ final class QuorumHealthRules {
           "running tasks continue, but the swarm accepts no changes and replaces no failed tasks",
           (unresponsive.size() == 1 ? "start the daemon of " : "start the daemons of ")
               + String.join(", ", unresponsive)
-              + "; if a daemon already runs, 'swarm info' on its node shows the cause, such as a lock"
-              + "; if a majority is permanently lost or has new IP addresses, "
+              + "; if a daemon already runs, 'swarm info' on its node shows the cause, such as"
+              + " a lock; if a majority is permanently lost or has new IP addresses, "
               + recovery(facts, state, raft.logs()));
     } else if (facts.managers().stream().anyMatch(ManagerHealth::leads)) {
       problems.add(
