@@ -71,9 +71,7 @@ class JoinTest {
   void nodeSavesANewManagerListOnceItsDiskWorksAgain() throws Exception {
     SwarmNode first = nodes.initialized("first");
     Path state = nodes.dataDir("first").resolve("swarm/state.json");
-    Path obstacle = state.resolveSibling("state.json" + DurableFiles.UNFINISHED).resolve("full");
-    EmbeddedNodes.await(
-        "no write is in progress", () -> Files.exists(Files.createDirectories(obstacle)));
+    Path obstacle = blockWrites(state);
     SwarmNode second = nodes.start("second");
     EmbeddedNodes.join(
         () -> second.join(first.client().joinTokens().manager(), nodes.address("first")),
@@ -84,6 +82,29 @@ class JoinTest {
 
     EmbeddedNodes.await("the error has ended", () -> first.status().error().isEmpty());
     assertTrue(Files.readString(state).contains(second.id()));
+  }
+
+  @Test
+  void managerKeepsRunningIfItCannotSaveANewAddress() throws Exception {
+    SwarmNode first = nodes.initialized("first");
+    Path obstacle = blockWrites(nodes.dataDir("first").resolve("swarm/state.json"));
+    String address = nodes.address("moved");
+
+    assertFails("cannot save this node's new address", () -> first.changeAddress(address, address));
+
+    Files.delete(obstacle);
+    assertEquals(
+        nodes.address("first"),
+        first.client().nodes().get(first.id()).getManagerStatus().getAddr());
+  }
+
+  /** Returns the directory to delete when the file's writes are to work again. */
+  private static Path blockWrites(Path file) {
+    Path obstacle =
+        file.resolveSibling(file.getFileName() + DurableFiles.UNFINISHED).resolve("full");
+    EmbeddedNodes.await(
+        "no write is in progress", () -> Files.exists(Files.createDirectories(obstacle)));
+    return obstacle;
   }
 
   private static void assertFails(String reason, Runnable join) {

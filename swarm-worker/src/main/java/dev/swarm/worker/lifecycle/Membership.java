@@ -360,7 +360,8 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  private synchronized void storeState() {
+  /** Saves the addresses, and retries a failure in the background. */
+  synchronized void storeState() {
     try {
       files.store(state);
       storeProblem = "";

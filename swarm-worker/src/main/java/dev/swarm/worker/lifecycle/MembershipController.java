@@ -123,9 +123,11 @@ final class MembershipController {
       NodeIdentity identity, NodeDirectory.State state, Optional<KeyPassphrase> unlock) {
     try {
       directory.store(state);
-    } catch (IOException | RuntimeException e) {
-      fail(CANNOT_RESUME + Reason.of(e));
-      return Optional.empty();
+    } catch (IOException e) {
+      // The other managers can need this one, and a full disk must not stop it permanently.
+      Optional<Membership> resumed = resume(identity, state, unlock);
+      resumed.ifPresent(Membership::storeState);
+      return resumed;
     }
     return resume(identity, state, unlock);
   }

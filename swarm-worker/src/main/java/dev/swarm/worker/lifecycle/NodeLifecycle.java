@@ -235,12 +235,7 @@ public final class NodeLifecycle implements AutoCloseable {
     NodeIdentity identity = old.identity();
     NodeDirectory.State before = old.state();
     NodeDirectory.State after = addresses.withOnlyManager(identity.nodeId());
-    try {
-      directory.store(after);
-    } catch (IOException e) {
-      throw new SwarmException(
-          "cannot save this node's new address to the data directory: " + e.getMessage(), e);
-    }
+    storeNewAddress(after);
     old.close();
     // The key is read after the close, because a running manager may still change it.
     Optional<KeyPassphrase> unlock = old.unlockKey();
@@ -330,6 +325,16 @@ public final class NodeLifecycle implements AutoCloseable {
     }
   }
 
+  /** Call before the node stops, so that a failure changes nothing. */
+  private void storeNewAddress(NodeDirectory.State addresses) {
+    try {
+      directory.store(addresses);
+    } catch (IOException e) {
+      throw new SwarmException(
+          "cannot save this node's new address to the data directory: " + e.getMessage(), e);
+    }
+  }
+
   private void restartAt(Membership now, NodeDirectory.State addresses) {
     NodeIdentity identity = now.identity();
     // This node's entry in the manager list has the old address, where nothing listens anymore.
@@ -341,6 +346,7 @@ public final class NodeLifecycle implements AutoCloseable {
         others.isEmpty()
             ? addresses.withOnlyManager(identity.nodeId())
             : addresses.withManagers(others);
+    storeNewAddress(after);
     now.close();
     Membership moved =
         membershipController
