@@ -572,6 +572,8 @@ class ArchitectureTest {
             Stream.concat(
                     CORE.keySet().stream().map(name -> "dev.swarm.core." + name),
                     CONTROL.keySet().stream().map(kind -> "dev.swarm.core.control." + kind))
+                // A package's rule also covers its subpackage "internal".
+                .flatMap(name -> Stream.of(name, name + ".internal"))
                 .toArray(String[]::new))
         .check(imported);
   }

@@ -3,9 +3,7 @@ package dev.swarm.core.health;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.internal.LogPosition;
 import dev.swarm.core.health.internal.RaftObservations;
-import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +15,7 @@ final class QuorumHealthRules {
   private static final Comparator<LogPosition> OLDEST_FIRST =
       Comparator.comparingLong(LogPosition::term)
           .thenComparingLong(LogPosition::index)
-          .thenComparing(log -> log.manager().id());
+          .thenComparing(LogPosition::managerId);
 
   private QuorumHealthRules() {}
 
@@ -113,7 +111,7 @@ final class QuorumHealthRules {
   }
 
   private static String recovery(HealthFacts facts, Snapshot state, List<LogPosition> logs) {
-    List<String> known = logs.stream().map(log -> log.manager().id()).toList();
+    List<String> known = logs.stream().map(LogPosition::managerId).toList();
     boolean comparable =
         facts.managers().stream()
             .allMatch(manager -> manager.answer().isEmpty() || known.contains(manager.id()));
@@ -124,15 +122,15 @@ final class QuorumHealthRules {
             newest ->
                 "force a new cluster from the newest Raft log that is reachable: run 'swarm init"
                     + " --force-new-cluster' on manager "
-                    + nameOf(newest.manager(), state))
+                    + managerOf(newest, state))
         .orElse(
             "force a new cluster: run 'swarm init --force-new-cluster' on the surviving manager"
                 + " that lost contact with the leader last");
   }
 
   /** A manager with an outdated log may not know the node. */
-  private static String nameOf(Peer manager, Snapshot state) {
-    String name = state.nodes().find(new NodeId(manager.id())).map(Node::name).orElse(manager.id());
-    return manager.address().isEmpty() ? name : name + " (" + manager.address() + ")";
+  private static String managerOf(LogPosition log, Snapshot state) {
+    String name = state.nodeName(new NodeId(log.managerId()));
+    return log.address().isEmpty() ? name : name + " (" + log.address() + ")";
   }
 }

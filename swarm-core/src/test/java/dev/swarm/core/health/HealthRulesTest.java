@@ -14,7 +14,6 @@ import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
@@ -322,9 +321,8 @@ class HealthRulesTest {
 
   @Test
   void lostQuorumNamesTheManagerWithTheNewestLogEvenIfItIsUnlisted() {
-    LogPosition longer =
-        new LogPosition(new Peer(manager("m1", LEADERLESS).id(), "m1:2377"), 2, 90);
-    LogPosition laterTerm = new LogPosition(new Peer("m4", "m4:2377"), 3, 80);
+    LogPosition longer = new LogPosition("m1", "m1:2377", 2, 90);
+    LogPosition laterTerm = new LogPosition("m4", "m4:2377", 3, 80);
 
     assertTrue(recoveryAdvice(longer).endsWith("(m1:2377)"));
     assertTrue(recoveryAdvice(longer, laterTerm).endsWith("on manager m4 (m4:2377)"));

@@ -212,7 +212,9 @@ public final class Checkup {
       foreignHosts.addAll(response.getForeignHostsList());
       rivalLeaders.addAll(response.getRivalLeadersList());
       if (response.getLastLogTerm() > 0) {
-        logs.add(new LogPosition(peer, response.getLastLogTerm(), response.getLastLogIndex()));
+        logs.add(
+            new LogPosition(
+                peer.id(), peer.address(), response.getLastLogTerm(), response.getLastLogIndex()));
       }
     }
 

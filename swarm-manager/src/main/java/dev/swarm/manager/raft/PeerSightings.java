@@ -48,7 +48,8 @@ final class PeerSightings {
     candidates.put(
         candidate.id(),
         new Candidacy(
-            new LogPosition(candidate, last.getTerm(), last.getIndex()), Timestamp.currentTime()));
+            new LogPosition(candidate.id(), address, last.getTerm(), last.getIndex()),
+            Timestamp.currentTime()));
   }
 
   List<LogPosition> candidates() {

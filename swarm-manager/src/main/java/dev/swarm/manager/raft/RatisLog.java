@@ -217,7 +217,13 @@ public final class RatisLog implements ReplicatedLog {
         .map(RaftReplica::members)
         .filter(members -> !members.isCopying())
         .map(RaftMembershipAdmin::lastEntry)
-        .map(last -> new LogPosition(options.self(), last.getTerm(), last.getIndex()));
+        .map(
+            last ->
+                new LogPosition(
+                    options.self().id(),
+                    options.self().address(),
+                    last.getTerm(),
+                    last.getIndex()));
   }
 
   /** Returns the managers that recently asked for this replica's vote, even unknown ones. */
