@@ -104,7 +104,7 @@ record Link(Boot from, String address) implements ClientInterceptor {
     @Override
     public void sendMessage(Q message) {
       if (name.equals("AppendEntries") && message instanceof RaftMessage append) {
-        name += " with " + Failpoints.describe(append);
+        name = "AppendEntries with " + Failpoints.describe(append);
       }
       if (delivers()) {
         super.sendMessage(message);
