@@ -6,8 +6,6 @@ import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.GetNodeRequest;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
-import docker.swarmkit.v1.NodeSpec;
-import docker.swarmkit.v1.UpdateNodeRequest;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -36,16 +34,10 @@ final class ManagerSelfDemoter {
         return;
       }
       Node self = get(control, nodeId);
-      NodeSpec desired = self.getSpec().toBuilder().setDesiredRole(NodeRole.WORKER).build();
       var unused =
           control
               .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
-              .updateNode(
-                  UpdateNodeRequest.newBuilder()
-                      .setNodeId(nodeId)
-                      .setNodeVersion(self.getMeta().getVersion())
-                      .setSpec(desired)
-                      .build());
+              .updateNode(DesiredRoles.change(self, NodeRole.WORKER));
       Deadline deadline = Deadline.after(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
       while (!deadline.isExpired() && !manager.ended().toCompletableFuture().isDone()) {
         if (isWorker(control, nodeId)) {

@@ -6,7 +6,6 @@ import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.ListNodesRequest;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
-import docker.swarmkit.v1.UpdateNodeRequest;
 import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -59,7 +58,8 @@ final class OtherManagersDemoter {
     }
     try {
       return nodes().stream()
-          .anyMatch(node -> isSelf(node) && node.hasManagerStatus() && isDesiredManager(node));
+          .anyMatch(
+              node -> isSelf(node) && node.hasManagerStatus() && DesiredRoles.isManager(node));
     } catch (StatusRuntimeException e) {
       LOG.debug("no quorum answers before the new cluster is forced", e);
       return false;
@@ -71,9 +71,11 @@ final class OtherManagersDemoter {
     try {
       List<Node> others =
           nodes().stream()
-              .filter(node -> !isSelf(node) && (node.hasManagerStatus() || isDesiredManager(node)))
+              .filter(
+                  node ->
+                      !isSelf(node) && (node.hasManagerStatus() || DesiredRoles.isManager(node)))
               .toList();
-      others.stream().filter(OtherManagersDemoter::isDesiredManager).forEach(this::demote);
+      others.stream().filter(DesiredRoles::isManager).forEach(this::demote);
       return others.isEmpty() && manager.leads();
     } catch (StatusRuntimeException e) {
       LOG.debug("cannot list the other managers, retrying", e);
@@ -84,14 +86,7 @@ final class OtherManagersDemoter {
   /** The leader refuses a running manager's demotion until the failed managers are demoted. */
   private void demote(Node node) {
     try {
-      var unused =
-          control()
-              .updateNode(
-                  UpdateNodeRequest.newBuilder()
-                      .setNodeId(node.getId())
-                      .setNodeVersion(node.getMeta().getVersion())
-                      .setSpec(node.getSpec().toBuilder().setDesiredRole(NodeRole.WORKER))
-                      .build());
+      var unused = control().updateNode(DesiredRoles.change(node, NodeRole.WORKER));
     } catch (StatusRuntimeException e) {
       LOG.debug("cannot demote manager {} yet, retrying", node.getId(), e);
     }
@@ -108,9 +103,5 @@ final class OtherManagersDemoter {
 
   private boolean isSelf(Node node) {
     return node.getId().equals(self);
-  }
-
-  private static boolean isDesiredManager(Node node) {
-    return node.getSpec().getDesiredRole() == NodeRole.MANAGER;
   }
 }

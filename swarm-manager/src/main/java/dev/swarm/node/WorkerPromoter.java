@@ -5,8 +5,6 @@ import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.ListNodesRequest;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
-import docker.swarmkit.v1.UpdateNodeRequest;
-import docker.swarmkit.v1.Version;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
@@ -30,10 +28,10 @@ final class WorkerPromoter {
         ControlGrpc.newBlockingStub(leader).withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS);
     try {
       List<Node> nodes = control.listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
-      long managers = nodes.stream().filter(WorkerPromoter::hasDesiredManagerRole).count();
+      long managers = nodes.stream().filter(DesiredRoles::isManager).count();
       for (Node node : nodes) {
-        if (node.getId().equals(nodeId) && !hasDesiredManagerRole(node) && managers < most) {
-          var unused = control.updateNode(manager(node));
+        if (node.getId().equals(nodeId) && !DesiredRoles.isManager(node) && managers < most) {
+          var unused = control.updateNode(DesiredRoles.change(node, NodeRole.MANAGER));
           LOG.info(
               "promoting node {} to manager at that node's request during swarm bootstrap", nodeId);
         }
@@ -44,17 +42,5 @@ final class WorkerPromoter {
           nodeId,
           e);
     }
-  }
-
-  private static boolean hasDesiredManagerRole(Node node) {
-    return node.getSpec().getDesiredRole() == NodeRole.MANAGER;
-  }
-
-  private static UpdateNodeRequest manager(Node node) {
-    return UpdateNodeRequest.newBuilder()
-        .setNodeId(node.getId())
-        .setNodeVersion(Version.newBuilder().setIndex(node.getMeta().getVersion().getIndex()))
-        .setSpec(node.getSpec().toBuilder().setDesiredRole(NodeRole.MANAGER))
-        .build();
   }
 }
