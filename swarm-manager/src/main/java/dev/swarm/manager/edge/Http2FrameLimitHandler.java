@@ -43,6 +43,8 @@ final class Http2FrameLimitHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
+    // TLS still decrypts the buffered records of a closed connection. They must start no call.
+    ended |= !ctx.channel().isOpen();
     if (message instanceof ByteBuf bytes && !ended) {
       countCalls(ctx);
       meter.read(bytes, clock.nanoTime()).ifPresent(what -> end(ctx, "sent too many " + what));

@@ -72,9 +72,12 @@ public final class PortLoops implements AutoCloseable {
     return done;
   }
 
+  /** Waits until the loops have stopped reading, for up to 3 s. */
   @Override
   public void close() {
     var unused = accepting.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
-    var unusedFuture = reading.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    reading
+        .shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
+        .awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
   }
 }
