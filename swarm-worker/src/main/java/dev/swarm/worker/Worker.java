@@ -504,7 +504,7 @@ public final class Worker implements AutoCloseable {
                         + nodeId.get()
                         + ": add the node to that manager's swarm first, or connect the worker to a"
                         + " manager of the swarm that the node joined"));
-        case UNIMPLEMENTED, HEARTBEAT_TIMEOUT, OTHER -> {}
+        case UNIMPLEMENTED, HEARTBEAT_TIMEOUT, UNREACHABLE, OTHER -> {}
       }
     }
 
