@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -23,6 +24,12 @@ public final class HostNetworks {
 
   private static final Path ROUTES = Path.of("/proc/net/route");
 
+  /** Lists all routing tables, but without the routes' interfaces. */
+  private static final Path ALL_TABLES = Path.of("/proc/net/fib_trie");
+
+  private static final Pattern TRIE_ADDRESS = Pattern.compile("\\s*\\|-- ([0-9.]+)");
+  private static final Pattern TRIE_ROUTE = Pattern.compile("\\s*(/\\d+) \\S+ UNICAST.*");
+
   /** Matches loopback and the interfaces of the container engine and Swarm. */
   private static final Pattern IGNORED =
       Pattern.compile("lo|docker0|docker_gwbridge|br-[0-9a-f]{12}|swing0|podman\\d+");
@@ -33,25 +40,27 @@ public final class HostNetworks {
 
   /**
    * Returns up to 32 IPv4 subnets of this machine in CIDR notation: first its interface addresses,
-   * such as {@code 10.0.0.7/24}, then its route destinations. If the interfaces or {@code
-   * /proc/net/route} cannot be read, that part is omitted.
+   * such as {@code 10.0.0.7/24}, then the destinations in all its routing tables. A part that
+   * cannot be read is omitted.
    */
   public static List<String> current() {
-    List<String> routes;
-    try {
-      routes = Files.readAllLines(ROUTES);
-    } catch (IOException notLinux) {
-      routes = List.of();
-    }
-    return of(interfaceAddresses(), routes);
+    return of(interfaceAddresses(), lines(ROUTES), lines(ALL_TABLES));
   }
 
-  static List<String> of(List<String> addresses, List<String> routeTable) {
+  private static List<String> lines(Path file) {
+    try {
+      return Files.readAllLines(file);
+    } catch (IOException notLinux) {
+      return List.of();
+    }
+  }
+
+  static List<String> of(List<String> addresses, List<String> mainTable, List<String> allTables) {
     List<Subnet> networks = new ArrayList<>();
     addresses.stream().sorted().flatMap(text -> Subnet.parse(text).stream()).forEach(networks::add);
     List<Subnet> routes =
-        routeTable.stream()
-            .flatMap(HostNetworks::destination)
+        Stream.concat(mainTable.stream().flatMap(HostNetworks::destination), otherTables(allTables))
+            .filter(route -> route.bits() >= ROUTE_BITS_MIN)
             .sorted(Comparator.comparingInt(Subnet::bits).thenComparing(Subnet::first))
             .toList();
     for (Subnet route : routes) {
@@ -103,6 +112,27 @@ public final class HostNetworks {
             + (address & 255)
             + "/"
             + bits;
-    return bits < ROUTE_BITS_MIN ? Stream.empty() : Subnet.parse(text).stream();
+    return Subnet.parse(text).stream();
+  }
+
+  /** Returns the destinations in the numbered tables, such as Tailscale's table 52. */
+  private static Stream<Subnet> otherTables(List<String> allTables) {
+    Stream.Builder<Subnet> destinations = Stream.builder();
+    boolean numbered = false;
+    String address = "";
+    for (String line : allTables) {
+      if (!line.startsWith(" ")) {
+        numbered = line.startsWith("Id ");
+      } else if (numbered) {
+        Matcher leaf = TRIE_ADDRESS.matcher(line);
+        Matcher route = TRIE_ROUTE.matcher(line);
+        if (leaf.matches()) {
+          address = leaf.group(1);
+        } else if (route.matches()) {
+          Subnet.parse(address + route.group(1)).ifPresent(destinations::add);
+        }
+      }
+    }
+    return destinations.build();
   }
 }

@@ -35,7 +35,55 @@ class HostNetworksTest {
 
     assertEquals(
         List.of("10.0.0.2/32", "192.168.1.7/24", "10.0.0.0/16"),
-        HostNetworks.of(List.of("192.168.1.7/24", "10.0.0.2/32"), table));
+        HostNetworks.of(List.of("192.168.1.7/24", "10.0.0.2/32"), table, List.of()));
+  }
+
+  @Test
+  void listsTheRoutesOfNumberedTables() {
+    // Linux printed this for a host with Tailscale's routes, a WireGuard table and docker0.
+    String trie =
+        """
+        Id 52:
+          +-- 0.0.0.0/0 3 0 5
+             +-- 0.0.0.0/4 2 0 2
+                |-- 0.0.0.0
+                   /0 link UNICAST
+                |-- 10.0.0.0
+                   /24 link UNICAST
+                   /22 link UNICAST
+             |-- 100.100.100.100
+                /32 link UNICAST
+             |-- 192.168.0.0
+                /16 universe THROW
+        Id 51820:
+          |-- 10.9.0.0
+             /16 link UNICAST
+        Main:
+          |-- 172.17.0.0
+             /16 link UNICAST
+        Local:
+          +-- 0.0.0.0/0 2 0 2
+             +-- 96.0.0.0/3 2 0 2
+                |-- 100.101.102.103
+                   /32 host LOCAL
+                +-- 127.0.0.0/8 2 0 2
+                   +-- 127.0.0.0/31 1 0 0
+                      |-- 127.0.0.0
+                         /8 host LOCAL
+                      |-- 127.0.0.1
+                         /32 host LOCAL
+                   |-- 127.255.255.255
+                      /32 link BROADCAST
+             +-- 172.17.0.0/16 2 0 2
+                |-- 172.17.0.1
+                   /32 host LOCAL
+                |-- 172.17.255.255
+                   /32 link BROADCAST
+        """;
+
+    assertEquals(
+        List.of("10.9.0.0/16", "10.0.0.0/22", "100.100.100.100/32"),
+        HostNetworks.of(List.of(), List.of(), trie.lines().toList()));
   }
 
   @Test
@@ -45,7 +93,7 @@ class HostNetworksTest {
             .mapToObj(i -> route("eth0", "10.9." + i + ".0", "255.255.255.0"))
             .toList();
 
-    List<String> networks = HostNetworks.of(List.of("192.168.1.7/24"), table);
+    List<String> networks = HostNetworks.of(List.of("192.168.1.7/24"), table, List.of());
 
     assertEquals(HostNetworks.COUNT_MAX, networks.size());
     assertEquals("192.168.1.7/24", networks.getFirst());
