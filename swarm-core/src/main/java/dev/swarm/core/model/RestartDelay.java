@@ -47,9 +47,13 @@ public final class RestartDelay {
         task.state().isTerminal()
             ? task.attempt().ranFor()
             : Duration.between(task.runningSince(), now);
+    return ran.compareTo(healthyAfter(task)) >= 0;
+  }
+
+  /** Returns the run time after which a task's earlier failures no longer count. */
+  public static Duration healthyAfter(Task task) {
     Duration window = task.template().policy().restart().window();
-    Duration healthy = window.isZero() ? HEALTHY : window.compareTo(MAX) < 0 ? window : MAX;
-    return ran.compareTo(healthy) >= 0;
+    return window.isZero() ? HEALTHY : window.compareTo(MAX) < 0 ? window : MAX;
   }
 
   public static boolean isNone(RestartPolicy policy, int failures) {

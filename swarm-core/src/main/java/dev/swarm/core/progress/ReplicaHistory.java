@@ -2,6 +2,7 @@ package dev.swarm.core.progress;
 
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.HealthCheckError;
+import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
@@ -9,6 +10,9 @@ import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.ServiceProgress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +24,16 @@ import java.util.Optional;
  * @param lastFailure the newest failed task, if it has not been replaced by a running one
  * @param failures how often the replica has failed since the awaited change
  * @param ended whether the replica has exited and is not restarted
+ * @param crashedAfter the longest run of the tasks that have just failed in a row, unless it was a
+ *     healthy one
  */
 record ReplicaHistory(
-    Task task, boolean running, Optional<Task> lastFailure, int failures, boolean ended) {
+    Task task,
+    boolean running,
+    Optional<Task> lastFailure,
+    int failures,
+    boolean ended,
+    Duration crashedAfter) {
   /**
    * Summarizes a replica.
    *
@@ -54,7 +65,31 @@ record ReplicaHistory(
         task.state() == TaskState.RUNNING && task.isRunnable() && !seen.isStranded(task),
         failed.isEmpty() ? Optional.empty() : Optional.of(failed.getLast()),
         Math.max(failed.size(), recorded),
-        ended);
+        ended,
+        crashedAfter(task, tasks));
+  }
+
+  private static Duration crashedAfter(Task task, List<Task> tasks) {
+    return tasks.reversed().stream()
+        .filter(ServiceObservation::hasFailed)
+        .limit(task.attempt().failures())
+        .map(failed -> failed.attempt().ranFor())
+        .filter(ran -> ran.compareTo(RestartDelay.healthyAfter(task)) < 0)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+  }
+
+  /**
+   * Returns when a running replica has shown that it no longer crashes: its task has outlived the
+   * failed ones by the monitor period, or is healthy by the restart policy.
+   */
+  Instant recoveredAt(Duration monitor) {
+    if (task.attempt().failures() == 0) {
+      return Instant.MIN;
+    }
+    return task.runningSince()
+        .plus(
+            Collections.min(List.of(crashedAfter.plus(monitor), RestartDelay.healthyAfter(task))));
   }
 
   static boolean isAfter(Task task, long since) {

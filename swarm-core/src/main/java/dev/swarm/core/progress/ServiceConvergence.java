@@ -434,7 +434,7 @@ public final class ServiceConvergence {
       return doneIf(false);
     }
     // The orchestrator has monitored the new tasks, but not the restarts of those that failed.
-    return UpdateRules.toleratesFailures(service) ? monitor() : Progresses.done();
+    return UpdateRules.toleratesFailures(service) ? monitor() : doneAt(now, now);
   }
 
   private Progress withoutNodes() {
@@ -452,9 +452,7 @@ public final class ServiceConvergence {
   }
 
   private Progress monitor() {
-    Duration period =
-        UpdatePolicy.parse(service.spec().hasUpdate(), service.spec().getUpdate()).monitor();
-    Instant stable = whenAllHaveRun(period);
+    Instant stable = whenAllHaveRun(monitorPeriod());
     Instant healthy =
         hasTakenOver()
             ? whenAllHaveRun(hasHealthCheck() ? Duration.ZERO : UNCHECKED_RUN_MIN)
@@ -462,13 +460,30 @@ public final class ServiceConvergence {
     if (request.getGoal() == Goal.HEALTHY && healthy.isBefore(stable)) {
       stable = healthy;
     }
-    if (!stable.isAfter(now)) {
+    return doneAt(stable, healthy);
+  }
+
+  /** A crashing task also runs for a moment, so no wait ends before the replicas have recovered. */
+  private Progress doneAt(Instant stable, Instant healthy) {
+    Instant recovered =
+        matching(ReplicaHistory::running)
+            .map(replica -> replica.recoveredAt(monitorPeriod()))
+            .max(Comparator.naturalOrder())
+            .orElse(now);
+    Instant done = recovered.isAfter(stable) ? recovered : stable;
+    if (!done.isAfter(now)) {
       return Progresses.done();
     }
-    out.setStableIn(Durations.toWire(Duration.between(now, stable)));
-    out.setHealthy(!healthy.isAfter(now));
+    out.setStableIn(Durations.toWire(Duration.between(now, done)));
+    out.setHealthy(!healthy.isAfter(now) && !recovered.isAfter(now));
     return Progresses.waiting(
-        "its tasks are running, but the update's monitor period has not elapsed");
+        recovered.isAfter(stable)
+            ? "its tasks are running, but have only just been restarted after a failure"
+            : "its tasks are running, but the update's monitor period has not elapsed");
+  }
+
+  private Duration monitorPeriod() {
+    return UpdatePolicy.parse(service.spec().hasUpdate(), service.spec().getUpdate()).monitor();
   }
 
   private Instant whenAllHaveRun(Duration period) {
