@@ -1,6 +1,5 @@
 package dev.swarm.node;
 
-import dev.swarm.core.model.Cluster;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Generations;
@@ -85,11 +84,9 @@ final class ClusterInitializer {
   private Snapshot firstState(ClusterBootstrap created) {
     Instant now = clock.now();
     Generations.Start start = Generations.first(now);
-    Cluster cluster = created.cluster();
     ClusterBootstrap numbered =
         new ClusterBootstrap(
-            cluster.withObject(
-                cluster.object().toBuilder().setGeneration(start.generation()).build()),
+            start.storedIn(created.cluster()),
             created.node(),
             created.identity(),
             created.networks());

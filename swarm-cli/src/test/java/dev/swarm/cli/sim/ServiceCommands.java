@@ -22,6 +22,8 @@ import dev.swarm.v1.UpdateActionRequest;
 import dev.swarm.v1.UpdatesGrpc;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.GetServiceRequest;
+import docker.swarmkit.v1.GetServiceResponse;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.RemoveTaskRequest;
 import docker.swarmkit.v1.Service;
@@ -88,6 +90,8 @@ record ServiceCommands(SimClient client) {
                               .setRollout(reply.getRollout())
                               .clearSince()
                               .setExpectsRollback(true)));
+      case "docker service update" -> resubmit(service, UpdateServiceRequest.Rollback.NONE);
+      case "docker service rollback" -> rollBackResubmission(id);
       case "swarm service rm" -> remove(service);
       case "swarm service promote" ->
           client
@@ -127,6 +131,34 @@ record ServiceCommands(SimClient client) {
                   .build());
       default -> throw client.unknownCommand();
     };
+  }
+
+  /** Submits the present spec, as an image updater does. */
+  private CompletionStage<Result> resubmit(
+      Service service, UpdateServiceRequest.Rollback rollback) {
+    return client.submit(
+        ControlGrpc.getUpdateServiceMethod(),
+        update(service)
+            .setSpec(service.getSpec())
+            .setRollback(rollback)
+            .setDockerClient(true)
+            .build());
+  }
+
+  /** Rolls an unchanged update back, as an image updater does if its wait times out. */
+  private CompletionStage<Result> rollBackResubmission(String id) {
+    return client
+        .call(
+            ControlGrpc.getGetServiceMethod(),
+            GetServiceRequest.newBuilder().setServiceId(id).setDockerClient(true).build())
+        .thenApply(GetServiceResponse::getService)
+        .thenCompose(
+            seen ->
+                resubmit(
+                    seen,
+                    seen.getPreviousSpec().equals(seen.getSpec())
+                        ? UpdateServiceRequest.Rollback.PREVIOUS
+                        : UpdateServiceRequest.Rollback.NONE));
   }
 
   private static Service named(List<Service> all, String name) {

@@ -36,12 +36,17 @@ final class ServiceGenerator {
     if (dice < 30 && state.services().size() < SERVICES_MAX) {
       return Optional.of(create(state));
     }
-    return pick(state, _ -> true)
-        .map(
-            service ->
-                dice < 82
-                    ? "swarm service update" + change(service) + " " + service.name()
-                    : "swarm service " + (dice < 91 ? "rollback " : "rm ") + service.name());
+    return pick(state, _ -> true).map(service -> command(dice, service) + " " + service.name());
+  }
+
+  private String command(int dice, Service service) {
+    if (dice < 76) {
+      return "swarm service update" + change(service);
+    }
+    if (dice < 82) {
+      return "docker service " + (dice < 80 ? "update" : "rollback");
+    }
+    return "swarm service " + (dice < 91 ? "rollback" : "rm");
   }
 
   private Optional<Service> pick(Snapshot state, Predicate<Service> suitable) {

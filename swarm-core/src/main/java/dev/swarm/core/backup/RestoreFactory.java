@@ -4,6 +4,7 @@ import dev.swarm.core.Sha256;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.v1.VolumeBackup;
@@ -36,7 +37,10 @@ record RestoreFactory(Snapshot state, Decision.Context context) {
     }
     VolumeMark old = source.map(NodeVolume::mark).orElse(VolumeMarks.NONE);
     long known = old.getDataId() != 0 ? old.getDataId() : backup.getDataId();
-    long generation = Math.max(context.index(), Math.max(old.getGeneration(), old.getSent()) + 1);
+    long generation =
+        Math.max(
+            Generations.absolute(state, context.index()),
+            Math.max(old.getGeneration(), old.getSent()) + 1);
     long dataId = known != 0 ? known : newDataId();
     return restore
         .setBackup(backup)

@@ -5,6 +5,7 @@ import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Generations;
 import java.util.List;
 
 /** Issues a leader's fencing token. Like a task's, it derives from the index of a Raft entry. */
@@ -17,6 +18,9 @@ public final class LeaderToken {
   /** Commits an entry that changes no object, and replies with a token above all earlier ones. */
   public static Decision<Long> issue() {
     return (draft, context) ->
-        Verdict.accept(List.of(NO_OP), committed -> context.index() * TaskInstance.TOKENS_PER_TASK);
+        Verdict.accept(
+            List.of(NO_OP),
+            committed ->
+                Generations.absolute(committed, context.index()) * TaskInstance.TOKENS_PER_TASK);
   }
 }

@@ -15,7 +15,8 @@ import java.util.Optional;
 
 /**
  * Recognizes the client requests that change nothing. They get no Raft entry, and so no new version
- * or event, which would make a reconciler repeat them without end.
+ * or event, which would make a reconciler repeat them without end. Docker's clients are the
+ * exception: they take a higher version as the proof of an update.
  */
 public final class UnchangedWrites {
   private UnchangedWrites() {}

@@ -122,7 +122,10 @@ public final class FeatureLevel {
   /** The format version that adds what a Compose project keeps across {@code down}. */
   public static final int PROJECT_STATE = 10;
 
-  private static final int KNOWN = PROJECT_STATE;
+  /** The format version that adds unchanged updates by Docker's clients, and the index offset. */
+  public static final int RESUBMISSIONS = 11;
+
+  private static final int KNOWN = RESUBMISSIONS;
 
   private FeatureLevel() {}
 

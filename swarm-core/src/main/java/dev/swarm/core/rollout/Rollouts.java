@@ -15,6 +15,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.volume.Volumes;
+import dev.swarm.log.v1.Resubmission;
 import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.ServiceRollout.Outcome;
 import docker.swarmkit.v1.ServiceSpec;
@@ -73,6 +74,11 @@ public record Rollouts(Snapshot state, Service service, Instant now) {
     return history().completed().filter(spec -> service.stable().isPresent());
   }
 
+  /** Returns empty unless Docker's clients see the current spec as the previous one too. */
+  public Optional<Resubmission> resubmission() {
+    return history().resubmission();
+  }
+
   /**
    * Whether the current rollout is a rollback that undoes the version which the service had at a
    * Raft index, before that version or a later one completed.
@@ -119,6 +125,12 @@ public record Rollouts(Snapshot state, Service service, Instant now) {
    * @param behindCanaries the next value of {@link #behindCanaries()}
    */
   public Optional<Change> store(Outcome outcome, Optional<ServiceSpec> behindCanaries) {
+    return store(outcome, behindCanaries, resubmission());
+  }
+
+  /** Like {@link #store(Outcome, Optional)}, with the next value of {@link #resubmission()}. */
+  public Optional<Change> store(
+      Outcome outcome, Optional<ServiceSpec> behindCanaries, Optional<Resubmission> resubmission) {
     RolloutHistory old = history();
     List<ServiceRollout> ended = new ArrayList<>(old.ended());
     if (outcome != Outcome.OPEN && stored(idOf(service)).isEmpty()) {
@@ -128,7 +140,7 @@ public record Rollouts(Snapshot state, Service service, Instant now) {
       ended.removeFirst();
     }
     RolloutHistory next =
-        new RolloutHistory(old.id(), old.meta(), List.copyOf(ended), behindCanaries);
+        new RolloutHistory(old.id(), old.meta(), List.copyOf(ended), behindCanaries, resubmission);
     return state.featureLevel() < FeatureLevel.ROLLOUTS || next.equals(old)
         ? Optional.empty()
         : Optional.of(new Change.Put<>(StoredKinds.ROLLOUTS, next));

@@ -48,6 +48,7 @@ final class DeployCodec {
             .setMeta(ToWire.meta(history.meta()))
             .addAllEnded(history.ended());
     history.completed().ifPresent(record::setCompleted);
+    history.resubmission().ifPresent(record::setResubmission);
     return record.build();
   }
 
@@ -56,7 +57,8 @@ final class DeployCodec {
         record.getServiceId(),
         FromWire.meta(record.getMeta()),
         record.getEndedList(),
-        Optional.of(record.getCompleted()).filter(spec -> record.hasCompleted()));
+        Optional.of(record.getCompleted()).filter(spec -> record.hasCompleted()),
+        Optional.of(record.getResubmission()).filter(unused -> record.hasResubmission()));
   }
 
   static ProjectRecord encode(Project project) {

@@ -2,9 +2,11 @@ package dev.swarm.core.store;
 
 import static dev.swarm.core.store.OrchestrationPause.GENERATION_BITS;
 
+import dev.swarm.core.model.Cluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 
 /**
  * Numbers a swarm's restores from backup. A backup knows nothing of later restores, so the clock
@@ -22,7 +24,7 @@ public final class Generations {
   /** Allows a million versions per second, and keeps them exact in JavaScript's numbers. */
   private static final int VERSION_BITS = 20;
 
-  /** Stored by a swarm that was never restored, but whose versions start from the clock. */
+  /** Stored by a swarm that was never restored. In version 0.3, its versions were high. */
   private static final int NEVER_RESTORED = 1;
 
   private Generations() {}
@@ -31,9 +33,21 @@ public final class Generations {
    * The numbers with which a new or restored swarm starts.
    *
    * @param generation the value to store in the cluster object
-   * @param index above every object version that was issued before
+   * @param index the Raft index of the first state
+   * @param offset the cluster object's index offset; with it, the index is above every {@link
+   *     #absolute} index that was issued before
    */
-  public record Start(int generation, long index) {}
+  public record Start(int generation, long index, long offset) {
+    Start(int generation, long index) {
+      this(generation, index, 0);
+    }
+
+    /** Returns the cluster object with these numbers. */
+    public Cluster storedIn(Cluster cluster) {
+      return cluster.withObject(
+          cluster.object().toBuilder().setGeneration(generation).setIndexOffset(offset).build());
+    }
+  }
 
   /** Returns the swarm's generation, which is 0 if it was never restored. */
   public static int of(Snapshot snapshot) {
@@ -46,13 +60,25 @@ public final class Generations {
   }
 
   /**
-   * Returns the numbers for a swarm that is created at the time {@code now}. Its versions, and so
-   * its fencing tokens, are above those of every swarm that was created or restored earlier.
+   * Returns the numbers for a swarm that is created at the time {@code now}. Its object versions
+   * start low, because some of Docker's clients hold them in 32 bits.
    */
   public static Start first(Instant now) {
     long millis =
         Math.clamp(Duration.between(ORIGIN, now).toMillis(), 1, Integer.MAX_VALUE * 1000L);
-    return new Start(NEVER_RESTORED, (millis << VERSION_BITS) / 1000);
+    return new Start(NEVER_RESTORED, 1, (millis << VERSION_BITS) / 1000);
+  }
+
+  /**
+   * Puts a Raft index on a scale that rises across restores and from one swarm to the next. Numbers
+   * that outlast a swarm use it: fencing tokens, and the generations in volumes' marks.
+   */
+  public static long absolute(Snapshot snapshot, long index) {
+    return absolute(snapshot.cluster(), index);
+  }
+
+  static long absolute(Optional<Cluster> cluster, long index) {
+    return index + cluster.map(stored -> stored.object().getIndexOffset()).orElse(0L);
   }
 
   /** Returns the Raft index at which the swarm was last restored, or 0. */
@@ -66,7 +92,8 @@ public final class Generations {
     if (pin != 0 && Math.max(pin, backup.featureLevel()) < FEATURE_LEVEL && stored(backup) == 0) {
       return counted(backup, now);
     }
-    long least = (Math.max(backup.index(), 1L << GENERATION_BITS) >>> VERSION_BITS) + 1;
+    long last = absolute(backup, backup.index());
+    long least = (Math.max(last, 1L << GENERATION_BITS) >>> VERSION_BITS) + 1;
     long second = Math.max(least, Duration.between(ORIGIN, now).toSeconds());
     int generation = Math.clamp(second, 1, Integer.MAX_VALUE);
     return new Start(generation, second << VERSION_BITS);

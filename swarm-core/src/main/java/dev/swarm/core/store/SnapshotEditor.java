@@ -361,7 +361,13 @@ final class SnapshotEditor {
     Service service = Objects.requireNonNull(services.get(task.serviceId()));
     putObject(
         new Change.Put<>(
-            StoredKinds.TASK_INSTANCES, TaskInstances.of(task, service, previous, featureLevel())));
+            StoredKinds.TASK_INSTANCES,
+            TaskInstances.of(
+                task,
+                Generations.absolute(cluster, task.meta().version()),
+                service,
+                previous,
+                featureLevel())));
   }
 
   private void advance(Change.AdvanceTask advance) {

@@ -24,19 +24,19 @@ final class TaskInstances {
   }
 
   /**
-   * Returns the values of {@code task}. Its version is the entry's index, which rises across
-   * services and restores.
+   * Returns the values of {@code task}.
    *
+   * @param index the entry's absolute index, which rises across services, restores and swarms
    * @param previous the slot's latest task in the same run
    */
   static TaskInstance of(
-      Task task, Service service, Optional<TaskInstance> previous, int featureLevel) {
+      Task task, long index, Service service, Optional<TaskInstance> previous, int featureLevel) {
     InstanceInfo.Builder info =
         previous.map(last -> last.info().toBuilder()).orElseGet(() -> newRun(task, service));
     info.setAttempt(info.getAttempt() + 1)
         .setShards(
             featureLevel < FeatureLevel.DECLARATIONS ? 0 : EmbeddedService.shards(service.spec()))
-        .setFencingToken(task.meta().version() * TaskInstance.TOKENS_PER_TASK);
+        .setFencingToken(index * TaskInstance.TOKENS_PER_TASK);
     return new TaskInstance(task.id().value(), Meta.NONE, info.build());
   }
 

@@ -98,7 +98,8 @@ public final class VolumeMarks {
           VolumeClaim.newBuilder()
               .setName(name)
               .setAcceptsUnfinished(UnfinishedInstalls.accepted(snapshot, name, node.id()))
-              .setGeneration(mount.getReadonly() ? 0 : snapshot.index());
+              .setGeneration(
+                  mount.getReadonly() ? 0 : Generations.absolute(snapshot, snapshot.index()));
       homes.stream()
           .filter(home -> home.volume().equals(name))
           .flatMap(home -> Volumes.find(snapshot, name, home.node()).stream())

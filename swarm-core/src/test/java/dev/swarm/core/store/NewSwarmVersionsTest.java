@@ -18,18 +18,41 @@ class NewSwarmVersionsTest {
   }
 
   private static Snapshot startedWith(Generations.Start start, Instant now) {
-    var object = docker.swarmkit.v1.Cluster.newBuilder().setGeneration(start.generation()).build();
+    var cluster = new Cluster("id", Meta.NONE, docker.swarmkit.v1.Cluster.getDefaultInstance());
     return Snapshot.EMPTY
-        .apply(
-            start.index(),
-            now,
-            List.of(new Change.PutCluster(new Cluster("id", Meta.NONE, object))))
+        .apply(start.index(), now, List.of(new Change.PutCluster(start.storedIn(cluster))))
         .snapshot();
+  }
+
+  private static long absoluteIndex(Snapshot state) {
+    return Generations.absolute(state, state.index());
+  }
+
+  @Test
+  void newSwarmHasLowVersions() {
+    assertEquals(1, createdAt(NOW).cluster().orElseThrow().meta().version());
+  }
+
+  @Test
+  void tokensKeepTheScaleOfVersion03() {
+    long firstVersionIn03 = 220_924_800_500L * (1 << 20) / 1000;
+    assertEquals(firstVersionIn03 + 1, absoluteIndex(createdAt(NOW)));
+  }
+
+  @Test
+  void restoreWithAClockThatIsBehindStillRaisesTheTokens() {
+    Snapshot backup = createdAt(NOW);
+    Instant earlier = NOW.minusSeconds(86_400);
+    Snapshot restored = startedWith(Generations.after(backup, earlier), earlier);
+
+    assertTrue(Generations.restoredAt(restored) > absoluteIndex(backup));
+    assertEquals(restored.index(), absoluteIndex(restored));
   }
 
   @Test
   void newSwarmStartsAboveABusySwarmOfTheSameSecond() {
-    assertTrue(createdAt(NOW.plusMillis(100)).index() > createdAt(NOW).index() + 100_000);
+    assertTrue(
+        absoluteIndex(createdAt(NOW.plusMillis(100))) > absoluteIndex(createdAt(NOW)) + 100_000);
   }
 
   @Test
@@ -39,11 +62,11 @@ class NewSwarmVersionsTest {
   }
 
   @Test
-  void versionsRiseFromANewSwarmToItsRestoreAndToTheNextSwarm() {
+  void tokensRiseFromANewSwarmToItsRestoreAndToTheNextSwarm() {
     long restored = Generations.after(createdAt(NOW), NOW).index();
 
-    assertTrue(restored > createdAt(NOW).index());
-    assertTrue(createdAt(NOW.plusSeconds(1)).index() > restored);
+    assertTrue(restored > absoluteIndex(createdAt(NOW)));
+    assertTrue(absoluteIndex(createdAt(NOW.plusSeconds(1))) > restored);
   }
 
   @Test
@@ -57,7 +80,8 @@ class NewSwarmVersionsTest {
   @Test
   void wrongClockStillGivesPositiveTokens() {
     for (Instant now : List.of(Instant.EPOCH, Instant.parse("9999-01-01T00:00:00Z"))) {
-      assertTrue(Math.multiplyExact(createdAt(now).index(), TaskInstance.TOKENS_PER_TASK) > 0);
+      assertTrue(
+          Math.multiplyExact(absoluteIndex(createdAt(now)), TaskInstance.TOKENS_PER_TASK) > 0);
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.swarm.core.store;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Config;
@@ -25,6 +26,7 @@ import dev.swarm.core.model.UserAccess;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.model.VolumeWriter;
+import dev.swarm.log.v1.Resubmission;
 import dev.swarm.v1.BackupData;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.DataKind;
@@ -130,7 +132,11 @@ final class RandomObjectChanges {
                                 .setId(7)
                                 .setOutcome(ServiceRollout.Outcome.ABORTED)
                                 .build()),
-                        Optional.of(ServiceSpec.getDefaultInstance())))
+                        Optional.of(ServiceSpec.getDefaultInstance()),
+                        Optional.of(
+                            Resubmission.newBuilder()
+                                .setRolledBackAt(Timestamp.newBuilder().setSeconds(7))
+                                .build())))
                 : new Change.Remove(StoredKinds.ROLLOUTS, id),
             put
                 ? new Change.Put<>(StoredKinds.USERS, user(id, dice))

@@ -122,7 +122,11 @@ public final class ControlService extends UnsupportedControlMethods {
 
   @Override
   public void updateNode(UpdateNodeRequest request, StreamObserver<UpdateNodeResponse> observer) {
-    Replies.submit(requests, NodeControl.update(request, settings.voters()), observer);
+    Replies.submitUpdate(
+        requests,
+        NodeControl.update(request, settings.voters()),
+        request.getDockerClient(),
+        observer);
   }
 
   @Override
@@ -234,7 +238,11 @@ public final class ControlService extends UnsupportedControlMethods {
   @Override
   public void updateCluster(
       UpdateClusterRequest request, StreamObserver<UpdateClusterResponse> observer) {
-    Replies.submit(requests, ClusterControl.update(request, settings.secrets()), observer);
+    Replies.submitUpdate(
+        requests,
+        ClusterControl.update(request, settings.secrets()),
+        request.getDockerClient(),
+        observer);
   }
 
   @Override
@@ -245,7 +253,8 @@ public final class ControlService extends UnsupportedControlMethods {
   @Override
   public void updateSecret(
       UpdateSecretRequest request, StreamObserver<UpdateSecretResponse> observer) {
-    Replies.submit(requests, SecretControl.update(request), observer);
+    Replies.submitUpdate(
+        requests, SecretControl.update(request), request.getDockerClient(), observer);
   }
 
   @Override
@@ -274,7 +283,8 @@ public final class ControlService extends UnsupportedControlMethods {
   @Override
   public void updateConfig(
       UpdateConfigRequest request, StreamObserver<UpdateConfigResponse> observer) {
-    Replies.submit(requests, ConfigControl.update(request), observer);
+    Replies.submitUpdate(
+        requests, ConfigControl.update(request), request.getDockerClient(), observer);
   }
 
   @Override

@@ -66,9 +66,16 @@ public final class Replies {
   /** Submits a request, at most once, with the permissions of the current call. */
   public static <R> void submit(
       Requests requests, Decision<R> decision, StreamObserver<R> observer) {
+    submitUpdate(requests, decision, false, observer);
+  }
+
+  /** Like {@link #submit}, but commits an unchanged object for one of Docker's clients. */
+  static <R> void submitUpdate(
+      Requests requests, Decision<R> decision, boolean dockerClient, StreamObserver<R> observer) {
     // Permissions apply even to a write that changes nothing.
-    Decision<R> permitted = UnchangedWrites.skip(caller().guard(decision));
-    answer(requests.submit(RequestIds.current().once(permitted)), observer);
+    Decision<R> permitted = caller().guard(decision);
+    Decision<R> submitted = dockerClient ? permitted : UnchangedWrites.skip(permitted);
+    answer(requests.submit(RequestIds.current().once(submitted)), observer);
   }
 
   public static <R> void answer(CompletionStage<R> stage, StreamObserver<R> observer) {

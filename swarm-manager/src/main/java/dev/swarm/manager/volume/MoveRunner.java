@@ -10,6 +10,7 @@ import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.text.Printable;
@@ -180,7 +181,8 @@ public final class MoveRunner implements CommitListener {
     transfer.await(state.submit(steps.freeze()));
     awaitQuiet(move, transfer);
     pass(copies, true);
-    long generation = transfer.await(state.submit(steps.beginInstall())).index();
+    Snapshot installing = transfer.await(state.submit(steps.beginInstall()));
+    long generation = Generations.absolute(installing, installing.index());
     for (Copy copy : copies) {
       if (copy.sourceMarks) {
         copy.source.send(

@@ -14,8 +14,14 @@ import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.worker.api.InvalidRequestException;
+import docker.swarmkit.v1.ControlGrpc;
+import docker.swarmkit.v1.Meta;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.UpdateClusterRequest;
+import docker.swarmkit.v1.UpdateConfigRequest;
+import docker.swarmkit.v1.UpdateNodeRequest;
+import docker.swarmkit.v1.UpdateSecretRequest;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.time.Duration;
 import java.util.List;
@@ -138,6 +144,69 @@ class UnchangedWritesTest {
     client.updates().pause("web");
     assertRepetitionCausesNoEvent(() -> services.scale("web", 2));
     assertNotEquals(UpdateState.PAUSED, updateState());
+  }
+
+  @Test
+  void unchangedWritesOfDockersClientsRaiseTheVersion() {
+    var control = ControlGrpc.newBlockingStub(cluster.channel());
+    var secret = client.secrets().create("key", new byte[1]);
+    var config = client.configs().create("site", new byte[1]);
+    var self = client.nodes().get(node);
+    var swarm = client.cluster();
+
+    assertRaised(
+        secret.getMeta(),
+        control
+            .updateSecret(
+                UpdateSecretRequest.newBuilder()
+                    .setSecretId(secret.getId())
+                    .setSecretVersion(secret.getMeta().getVersion())
+                    .setSpec(secret.getSpec())
+                    .setDockerClient(true)
+                    .build())
+            .getSecret()
+            .getMeta());
+    assertRaised(
+        config.getMeta(),
+        control
+            .updateConfig(
+                UpdateConfigRequest.newBuilder()
+                    .setConfigId(config.getId())
+                    .setConfigVersion(config.getMeta().getVersion())
+                    .setSpec(config.getSpec())
+                    .setDockerClient(true)
+                    .build())
+            .getConfig()
+            .getMeta());
+    assertRaised(
+        self.getMeta(),
+        control
+            .updateNode(
+                UpdateNodeRequest.newBuilder()
+                    .setNodeId(node)
+                    .setNodeVersion(self.getMeta().getVersion())
+                    .setSpec(self.getSpec())
+                    .setDockerClient(true)
+                    .build())
+            .getNode()
+            .getMeta());
+    assertRaised(
+        swarm.getMeta(),
+        control
+            .updateCluster(
+                UpdateClusterRequest.newBuilder()
+                    .setClusterId(swarm.getId())
+                    .setClusterVersion(swarm.getMeta().getVersion())
+                    .setSpec(swarm.getSpec())
+                    .setDockerClient(true)
+                    .build())
+            .getCluster()
+            .getMeta());
+  }
+
+  private static void assertRaised(Meta before, Meta after) {
+    assertTrue(after.getVersion().getIndex() > before.getVersion().getIndex());
+    assertTrue(after.getVersion().getIndex() < Integer.MAX_VALUE, "some clients have 32 bits");
   }
 
   @Test

@@ -41,13 +41,7 @@ public final class Restoration {
     Generations.Start start = Generations.after(kept, now);
     List<Change> changes = new ArrayList<>();
     kept.cluster()
-        .ifPresent(
-            cluster ->
-                changes.add(
-                    withOrchestrationPaused(
-                        cluster.withObject(
-                            cluster.object().toBuilder().setGeneration(start.generation()).build()),
-                        true)));
+        .ifPresent(cluster -> changes.add(withOrchestrationPaused(start.storedIn(cluster), true)));
     kept.nodes().stream()
         .sorted(Comparator.comparing(Node::id))
         .map(node -> awaited(node, at))

@@ -16,6 +16,7 @@ import dev.swarm.core.spec.RoutePorts;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.log.v1.Resubmission;
 import dev.swarm.v1.ServiceRollout;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.ServiceSpec;
@@ -119,7 +120,9 @@ public final class ServiceAdmission {
     }
     Optional<Service> unchanged = change.old().filter(this::staysUnchanged);
     if (unchanged.isPresent()) {
-      return new Admitted(unchanged.get(), List.of(), warnings(unchanged.get()));
+      return change.sender() == Resubmissions.Sender.OTHER
+          ? new Admitted(unchanged.get(), List.of(), warnings(unchanged.get()))
+          : resubmit(unchanged.get());
     }
     Refuse.ifPresent(AdmissionRules.check(change));
     Endpoint endpoint = EndpointAllocator.allocate(change);
@@ -149,6 +152,22 @@ public final class ServiceAdmission {
         && change.spec().equals(old.spec())
         && UnchangedWrites.keepsUpdateStatus(old)
         && !runsOnUpdate(old);
+  }
+
+  /** Stores an unchanged service again, because Docker's clients expect a higher version. */
+  private Admitted resubmit(Service old) {
+    Optional<Resubmission> resubmission = Resubmissions.after(change, old, old);
+    Service made =
+        resubmission.isPresent() && !Resubmissions.isUnfinished(change, old)
+            ? old.withSpec(old.spec(), old.endpoint(), old.specVersion(), old.previous())
+            : old;
+    Rollouts rollouts = new Rollouts(state, old, now);
+    Optional<Change> history =
+        rollouts.store(outcomeOfOld(rollouts, made), rollouts.behindCanaries(), resubmission);
+    return new Admitted(
+        made,
+        Stream.concat(Stream.of(new Change.PutService(made)), history.stream()).toList(),
+        warnings(made));
   }
 
   private Service create(Endpoint endpoint) {
@@ -183,7 +202,10 @@ public final class ServiceAdmission {
     Optional<ServiceSpec> behindCanaries =
         old.stable().isPresent() ? rollouts.behindCanaries() : fallback;
     rollouts
-        .store(outcomeOfOld(rollouts, made), behindCanaries.filter(spec -> onTrial))
+        .store(
+            outcomeOfOld(rollouts, made),
+            behindCanaries.filter(spec -> onTrial),
+            Resubmissions.after(change, old, outcome.service()))
         .ifPresent(change::add);
     Declarations.forgetIfRolledBack(rollouts, () -> !sameTasks && returns(old, outcome.service()))
         .ifPresent(change::add);

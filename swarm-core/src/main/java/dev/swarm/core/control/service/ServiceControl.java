@@ -140,7 +140,9 @@ public final class ServiceControl {
       return Verdict.reject(Rejection.stale());
     }
     boolean rollback = request.getRollback() == Rollback.PREVIOUS;
-    if (rollback && old.previous().isEmpty()) {
+    boolean keepsSpec =
+        rollback && request.getDockerClient() && Resubmissions.of(draft, old).isPresent();
+    if (rollback && !keepsSpec && old.previous().isEmpty()) {
       return Verdict.reject(
           Refuse.precondition("service %s does not have a previous spec".formatted(old.name())));
     }
@@ -159,7 +161,10 @@ public final class ServiceControl {
                   .build());
     }
     SpecChange change;
-    if (rollback) {
+    if (keepsSpec) {
+      change = new SpecChange(draft, context, Origin.REQUEST, found, old.spec());
+      change.setSender(Resubmissions.Sender.DOCKER_ROLLBACK);
+    } else if (rollback) {
       ServiceSpec previous =
           StoppedServices.withoutEarlierStop(old.previous().orElseThrow(), Optional.of(old.spec()));
       change = new SpecChange(draft, context, Origin.ROLLBACK, found, previous);
@@ -168,6 +173,9 @@ public final class ServiceControl {
       adoptPrevious(change, request.getPreviousSpec());
     } else {
       change = new SpecChange(draft, context, origin, found, spec);
+      if (request.getDockerClient()) {
+        change.setSender(Resubmissions.Sender.DOCKER_UPDATE);
+      }
     }
     return admit(
         change,

@@ -37,7 +37,7 @@ public final class ServiceQueries {
     if (found.isEmpty()) {
       return Verdict.reject(Refuse.notFound("service", request.getServiceId()));
     }
-    docker.swarmkit.v1.Service wire = ToWire.service(found.get());
+    docker.swarmkit.v1.Service wire = toWire(snapshot, found.get(), request.getDockerClient());
     if (request.getInsertDefaults()) {
       wire = wire.toBuilder().setSpec(ServiceSpecDefaulter.insert(wire.getSpec())).build();
     }
@@ -52,8 +52,14 @@ public final class ServiceQueries {
     snapshot.services().stream()
         .filter(service -> matches(service, filters))
         .sorted(Comparator.comparing(Service::id))
-        .forEach(service -> response.addServices(ToWire.service(service)));
+        .forEach(
+            service -> response.addServices(toWire(snapshot, service, request.getDockerClient())));
     return response.build();
+  }
+
+  private static docker.swarmkit.v1.Service toWire(
+      Snapshot snapshot, Service service, boolean dockerClient) {
+    return dockerClient ? Resubmissions.view(snapshot, service) : ToWire.service(service);
   }
 
   private static boolean matches(Service service, ListServicesRequest.Filters filters) {

@@ -53,6 +53,7 @@ public final class SpecChange {
   private final Set<String> warnings = new LinkedHashSet<>();
   private final boolean movesVolumes;
   private ServiceSpec spec;
+  private Resubmissions.Sender sender = Resubmissions.Sender.OTHER;
   private Optional<ServiceSpec> adoptedPrevious = Optional.empty();
 
   SpecChange(
@@ -80,6 +81,14 @@ public final class SpecChange {
 
   Origin origin() {
     return origin;
+  }
+
+  Resubmissions.Sender sender() {
+    return sender;
+  }
+
+  void setSender(Resubmissions.Sender sender) {
+    this.sender = sender;
   }
 
   /** Returns the stored service; empty if the change creates one. */

@@ -114,29 +114,37 @@ public final class LeaderGrpcClient {
   }
 
   public Service service(String name, boolean insertDefaults) {
+    return service(name, insertDefaults, false);
+  }
+
+  /** Finds a service, with the previous spec that Docker's clients expect if that flag is set. */
+  public Service service(String name, boolean insertDefaults, boolean dockerClient) {
+    var get =
+        GetServiceRequest.newBuilder()
+            .setInsertDefaults(insertDefaults)
+            .setDockerClient(dockerClient);
+    Function<String, Service> byId =
+        id -> control().getService(get.setServiceId(id).build()).getService();
     Service found =
         findOne(
             "service",
             name,
-            () -> serviceById(name, insertDefaults),
-            () -> services(ListServicesRequest.Filters.newBuilder().addNames(name)),
-            () -> services(ListServicesRequest.Filters.newBuilder().addIdPrefixes(name)));
-    return insertDefaults && !found.getId().equals(name) ? serviceById(found.getId(), true) : found;
+            () -> byId.apply(name),
+            () -> services(ListServicesRequest.Filters.newBuilder().addNames(name), dockerClient),
+            () ->
+                services(
+                    ListServicesRequest.Filters.newBuilder().addIdPrefixes(name), dockerClient));
+    return insertDefaults && !found.getId().equals(name) ? byId.apply(found.getId()) : found;
   }
 
-  private Service serviceById(String id, boolean insertDefaults) {
+  private List<Service> services(
+      ListServicesRequest.Filters.Builder filters, boolean dockerClient) {
     return control()
-        .getService(
-            GetServiceRequest.newBuilder()
-                .setServiceId(id)
-                .setInsertDefaults(insertDefaults)
+        .listServices(
+            ListServicesRequest.newBuilder()
+                .setFilters(filters)
+                .setDockerClient(dockerClient)
                 .build())
-        .getService();
-  }
-
-  private List<Service> services(ListServicesRequest.Filters.Builder filters) {
-    return control()
-        .listServices(ListServicesRequest.newBuilder().setFilters(filters).build())
         .getServicesList();
   }
 

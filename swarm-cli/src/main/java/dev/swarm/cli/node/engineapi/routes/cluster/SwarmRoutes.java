@@ -201,7 +201,8 @@ public final class SwarmRoutes {
             .setClusterId(cluster.getId())
             .setClusterVersion(Version.newBuilder().setIndex(version))
             .setSpec(normalized(spec, cluster.getSpec().getRaft()))
-            .setRotation(rotation);
+            .setRotation(rotation)
+            .setDockerClient(!apiExchange.isFromSwarmCommand());
     apiExchange
         .parameter("featureLevel")
         .map(SwarmRoutes::level)

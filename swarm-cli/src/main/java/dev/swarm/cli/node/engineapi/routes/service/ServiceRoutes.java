@@ -69,7 +69,11 @@ public final class ServiceRoutes {
     List<Service> services =
         swarm
             .control()
-            .listServices(ListServicesRequest.newBuilder().setFilters(wanted).build())
+            .listServices(
+                ListServicesRequest.newBuilder()
+                    .setFilters(wanted)
+                    .setDockerClient(!apiExchange.isFromSwarmCommand())
+                    .build())
             .getServicesList()
             .stream()
             .filter(service -> modes.isEmpty() || modes.contains(mode(service)))
@@ -109,8 +113,13 @@ public final class ServiceRoutes {
 
   public void inspect(ApiExchange apiExchange) throws IOException {
     boolean insertDefaults = apiExchange.strictFlag("insertDefaults");
-    Service service = swarm.service(apiExchange.variable("id"), insertDefaults);
+    Service service = find(apiExchange, insertDefaults);
     apiExchange.reply(200, ServiceJsonMappings.SERVICE.write(service));
+  }
+
+  private Service find(ApiExchange apiExchange, boolean insertDefaults) {
+    return swarm.service(
+        apiExchange.variable("id"), insertDefaults, !apiExchange.isFromSwarmCommand());
   }
 
   public void create(ApiExchange apiExchange) throws IOException {
@@ -147,7 +156,7 @@ public final class ServiceRoutes {
     long version = apiExchange.objectVersion("service");
     UpdateServiceRequest.Rollback rollback = rollback(apiExchange);
     boolean authFromPrevious = authFromPrevious(apiExchange);
-    Service current = swarm.service(apiExchange.variable("id"), false);
+    Service current = find(apiExchange, false);
     if (spec.getAnnotations().getName().isEmpty()) {
       spec.getAnnotationsBuilder().setName(current.getSpec().getAnnotations().getName());
     }
@@ -163,6 +172,7 @@ public final class ServiceRoutes {
             .setServiceVersion(Version.newBuilder().setIndex(version))
             .setSpec(spec)
             .setRollback(rollback)
+            .setDockerClient(!apiExchange.isFromSwarmCommand())
             .setKeepData(apiExchange.keepData());
     if (apiExchange.strictFlag("adopted")) {
       request.setPreviousSpec(adoptedPrevious(body, current));

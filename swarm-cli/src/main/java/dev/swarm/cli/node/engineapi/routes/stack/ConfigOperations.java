@@ -92,13 +92,14 @@ public record ConfigOperations(LeaderGrpcClient swarm)
   }
 
   @Override
-  public void update(String id, Version version, ConfigSpec spec) {
+  public void update(String id, Version version, ConfigSpec spec, boolean dockerClient) {
     swarm
         .control()
         .updateConfig(
             UpdateConfigRequest.newBuilder()
                 .setConfigId(id)
                 .setConfigVersion(version)
+                .setDockerClient(dockerClient)
                 .setSpec(spec)
                 .build());
   }

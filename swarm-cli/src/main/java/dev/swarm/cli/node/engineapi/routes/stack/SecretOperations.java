@@ -96,13 +96,14 @@ public record SecretOperations(LeaderGrpcClient swarm)
   }
 
   @Override
-  public void update(String id, Version version, SecretSpec spec) {
+  public void update(String id, Version version, SecretSpec spec, boolean dockerClient) {
     swarm
         .control()
         .updateSecret(
             UpdateSecretRequest.newBuilder()
                 .setSecretId(id)
                 .setSecretVersion(version)
+                .setDockerClient(dockerClient)
                 .setSpec(spec)
                 .build());
   }

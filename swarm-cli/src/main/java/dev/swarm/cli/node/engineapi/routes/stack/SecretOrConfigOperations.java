@@ -33,7 +33,7 @@ public interface SecretOrConfigOperations<T extends Message, S extends Message> 
 
   String create(S spec);
 
-  void update(String id, Version version, S spec);
+  void update(String id, Version version, S spec, boolean dockerClient);
 
   void remove(String id);
 }

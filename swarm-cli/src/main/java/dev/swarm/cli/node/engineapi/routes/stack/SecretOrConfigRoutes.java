@@ -35,7 +35,10 @@ public final class SecretOrConfigRoutes<T extends Message, S extends Message> {
     S spec = apiExchange.body(payloads.specShape(), payloads.specType());
     long version = apiExchange.objectVersion(payloads.noun());
     payloads.update(
-        payloads.id(found(apiExchange)), Version.newBuilder().setIndex(version).build(), spec);
+        payloads.id(found(apiExchange)),
+        Version.newBuilder().setIndex(version).build(),
+        spec,
+        !apiExchange.isFromSwarmCommand());
     apiExchange.reply(200);
   }
 

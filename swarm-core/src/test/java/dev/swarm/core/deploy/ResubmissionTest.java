@@ -1,0 +1,205 @@
+package dev.swarm.core.deploy;
+
+import static dev.swarm.core.deploy.DeployFixture.BROKEN;
+import static dev.swarm.core.deploy.DeployFixture.STUCK;
+import static dev.swarm.core.deploy.DeployFixture.TIMEOUT;
+import static dev.swarm.core.deploy.DeployFixture.spec;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.control.service.ServiceQueries;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.CanaryPolicy;
+import docker.swarmkit.v1.ListServicesRequest;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateConfig.FailureAction;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import docker.swarmkit.v1.UpdateServiceRequest.Rollback;
+import docker.swarmkit.v1.UpdateStatus.UpdateState;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what each kind of client sees after one of Docker's clients submits an unchanged spec. */
+class ResubmissionTest {
+  private static final boolean DOCKER = true;
+  private static final boolean SWARM = false;
+
+  private final DeployFixture stack = new DeployFixture();
+
+  private void deploy(ServiceSpec... versions) {
+    for (ServiceSpec version : versions) {
+      stack.start(stack.request(version));
+      stack.run(TIMEOUT);
+    }
+  }
+
+  private void deploy(String... images) {
+    List.of(images).forEach(image -> deploy(spec("api", image)));
+  }
+
+  private Service seenBy(boolean docker) {
+    return ServiceQueries.list(
+            stack.snapshot(), ListServicesRequest.newBuilder().setDockerClient(docker).build())
+        .getServices(0);
+  }
+
+  private void submit(boolean docker, ServiceSpec spec, Rollback rollback) {
+    Service service = seenBy(docker);
+    stack.cluster.accept(
+        ServiceControl.update(
+            UpdateServiceRequest.newBuilder()
+                .setServiceId(service.getId())
+                .setServiceVersion(service.getMeta().getVersion())
+                .setSpec(spec)
+                .setRollback(rollback)
+                .setDockerClient(docker)
+                .build()));
+  }
+
+  private void resubmit(boolean docker) {
+    submit(docker, seenBy(docker).getSpec(), Rollback.NONE);
+  }
+
+  private void changeImage(String image) {
+    ServiceSpec.Builder spec = seenBy(DOCKER).getSpec().toBuilder();
+    spec.getTaskBuilder().getContainerBuilder().setImage(image);
+    submit(DOCKER, spec.build(), Rollback.NONE);
+    stack.run(TIMEOUT);
+  }
+
+  private String imageAfterRollback(boolean docker) {
+    submit(docker, seenBy(docker).getSpec(), Rollback.PREVIOUS);
+    stack.run(TIMEOUT);
+    return stack.images().get("api");
+  }
+
+  private long version() {
+    return stack.service("api").meta().version();
+  }
+
+  @Test
+  void unchangedUpdateOfANewServiceHasDockersEffects() {
+    deploy("v1");
+    long before = version();
+    var tasks = stack.cluster.tasks();
+
+    resubmit(DOCKER);
+    stack.run(TIMEOUT);
+
+    assertTrue(version() > before);
+    assertEquals(seenBy(DOCKER).getSpec(), seenBy(DOCKER).getPreviousSpec());
+    assertFalse(seenBy(SWARM).hasPreviousSpec());
+    assertEquals(tasks, stack.cluster.tasks());
+  }
+
+  @Test
+  void unchangedUpdateClearsACompletedStatusOnlyForDockersClients() {
+    deploy("v1", "v2");
+    Service completed = seenBy(DOCKER);
+
+    resubmit(SWARM);
+    assertEquals(completed, seenBy(DOCKER));
+    assertEquals(UpdateState.COMPLETED, completed.getUpdateStatus().getState());
+
+    resubmit(DOCKER);
+    assertFalse(seenBy(DOCKER).hasUpdateStatus());
+  }
+
+  @Test
+  void dockersRollbackOfAnUnchangedUpdateKeepsTheImageAndTheOtherClientsTarget() {
+    deploy("v1", "v2");
+    resubmit(DOCKER);
+    resubmit(SWARM);
+
+    assertEquals("v2", imageAfterRollback(DOCKER));
+    assertEquals(UpdateState.ROLLBACK_COMPLETED, seenBy(DOCKER).getUpdateStatus().getState());
+    assertEquals("v2", imageAfterRollback(DOCKER));
+    resubmit(DOCKER);
+    assertFalse(seenBy(DOCKER).hasUpdateStatus());
+
+    assertEquals("v1", imageAfterRollback(SWARM));
+    assertEquals(seenBy(SWARM), seenBy(DOCKER));
+  }
+
+  @Test
+  void changedUpdateShowsTheReplacedSpecAgain() {
+    deploy("v1", "v2");
+    resubmit(DOCKER);
+    changeImage("v3");
+
+    assertEquals(seenBy(SWARM), seenBy(DOCKER));
+    assertEquals("v2", imageAfterRollback(DOCKER));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {BROKEN, STUCK})
+  void retriesOfAPausedOrRunningUpdateKeepTheTarget(String image) {
+    deploy("v1", image);
+    for (int retry = 0; retry < 3; retry++) {
+      long before = version();
+      resubmit(DOCKER);
+      assertTrue(version() > before);
+      stack.run(TIMEOUT);
+    }
+
+    assertEquals("v1", imageAfterRollback(DOCKER));
+  }
+
+  @Test
+  void resubmittedCanariesStayAndKeepTheTarget() {
+    ServiceSpec.Builder canary = spec("api", "v2").toBuilder();
+    canary.getAnnotationsBuilder().putLabels(CanaryPolicy.COUNT_LABEL, "1");
+    deploy(spec("api", "v1"), canary.build());
+    var status = seenBy(DOCKER).getUpdateStatus();
+
+    resubmit(DOCKER);
+
+    assertTrue(status.hasCanary());
+    assertEquals(status, seenBy(DOCKER).getUpdateStatus());
+    assertEquals("v1", imageAfterRollback(DOCKER));
+  }
+
+  @Test
+  void automaticRollbackSkipsABadVersionThatWasResubmitted() {
+    ServiceSpec.Builder bad = spec("api", BROKEN).toBuilder();
+    bad.getUpdateBuilder().setFailureAction(FailureAction.CONTINUE);
+    deploy(spec("api", "v1"), bad.build());
+    resubmit(DOCKER);
+    assertEquals(BROKEN, imageAfterRollback(DOCKER));
+
+    bad.getUpdateBuilder().setFailureAction(FailureAction.ROLLBACK);
+    bad.getTaskBuilder().setForceUpdate(1);
+    deploy(bad.build());
+
+    assertEquals("v1", stack.images().get("api"));
+  }
+
+  @Test
+  void returnToTheGoodVersionLeavesAPreviousSpecThatIsNotTheBadOne() {
+    deploy("v1");
+    String good = seenBy(DOCKER).getSpec().getTask().getContainer().getImage();
+    changeImage(BROKEN);
+    changeImage(good);
+
+    assertTrue(seenBy(DOCKER).hasPreviousSpec());
+    assertEquals("v1", imageAfterRollback(DOCKER));
+  }
+
+  @Test
+  void olderFeatureLevelKeepsTheStatusSoThatNoClientRollsBack() {
+    stack.cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
+    deploy("v1", "v2");
+    long before = version();
+
+    resubmit(DOCKER);
+
+    assertTrue(version() > before);
+    assertEquals(UpdateState.COMPLETED, seenBy(DOCKER).getUpdateStatus().getState());
+    assertEquals(seenBy(SWARM), seenBy(DOCKER));
+  }
+}
