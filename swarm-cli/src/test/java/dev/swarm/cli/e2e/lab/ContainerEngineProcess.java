@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Controls the container engine (Docker or Podman) on one host, preloaded with a busybox image. */
@@ -30,6 +31,7 @@ public final class ContainerEngineProcess {
   private final Host host;
   private final List<String> options = new ArrayList<>();
   private EngineKind kind = EngineKind.NEWER;
+  private ImageStore store = ImageStore.configured();
   private @Nullable Process process;
 
   ContainerEngineProcess(Host host) {
@@ -44,6 +46,22 @@ public final class ContainerEngineProcess {
   public ContainerEngineProcess of(EngineKind next) {
     kind = next;
     return this;
+  }
+
+  /** Selects the image store of {@link EngineKind#NEWER}, before the first start. */
+  public ContainerEngineProcess with(ImageStore next) {
+    store = next;
+    return this;
+  }
+
+  ImageStore store() {
+    return store;
+  }
+
+  /** Returns a command line for the docker CLI that comes with {@link EngineKind#NEWER}. */
+  public static List<String> newerClient(String url, List<String> arguments) {
+    return EngineRootFilesystem.DOCKER.inside(
+        Stream.concat(Stream.of("docker", "--host=" + url), arguments.stream()).toList());
   }
 
   /** Adds a dockerd option for later starts. */

@@ -3,14 +3,18 @@ package dev.swarm.cli.e2e.lab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.transport.DockerHttpClient;
+import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** An Engine API client that returns raw JSON, for fields that docker-java's model lacks. */
 public final class DockerApi implements AutoCloseable {
@@ -35,6 +39,38 @@ public final class DockerApi implements AutoCloseable {
     }
   }
 
+  /** Sends a request, and returns its status code. */
+  public int send(Method method, String path, JsonNode body) throws IOException {
+    DockerHttpClient.Request.Builder request =
+        DockerHttpClient.Request.builder().method(method).path(path);
+    if (!body.isMissingNode()) {
+      request.putHeader("Content-Type", "application/json");
+      request.bodyBytes(MAPPER.writeValueAsBytes(body));
+    }
+    try (DockerHttpClient.Response reply = http.execute(request.build())) {
+      return reply.getStatusCode();
+    }
+  }
+
+  /** Passes each object of a streaming response to {@code reader}, until the stream is closed. */
+  public Closeable follow(String path, Consumer<JsonNode> reader) {
+    DockerHttpClient.Response reply = open(path);
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              try (MappingIterator<JsonNode> objects =
+                  MAPPER.readerFor(JsonNode.class).readValues(reply.getBody())) {
+                while (objects.hasNextValue()) {
+                  reader.accept(objects.nextValue());
+                }
+              } catch (IOException closed) {
+                // The stream ends with the test.
+              }
+            });
+    return reply;
+  }
+
   private static JsonNode json(DockerHttpClient.Response reply) throws IOException {
     byte[] body = reply.getBody().readAllBytes();
     assertEquals(200, reply.getStatusCode(), () -> new String(body, StandardCharsets.UTF_8));
@@ -43,14 +79,10 @@ public final class DockerApi implements AutoCloseable {
 
   /** Sends a GET request and returns the streaming response, which the caller must close. */
   DockerHttpClient.Response open(String path) {
-    return http.execute(
-        DockerHttpClient.Request.builder()
-            .method(DockerHttpClient.Request.Method.GET)
-            .path(path)
-            .build());
+    return http.execute(DockerHttpClient.Request.builder().method(Method.GET).path(path).build());
   }
 
-  static String filters(String json) {
+  public static String filters(String json) {
     return "filters=" + URLEncoder.encode(json, StandardCharsets.UTF_8);
   }
 

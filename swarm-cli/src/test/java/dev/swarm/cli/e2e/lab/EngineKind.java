@@ -19,6 +19,7 @@ public enum EngineKind {
     @Override
     List<String> command(Host host) {
       List<String> words = dockerd(host);
+      words.addAll(1, host.engine().store().options()); // a test's own option comes later, and wins
       if (!TestSuite.FULL) {
         // runc compiles the filter for every container, exec and health check.
         words.add("--seccomp-profile=unconfined");

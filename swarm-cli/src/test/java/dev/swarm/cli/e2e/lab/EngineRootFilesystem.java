@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Assumptions;
  * {@code engine-root.sh} and cached in the build directory.
  */
 enum EngineRootFilesystem {
-  /** The newest Docker Engine, from Debian unstable. */
+  /** The newest Docker Engine, from Debian unstable, or the root in {@code -Dswarm.e2e.engine}. */
   DOCKER(""),
 
   /** Like {@link #DOCKER}, with Buildx, an SSH server and sudo. */
@@ -70,6 +70,10 @@ enum EngineRootFilesystem {
 
   /** Returns the root, building it if needed. A failed build skips the test, or fails it in CI. */
   synchronized Path path() {
+    String given = System.getProperty("swarm.e2e.engine", "");
+    if (this == DOCKER && !given.isEmpty()) {
+      return Path.of(given).toAbsolutePath();
+    }
     Path records = Path.of(System.getProperty("swarm.e2e.records", "target/e2e"));
     Path roots = records.toAbsolutePath().resolveSibling("e2e-roots");
     Path root = roots.resolve(name());

@@ -1,0 +1,60 @@
+package dev.swarm.cli.e2e.differential.api;
+
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The differences from Docker that {@code docs/compatibility.md} explains. */
+enum KnownDifference {
+  ROLLBACK_TARGET("A rollback never returns to a version that failed") {
+    @Override
+    boolean covers(String path, Comparison seen) {
+      int end = path.indexOf("/PreviousSpec/");
+      return end > 0
+          && ServiceSpecs.CRASH.equals(
+              seen.docker().get(path.substring(0, end) + "/PreviousSpec" + ServiceSpecs.SCRIPT));
+    }
+  },
+  EVENT_AFTER_CREATE("A new service or network causes only a `create` event") {
+    @Override
+    boolean covers(String path, Comparison seen) {
+      return path.matches("events/(service|network)/[^/]+/update")
+          && seen.docker().containsKey(path)
+          && seen.docker().containsKey(path.replaceFirst("update$", "create"));
+    }
+  },
+  EMPTY_ROLLBACK("The rollback of an unchanged update completes immediately") {
+    @Override
+    boolean covers(String path, Comparison seen) {
+      Matcher event =
+          Pattern.compile(
+                  "(?:events/service|services)/([^/]+)/(update/updatestate|UpdateStatus/).*")
+              .matcher(path);
+      if (!event.matches()
+          || !String.valueOf(seen.docker().get(path)).matches("sent|.*rollback.*")) {
+        return false;
+      }
+      String service = "services/" + event.group(1);
+      return "rollback_completed".equals(seen.swarm().get(service + "/UpdateStatus/State"))
+          && under(service + "/Spec/", seen.swarm())
+              .equals(under(service + "/PreviousSpec/", seen.swarm()));
+    }
+  };
+
+  /** The beginning of the page's entry. */
+  final String entry;
+
+  KnownDifference(String entry) {
+    this.entry = entry;
+  }
+
+  abstract boolean covers(String path, Comparison seen);
+
+  private static List<String> under(String prefix, Map<String, String> facts) {
+    return facts.entrySet().stream()
+        .filter(fact -> fact.getKey().startsWith(prefix))
+        .map(fact -> fact.getKey().substring(prefix.length()) + "=" + fact.getValue())
+        .toList();
+  }
+}
