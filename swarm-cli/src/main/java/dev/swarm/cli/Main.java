@@ -7,6 +7,7 @@ import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Sleeper;
+import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.Printable;
 import java.io.BufferedOutputStream;
@@ -94,7 +95,7 @@ public final class Main {
               ArgumentAndEnvDecoder.SELF.environment(System.getenv()),
               InstantSource.system(),
               Sleeper.real(),
-              Boolean.getBoolean("swarm.terminal"));
+              Terminal.current().showsOutput());
       int code =
           CommandDispatcher.run(Arrays.asList(arguments), Endpoint.DEFAULT, clientEnvironment);
       // A pipe's reader may stop early, as head does. A file must not be truncated silently.

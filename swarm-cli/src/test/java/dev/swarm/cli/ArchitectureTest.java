@@ -1,7 +1,9 @@
 package dev.swarm.cli;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -19,6 +21,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.swarm.core.model.Service;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.host.TextFileReader;
+import dev.swarm.host.exec.Programs;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -425,6 +428,7 @@ class ArchitectureTest {
           "dev.swarm.cli.http.HttpConnection", // the age of connections and logins
           "dev.swarm.cli.client.command.node.HostSessions", // blocks on ssh; the ID of a run
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock
+          "dev.swarm.cli.terminal.WindowsConsole", // polls the window's size
           "dev.swarm.cli.client.command.framework.InterruptHook", // a shutdown hook
           "dev.swarm.cli.client.command.framework.LocalTerminal", // a shutdown hook
           "dev.swarm.cli.client.command.exec.ExecStreams", // blocks on standard input
@@ -486,6 +490,17 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage("javax.net..", "org.bouncycastle..")
         .because("only the certificates' checks are handed the socket they are for")
+        .check(imported);
+  }
+
+  @Test
+  void allProgramsAreStartedWithQuotedArguments() {
+    noClasses()
+        .that()
+        .doNotBelongToAnyOf(Programs.class)
+        .should()
+        .callConstructorWhere(target(owner(type(ProcessBuilder.class))))
+        .because("on Windows, the JDK does not escape the quotes in an argument")
         .check(imported);
   }
 

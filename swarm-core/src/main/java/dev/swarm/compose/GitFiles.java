@@ -3,6 +3,7 @@ package dev.swarm.compose;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.swarm.host.NodeThreads;
+import dev.swarm.host.exec.Programs;
 import dev.swarm.host.tar.LocalTree;
 import dev.swarm.v1.SentFiles.GitStatus;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class GitFiles {
   private static List<String> git(Path directory, List<String> input, String... arguments)
       throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(
+        Programs.builder(
                 // A task may have written the repository's configuration, which can name a program.
                 Stream.concat(Stream.of("git", "-c", "core.fsmonitor="), Stream.of(arguments))
                     .toList())

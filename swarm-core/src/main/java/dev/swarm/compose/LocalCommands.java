@@ -2,6 +2,7 @@ package dev.swarm.compose;
 
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.NodeThreads;
+import dev.swarm.host.exec.Programs;
 import dev.swarm.host.tar.PipedContent;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -79,7 +80,7 @@ final class LocalCommands {
       Consumer<String> output,
       Consumer<Process> started)
       throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    ProcessBuilder builder = Programs.builder(command).redirectErrorStream(true);
     builder.environment().putAll(variables);
     Process process = start(builder);
     started.accept(process);

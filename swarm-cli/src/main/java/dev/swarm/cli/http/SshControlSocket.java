@@ -1,6 +1,7 @@
 package dev.swarm.cli.http;
 
 import dev.swarm.core.Sha256;
+import dev.swarm.host.exec.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -96,7 +97,7 @@ record SshControlSocket(Path path) {
   private static String printSettings(List<String> ssh) throws IOException {
     List<String> words = new ArrayList<>(ssh);
     words.addAll(1, List.of("-G", "-v"));
-    Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+    Process process = Programs.builder(words).redirectErrorStream(true).start();
     try {
       process.getOutputStream().close();
       return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -1,5 +1,6 @@
 package dev.swarm.cli.http;
 
+import dev.swarm.host.exec.Programs;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
@@ -36,7 +37,7 @@ final class SshSocket extends Socket {
     super(Proxy.NO_PROXY);
     this.start = start;
     try {
-      ssh = new ProcessBuilder(command).start();
+      ssh = Programs.builder(command).start();
     } catch (IOException e) {
       throw new IOException("cannot run ssh on this machine: install openssh-client", e);
     }

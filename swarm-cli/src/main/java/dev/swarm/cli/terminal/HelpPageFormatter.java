@@ -33,7 +33,7 @@ public final class HelpPageFormatter {
     if (columns.matches("[1-9][0-9]{0,3}")) {
       return new HelpPageFormatter(Integer.parseInt(columns));
     }
-    return new HelpPageFormatter(terminal ? Stty.size().columns() : WIDTH_DEFAULT);
+    return new HelpPageFormatter(terminal ? Terminal.current().size().columns() : WIDTH_DEFAULT);
   }
 
   /** Returns the page of the command {@code path}: its usage, summary, example and options. */

@@ -1,5 +1,6 @@
 package dev.swarm.cli.terminal;
 
+import dev.swarm.host.exec.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -12,18 +13,38 @@ import java.util.Optional;
  * Runs {@code stty} on the user's terminal. The command is used because the layout of the
  * underlying system calls differs between platforms.
  */
-public final class Stty {
+final class Stty implements Terminal {
   private static final Redirect STANDARD_INPUT = Redirect.INHERIT;
   private static final Redirect CONTROLLING_TERMINAL = Redirect.from(new File("/dev/tty"));
 
-  private Stty() {}
-
-  public record Size(int rows, int columns) {
-    static final Size DEFAULT = new Size(24, 80);
+  /** The launcher sets the property. */
+  @Override
+  public boolean showsOutput() {
+    return Boolean.getBoolean("swarm.terminal");
   }
 
-  /** Returns the terminal's size, or a default if there is no terminal or it has no size. */
-  public static Size size() {
+  @Override
+  public Optional<String> settings() {
+    return stty(STANDARD_INPUT, "-g");
+  }
+
+  @Override
+  public boolean enterRawMode() {
+    return stty(STANDARD_INPUT, "raw", "-echo", "-iexten").isPresent();
+  }
+
+  @Override
+  public boolean disableEcho() {
+    return stty(STANDARD_INPUT, "-echo").isPresent();
+  }
+
+  @Override
+  public void restore(String settings) {
+    var _ = stty(STANDARD_INPUT, settings);
+  }
+
+  @Override
+  public Size size() {
     return stty(STANDARD_INPUT, "size")
         .or(() -> stty(CONTROLLING_TERMINAL, "size"))
         .filter(text -> text.matches("[1-9][0-9]{0,3} [1-9][0-9]{0,3}"))
@@ -32,20 +53,18 @@ public final class Stty {
         .orElse(Size.DEFAULT);
   }
 
-  /** Runs {@code stty} on standard input. Returns its output, or empty if it fails. */
-  public static Optional<String> run(String... arguments) {
-    return stty(STANDARD_INPUT, arguments);
+  @Override
+  public void onResize(Runnable action) {
+    Signals.handle("WINCH", action);
   }
 
+  /** Returns the output of {@code stty}, or empty if it fails. */
   private static Optional<String> stty(Redirect terminal, String... arguments) {
     List<String> command = new ArrayList<>(List.of("stty"));
     command.addAll(List.of(arguments));
     try {
       Process process =
-          new ProcessBuilder(command)
-              .redirectInput(terminal)
-              .redirectError(Redirect.DISCARD)
-              .start();
+          Programs.builder(command).redirectInput(terminal).redirectError(Redirect.DISCARD).start();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       return process.waitFor() == 0 ? Optional.of(output.strip()) : Optional.empty();
     } catch (IOException e) {

@@ -56,7 +56,7 @@ public final class ExternalCommand {
   public Result run(List<String> arguments, String input) throws IOException {
     List<String> words = new ArrayList<>(List.of(executable().toString()));
     words.addAll(arguments);
-    ProcessBuilder builder = new ProcessBuilder(words).redirectError(Redirect.DISCARD);
+    ProcessBuilder builder = Programs.builder(words).redirectError(Redirect.DISCARD);
     builder.environment().clear();
     builder.environment().putAll(environment);
     Process process = builder.start();

@@ -2,6 +2,7 @@ package dev.swarm.host.image;
 
 import dev.swarm.host.IoFutures;
 import dev.swarm.host.NodeThreads;
+import dev.swarm.host.exec.Programs;
 import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;
@@ -156,8 +157,8 @@ final class DockerImageSource extends ImageSource {
   }
 
   private Process start(ProcessBuilder.Redirect output, String... arguments) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder("docker").redirectOutput(output);
-    builder.command().addAll(List.of(arguments));
+    List<String> command = Stream.concat(Stream.of("docker"), Stream.of(arguments)).toList();
+    ProcessBuilder builder = Programs.builder(command).redirectOutput(output);
     builder.environment().clear();
     builder.environment().putAll(environment);
     builder.environment().remove("DOCKER_CONTENT_TRUST"); // a push would ask for a signing key

@@ -1,5 +1,6 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.host.exec.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,7 +88,7 @@ public final class KernelPrograms {
       throws KernelException {
     List<String> words = new ArrayList<>(host);
     words.addAll(command);
-    ProcessBuilder builder = new ProcessBuilder(words);
+    ProcessBuilder builder = Programs.builder(words);
     Map<String, String> environment = builder.environment();
     environment.clear();
     environment.put("PATH", PATH);

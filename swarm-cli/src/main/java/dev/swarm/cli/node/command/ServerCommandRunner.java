@@ -5,6 +5,7 @@ import dev.swarm.cli.config.ServerCommand;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.HelpPageFormatter;
 import dev.swarm.cli.terminal.InvalidFlagException;
+import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.host.TextFileReader;
 import java.nio.file.InvalidPathException;
 import java.util.List;
@@ -42,7 +43,7 @@ final class ServerCommandRunner {
     boolean help = words.contains("--help") || words.contains("-h");
     ServerArguments arguments = ServerArguments.parse(command, help ? List.of() : words);
     if (help || arguments.value("help").isPresent()) {
-      var formatter = HelpPageFormatter.of(System.getenv(), Boolean.getBoolean("swarm.terminal"));
+      var formatter = HelpPageFormatter.of(System.getenv(), Terminal.current().showsOutput());
       System.out.print(helpPage(command, formatter));
       return 0;
     }

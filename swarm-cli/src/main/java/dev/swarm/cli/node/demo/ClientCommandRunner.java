@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.demo;
 
+import dev.swarm.host.exec.Programs;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -89,7 +90,7 @@ final class ClientCommandRunner {
       throw new DemoFailedException("cannot start a command: the demo is shutting down");
     }
     ProcessBuilder builder =
-        new ProcessBuilder(commandBuilder.client(List.of(words)))
+        Programs.builder(commandBuilder.client(List.of(words)))
             .redirectInput(Redirect.from(Path.of("/dev/null").toFile()))
             .redirectOutput(output)
             .redirectError(output)

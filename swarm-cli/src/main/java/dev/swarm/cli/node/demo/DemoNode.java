@@ -2,6 +2,7 @@ package dev.swarm.cli.node.demo;
 
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
+import dev.swarm.host.exec.Programs;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -92,7 +93,7 @@ final class DemoNode {
         daemon.waitFor();
       }
       daemon =
-          new ProcessBuilder(commandLine)
+          Programs.builder(commandLine)
               .redirectInput(Redirect.from(Path.of("/dev/null").toFile()))
               .redirectErrorStream(true)
               .redirectOutput(Redirect.appendTo(log().toFile()))

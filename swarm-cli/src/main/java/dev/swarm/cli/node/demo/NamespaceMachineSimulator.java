@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.demo;
 
+import dev.swarm.host.exec.Programs;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -111,7 +112,7 @@ final class NamespaceMachineSimulator {
       throws IOException, DemoFailedException, InterruptedException {
     Path log = directory.resolve(name + ".boot.log");
     Process process =
-        new ProcessBuilder(words)
+        Programs.builder(words)
             .redirectErrorStream(true)
             .redirectOutput(Redirect.to(log.toFile()))
             .start();
@@ -178,7 +179,7 @@ final class NamespaceMachineSimulator {
     Files.createDirectories(disk);
     Path log = directory.resolve(name + ".engine.log");
     Process engine =
-        new ProcessBuilder(inside(name, words))
+        Programs.builder(inside(name, words))
             .redirectErrorStream(true)
             .redirectOutput(Redirect.to(log.toFile()))
             .start();
@@ -214,7 +215,7 @@ final class NamespaceMachineSimulator {
   private static String run(List<String> words)
       throws IOException, DemoFailedException, InterruptedException {
     Process process =
-        new ProcessBuilder(words)
+        Programs.builder(words)
             .redirectErrorStream(true)
             .redirectInput(Redirect.from(Path.of("/dev/null").toFile()))
             .start();

@@ -178,7 +178,7 @@ public final class DisposableDebian implements AutoCloseable {
     return verified.ok() + verified.err();
   }
 
-  private List<String> inside(List<String> command) {
+  public List<String> inside(List<String> command) {
     List<String> words = new ArrayList<>();
     words.addAll(List.of("nsenter", "-t", Long.toString(firstProcess), "--mount", "--uts"));
     words.addAll(List.of("--net", "--ipc", "--pid", "--cgroup", "--"));

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A laptop with the portable client, and machines with systemd, Docker Engine and sshd. Machine N
@@ -75,7 +76,7 @@ public final class RentedMachines implements AutoCloseable {
     }
   }
 
-  private static Path artifact(String name) {
+  static Path artifact(String name) {
     Path file = DaemonProcess.program().resolve("../../..").normalize().resolve(name);
     assumeTrue(
         Boolean.parseBoolean(System.getenv("CI")) || Files.exists(file),
@@ -120,6 +121,12 @@ public final class RentedMachines implements AutoCloseable {
 
   public Process startOnLaptop(String script, Path output) {
     return laptop.start(List.of(shell(script)), Map.of(), output);
+  }
+
+  /** Returns a command line that runs a program on the laptop with exactly these arguments. */
+  public List<String> laptopCommand(List<String> program) {
+    return laptop.inside(
+        Stream.concat(Stream.of(shell("exec \"$0\" \"$@\"")), program.stream()).toList());
   }
 
   /** Kills a process of {@link #startOnLaptop} with its ssh clients. */

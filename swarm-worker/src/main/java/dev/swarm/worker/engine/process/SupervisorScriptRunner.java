@@ -1,6 +1,7 @@
 package dev.swarm.worker.engine.process;
 
 import dev.swarm.core.template.TaskContext;
+import dev.swarm.host.exec.Programs;
 import docker.swarmkit.v1.Task;
 import java.io.File;
 import java.io.IOException;
@@ -281,7 +282,7 @@ final class SupervisorScriptRunner {
 
   static ProcessBuilder bare(List<String> line) {
     ProcessBuilder builder =
-        new ProcessBuilder(line)
+        Programs.builder(line)
             .directory(new File("/"))
             .redirectInput(new File("/dev/null"))
             .redirectOutput(Redirect.DISCARD)

@@ -14,7 +14,7 @@ import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.json.SwarmBodies.ExecOptions;
 import dev.swarm.cli.json.SwarmBodies.ExecSelection;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.cli.terminal.Stty;
+import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.wire.ExecWait;
 import java.io.IOException;
@@ -162,7 +162,7 @@ public final class ExecClient {
     }
     Optional<List<Long>> console = Optional.empty();
     if (tty) {
-      Stty.Size size = Stty.size();
+      Terminal.Size size = Terminal.current().size();
       console = Optional.of(List.of((long) size.rows(), (long) size.columns()));
     }
     var body =

@@ -2,8 +2,7 @@ package dev.swarm.cli.client.command.exec;
 
 import dev.swarm.cli.http.ExecFrame;
 import dev.swarm.cli.http.UpgradedConnection;
-import dev.swarm.cli.terminal.Signals;
-import dev.swarm.cli.terminal.Stty;
+import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.core.port.Reason;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -61,12 +60,12 @@ final class ExecStreams {
 
   /** Sends the terminal's size whenever it changes. */
   void forwardResizes() {
-    Signals.handle("WINCH", this::sendSize);
+    Terminal.current().onResize(this::sendSize);
   }
 
   /** Synchronized, so that the last size that is sent is also the latest. */
   private synchronized void sendSize() {
-    Stty.Size size = Stty.size();
+    Terminal.Size size = Terminal.current().size();
     send(ExecFrame.ofIntegers(ExecFrame.Type.RESIZE, size.rows(), size.columns()));
   }
 

@@ -1,8 +1,9 @@
 package dev.swarm.cli.client.command.framework;
 
-import dev.swarm.cli.terminal.Stty;
+import dev.swarm.cli.terminal.Terminal;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Reads and changes the settings of the user's terminal. */
 public final class LocalTerminal {
@@ -10,7 +11,7 @@ public final class LocalTerminal {
 
   /** Returns the current settings, or empty if standard input is not a terminal. */
   public static Optional<String> settings() {
-    return Stty.run("-g");
+    return Terminal.current().settings();
   }
 
   /**
@@ -19,19 +20,20 @@ public final class LocalTerminal {
    * @return restores {@code settings}; this also happens if a signal ends the client
    */
   public static Runnable enterRawMode(String settings) throws IOException {
-    return change(settings, "switch the terminal to raw mode", "raw", "-echo", "-iexten");
+    return change(settings, "switch the terminal to raw mode", Terminal::enterRawMode);
   }
 
   /** Hides what the user types. Returns the same as {@link #enterRawMode}. */
   static Runnable disableEcho(String settings) throws IOException {
-    return change(settings, "turn off the terminal's echo", "-echo");
+    return change(settings, "turn off the terminal's echo", Terminal::disableEcho);
   }
 
-  private static Runnable change(String settings, String operation, String... arguments)
+  private static Runnable change(String settings, String operation, Predicate<Terminal> change)
       throws IOException {
-    Runnable restore = () -> Stty.run(settings);
+    Terminal terminal = Terminal.current();
+    Runnable restore = () -> terminal.restore(settings);
     Runtime.getRuntime().addShutdownHook(new Thread(restore));
-    if (Stty.run(arguments).isEmpty()) {
+    if (!change.test(terminal)) {
       throw new IOException("cannot " + operation);
     }
     return restore;

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.node;
 import dev.swarm.core.Sha256;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.setup.Distribution;
+import dev.swarm.host.exec.Programs;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -92,7 +93,7 @@ public final class Archive {
   private void packAndSend(SshSession session, LongConsumer progress) throws IOException {
     // The files compress poorly, so a higher gzip level would cost more time than it saves.
     String[] words = {"tar", "-c", "-I", "gzip -1", "-f", "-", "-C", path.toString(), "."};
-    Process tar = new ProcessBuilder(words).redirectError(Redirect.INHERIT).start();
+    Process tar = Programs.builder(words).redirectError(Redirect.INHERIT).start();
     MessageDigest digest = Sha256.start();
     try (InputStream packed = new DigestInputStream(tar.getInputStream(), digest)) {
       session.send(packed, progress);

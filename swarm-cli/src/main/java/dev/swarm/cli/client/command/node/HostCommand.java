@@ -6,6 +6,7 @@ import dev.swarm.cli.context.SshLogin;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.Sudo;
 import dev.swarm.core.text.Printable;
+import dev.swarm.host.exec.Programs;
 import docker.swarmkit.v1.Node;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -144,7 +145,7 @@ final class HostCommand {
 
   private Process local(Node node, String command) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder("sh", "-c", "c=$1; " + RUN_LOCKED, "sh", command)
+        Programs.builder("sh", "-c", "c=$1; " + RUN_LOCKED, "sh", command)
             .redirectErrorStream(true);
     builder.environment().clear();
     builder.environment().putAll(environment);
@@ -159,7 +160,7 @@ final class HostCommand {
     List<String> words = login.target().command(login.identity(), sudo.wrap(REMOTE_SCRIPT));
     Process process;
     try {
-      process = new ProcessBuilder(words).redirectErrorStream(true).start();
+      process = Programs.builder(words).redirectErrorStream(true).start();
     } catch (IOException e) {
       throw new IOException("cannot run ssh on this machine: install openssh-client", e);
     }

@@ -19,7 +19,6 @@ import dev.swarm.core.setup.SetupPlan;
 import dev.swarm.core.setup.SetupPlanner;
 import dev.swarm.core.setup.SetupRequest;
 import dev.swarm.core.text.InvalidValueException;
-import java.io.Console;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,10 +109,7 @@ public final class SetupCommand {
     if (flags.on("yes")) {
       return;
     }
-    // Windows has no stty, with which LocalTerminal reads the settings.
-    boolean hasConsole =
-        Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
-    if (!hasConsole && LocalTerminal.settings().isEmpty()) {
+    if (LocalTerminal.settings().isEmpty()) {
       throw new IOException(
           "cannot ask for confirmation, because standard input is not a terminal: add --yes."
               + " Nothing was changed.");

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.node;
 import dev.swarm.cli.http.SshTarget;
 import dev.swarm.cli.http.Sudo;
 import dev.swarm.core.text.Printable;
+import dev.swarm.host.exec.Programs;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -65,7 +66,7 @@ public final class SshSession implements Closeable {
   }
 
   private static Process start(List<String> command) throws IOException {
-    return new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
+    return Programs.builder(command).redirectError(Redirect.INHERIT).start();
   }
 
   /** Skips the output of the login shell's start-up files. */

@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.json.TaskJsonMappings;
+import dev.swarm.host.exec.Programs;
 import dev.swarm.host.tar.LocalTree;
 import dev.swarm.host.tar.PipedContent;
 import dev.swarm.host.tar.TarEncoder;
@@ -162,8 +163,7 @@ public final class ComposeCopyCommand {
           out -> exec(context, InputStream.nullInputStream(), out, target, "cat", path));
     }
     Process tar =
-        new ProcessBuilder(
-                "tar", "-xof", "-", "-C", Files.createDirectories(destination).toString())
+        Programs.builder("tar", "-xof", "-", "-C", Files.createDirectories(destination).toString())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     int code;

@@ -14,7 +14,7 @@ import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.ServiceJsonMappings;
-import dev.swarm.cli.terminal.Stty;
+import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.compose.JobMounts;
 import dev.swarm.compose.ProjectJob;
 import dev.swarm.core.model.FeatureLevel;
@@ -97,7 +97,7 @@ record ComposeJobRunner(
   private ServiceSpec attached(ExecClient client) {
     Optional<String> terminal =
         client.hasTerminal()
-            ? Optional.of(Stty.size()).map(size -> size.rows() + "x" + size.columns())
+            ? Optional.of(Terminal.current().size()).map(size -> size.rows() + "x" + size.columns())
             : Optional.empty();
     return ProjectJob.attached(spec, client.hasInput(), terminal);
   }
