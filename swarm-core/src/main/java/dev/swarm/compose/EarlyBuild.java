@@ -11,6 +11,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** One build without tags, which runs in the background and withholds its output. Thread-safe. */
@@ -24,9 +25,10 @@ final class EarlyBuild {
   private @Nullable Process docker;
   private boolean cancelled;
 
-  EarlyBuild(ProjectImages images, String service, String platform) {
+  /** {@code result} returns the ID to use for a built image's ID, also if nothing awaits it. */
+  EarlyBuild(ProjectImages images, String service, String platform, UnaryOperator<String> result) {
     this.platform = platform;
-    imageId = new FutureTask<>(() -> run(images, service));
+    imageId = new FutureTask<>(() -> run(images, service).map(result));
     NodeThreads.start(imageId);
   }
 

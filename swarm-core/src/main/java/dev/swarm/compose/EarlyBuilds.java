@@ -21,7 +21,8 @@ import java.util.function.Consumer;
  * image. The deploy repeats a build whose platform was wrong.
  */
 public final class EarlyBuilds implements AutoCloseable {
-  private record Started(ProjectImages images, InspectedImage previous, EarlyBuild build) {}
+  private record Started(
+      ProjectImages images, InspectedImage previous, EarlyBuild build, JsonParser json) {}
 
   private final Map<String, Started> started = new ConcurrentHashMap<>();
 
@@ -68,9 +69,44 @@ public final class EarlyBuilds implements AutoCloseable {
               .orElse(previous.platform().replace("arm64/v8", "arm64"));
       synchronized (this) {
         if (!closed && !images.marksKept(name, previous.tags())) {
-          started.put(name, new Started(images, previous, new EarlyBuild(images, name, platform)));
+          var build =
+              new EarlyBuild(images, name, platform, id -> withoutDuplicate(id, previous, json));
+          started.put(name, new Started(images, previous, build, json));
         }
       }
+    }
+  }
+
+  /**
+   * In the containerd store, even an unchanged build has a new ID, because its attestations differ.
+   * Removes such a duplicate, and returns the ID to use.
+   */
+  private static String withoutDuplicate(String id, InspectedImage previous, JsonParser json) {
+    if (id.equals(previous.id()) || !previous.isInContainerdStore()) {
+      return id;
+    }
+    // The earlier image may have been removed during the build.
+    boolean duplicate =
+        describe(id, json).filter(previous::hasContentOf).isPresent()
+            && describe(previous.id(), json).isPresent();
+    if (duplicate) {
+      removeIfUntagged(id, json);
+    }
+    return duplicate ? previous.id() : id;
+  }
+
+  private static Optional<InspectedImage> describe(String id, JsonParser json) {
+    try {
+      return Optional.of(InspectedImage.all(List.of(id), json).getFirst());
+    } catch (IOException unknownToTheEngine) {
+      return Optional.empty();
+    }
+  }
+
+  /** The engine keeps an image that a container uses. */
+  private static void removeIfUntagged(String id, JsonParser json) {
+    if (describe(id, json).filter(InspectedImage::isDangling).isPresent()) {
+      ProjectImages.untag(id);
     }
   }
 
@@ -110,7 +146,15 @@ public final class EarlyBuilds implements AutoCloseable {
       unchanged.put(name, early);
       return id;
     }
-    return early.images().tag(name, id.get()) ? id : Optional.empty();
+    if (!early.images().tag(name, id.get())) {
+      return Optional.empty();
+    }
+    // That store deletes a tag's former image after a build with the tag, but not after "docker
+    // tag".
+    if (early.previous().isInContainerdStore()) {
+      removeIfUntagged(early.previous().id(), early.json());
+    }
+    return id;
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.PushedImage;
+import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.v1.KeptImage;
 import dev.swarm.v1.ProjectState;
@@ -13,20 +14,23 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Points the tags in the client's engine to the images that a project's tasks ran. */
 final class EjectedImages {
   private final ComposeProject project;
   private final StackNamespace stack;
-  private final ProjectCluster cluster;
+  private final TakeoverCluster cluster;
   private final ProjectImages names;
   private final Map<String, String> idsByService = new HashMap<>();
   private final Map<String, String> idsByTag = new TreeMap<>();
+  private final Set<String> completed = new HashSet<>();
   private final List<String> warnings = new ArrayList<>();
 
   /** Finds or pulls the images of the deployed services, and of those that were removed. */
@@ -34,7 +38,7 @@ final class EjectedImages {
       ComposeProject project,
       List<ServiceSpec> services,
       ProjectState state,
-      ProjectCluster cluster)
+      TakeoverCluster cluster)
       throws IOException {
     this.project = project;
     this.cluster = cluster;
@@ -137,8 +141,36 @@ final class EjectedImages {
       warnings.add(
           "This node lacks the pushed image that ran as %s. Docker Compose will use the local tag, which may be another version; pass it --build to build the present sources."
               .formatted(tag));
+    } else {
+      String digest = PushedImage.publicDigest(found.get().text("Id"));
+      if (image.endsWith("@" + digest)) {
+        completeLayers(digest, tag);
+      }
     }
     return found;
+  }
+
+  /**
+   * The containerd store, whose IDs are manifests' digests, does not download the layers that it
+   * has unpacked for another image. Such an image runs, but {@code docker save} silently omits
+   * them.
+   */
+  private void completeLayers(String digest, String tag) {
+    if (!completed.add(digest)) {
+      return;
+    }
+    cluster.report("Loading the layers of image " + tag);
+    try {
+      LocalCommands.docker(
+          List.of("image", "load", "--quiet"),
+          Map.of(),
+          new PushedImageArchive(cluster, digest)::write,
+          line -> {});
+    } catch (IOException | RuntimeException e) {
+      warnings.add(
+          "Cannot load the layers of %s from the managers: %s. Docker Compose can run the image, but build it again before you save or push it."
+              .formatted(tag, Reason.of(e)));
+    }
   }
 
   /** Returns the local tag under which an adoption keeps an image that it has pushed. */

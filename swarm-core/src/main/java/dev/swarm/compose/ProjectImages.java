@@ -490,7 +490,7 @@ final class ProjectImages {
         : Optional.empty();
   }
 
-  private static void untag(String tag) {
+  static void untag(String tag) {
     var unused = succeeds("image", "rm", "--no-prune", tag);
   }
 

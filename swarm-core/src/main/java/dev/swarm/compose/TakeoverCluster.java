@@ -3,6 +3,7 @@ package dev.swarm.compose;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.VolumeReference;
 import docker.swarmkit.v1.ServiceSpec;
@@ -47,6 +48,9 @@ public interface TakeoverCluster extends ProjectCluster {
 
   /** Writes a volume as a tar archive, and throws if the archive is incomplete. */
   void export(String volume, OutputStream out) throws IOException;
+
+  /** Writes a pushed image's blob. The caller must check that it is complete. */
+  void exportBlob(GetBlobRequest request, OutputStream out) throws IOException;
 
   /** Waits for a moment between two polls. */
   void pause() throws IOException;

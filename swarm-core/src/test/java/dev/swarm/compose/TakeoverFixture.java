@@ -21,6 +21,7 @@ import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.FileSync;
 import dev.swarm.v1.FileSyncResult;
+import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.ListVolumesResponse;
@@ -282,6 +283,11 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   }
 
   /** Writes the files that the volume was created with. */
+  @Override
+  public void exportBlob(GetBlobRequest request, OutputStream out) throws IOException {
+    throw new IOException("the managers have no such image");
+  }
+
   @Override
   public void export(String volume, OutputStream out) throws IOException {
     InputStream data = Objects.requireNonNull(created.get(volume)).newInput();

@@ -143,6 +143,7 @@ record ApiServices(
             .except(PushedImagesGrpc.getGetBlobMethod(), NODE)
             .allow(VIEWER, "ListPushedImages")
             .allow(DEPLOYER, "WriteLayer")
+            .allow(ADMIN, "ExportBlob")
             .allowAudited(DEPLOYER, "BeginPush", "FinishPush", "RemovePushedImage"),
         GrpcService.of(
                 new MaintenanceService(

@@ -136,6 +136,7 @@ class GrpcAuthorizationTest {
           Applications/DeclareService
           Control/UpdateCluster Volumes/RemoveVolume Volumes/ResolveVolume Volumes/MoveVolume
           Volumes/CancelVolumeMove Volumes/ImportVolume Volumes/HandOverVolume Images/PruneImages
+          PushedImages/ExportBlob
           Maintenance/StartMaintenance Maintenance/AdvanceMaintenance Maintenance/ResumeMaintenance
           Maintenance/AbortMaintenance Recovery/ReadIndex Recovery/DescribeRestore
           Recovery/FinishRestore Recovery/ReadmitNode Invitations/CreateInvitation

@@ -36,7 +36,7 @@ class RequestCoverageTest {
           "Dispatcher NodeUpdates AgentRequests LogBroker Raft Managers NodeCA/IssueNodeCertificate"
               + " Exec/Attach Volumes/AttachVolume",
           "Moves only the blobs of pushed images, which are not simulated",
-          "PushedImages/BeginPush PushedImages/WriteLayer ImageReplicas",
+          "PushedImages/BeginPush PushedImages/WriteLayer PushedImages/ExportBlob ImageReplicas",
           "Changes the state only as ImportVolume does, and otherwise only files",
           "Volumes/SyncVolume",
           "Only renames a directory on a node, between a container of Docker Compose and a task",

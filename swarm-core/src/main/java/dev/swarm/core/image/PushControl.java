@@ -201,6 +201,11 @@ public final class PushControl {
    * must have a task that needs the blob.
    */
   public static Optional<String> readableBlob(Snapshot state, NodeId node, GetBlobRequest request) {
+    return blob(state, request).filter(unused -> needs(state, node, request.getImage()));
+  }
+
+  /** Returns the digest of the requested blob, if the image exists and has that blob. */
+  public static Optional<String> blob(Snapshot state, GetBlobRequest request) {
     boolean manifest = request.getDigest().equals(request.getImage());
     return all(state)
         .filter(
@@ -210,8 +215,7 @@ public final class PushControl {
                         .anyMatch(blob -> blob.getDigest().equals(request.getDigest())))
         .filter(image -> image.digest().equals(request.getImage()))
         .findAny()
-        .map(image -> manifest ? image.content().getManifest().getDigest() : request.getDigest())
-        .filter(unused -> needs(state, node, request.getImage()));
+        .map(image -> manifest ? image.content().getManifest().getDigest() : request.getDigest());
   }
 
   private static boolean needs(Snapshot state, NodeId node, String image) {

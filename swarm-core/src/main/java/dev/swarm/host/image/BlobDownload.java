@@ -3,6 +3,7 @@ package dev.swarm.host.image;
 import dev.swarm.core.port.Clock;
 import dev.swarm.v1.BlobChunk;
 import java.io.IOException;
+import java.io.OutputStream;
 
 /** Reads a blob's chunks in order, and requests the following ones ahead. One thread uses it. */
 public final class BlobDownload implements AutoCloseable {
@@ -21,6 +22,13 @@ public final class BlobDownload implements AutoCloseable {
     this.source = source;
     calls = new ChunkCalls<>(clock);
     request(start);
+  }
+
+  /** Writes the remaining chunks. */
+  public void transferTo(OutputStream out) throws IOException {
+    while (hasNext()) {
+      next().getData().writeTo(out);
+    }
   }
 
   public boolean hasNext() {

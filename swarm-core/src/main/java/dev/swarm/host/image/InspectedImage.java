@@ -61,6 +61,18 @@ public final class InspectedImage extends ImageSource {
     return SavedImage.list(details, "RepoTags").stream().map(String::valueOf).toList();
   }
 
+  /** Whether the image has neither a tag nor a name with a digest. */
+  public boolean isDangling() {
+    return Stream.concat(tags().stream(), SavedImage.list(details, "RepoDigests").stream())
+        .allMatch(name -> String.valueOf(name).matches("(<none>|moby-dangling)[:@].*"));
+  }
+
+  /** Only a graph driver describes the directories of an image's layers. */
+  public boolean isInContainerdStore() {
+    return !(details.get("GraphDriver") instanceof Map<?, ?> driver
+        && driver.get("Data") instanceof Map);
+  }
+
   /** Whether a push for this platform would send {@code sourceId} as the image's ID. */
   public boolean hasSourceId(String sourceId, String platform) {
     return SavedImage.isPlatform(platform, details.get("Architecture"), details.get("Variant"))

@@ -21,6 +21,7 @@ import dev.swarm.core.retry.Backoff;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.PushProtocol;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.v1.BlobChunk;
@@ -204,6 +205,22 @@ public final class ImageStorage implements CommitListener {
 
   /** Reads a chunk for a node, from another manager if this one lacks the blob. */
   public CompletionStage<BlobChunk> read(NodeId node, GetBlobRequest request) {
+    return read(
+        request,
+        state -> PushControl.readableBlob(state, node, request),
+        Refuse.denied("the node has no task that needs this pushed image"));
+  }
+
+  /** Reads a chunk for an administrator. */
+  CompletionStage<BlobChunk> export(GetBlobRequest request) {
+    return read(
+        request,
+        state -> PushControl.blob(state, request),
+        Refuse.notFound("blob of pushed image", Printable.of(request.getImage())));
+  }
+
+  private CompletionStage<BlobChunk> read(
+      GetBlobRequest request, Function<Snapshot, Optional<String>> blob, Rejection missing) {
     return call(
         "read the pushed image",
         () -> {
@@ -211,11 +228,8 @@ public final class ImageStorage implements CommitListener {
               Checks.refuseIf(
                   !PushProtocol.isDigest(request.getDigest()), "the blob's digest is invalid"));
           String digest =
-              PushControl.readableBlob(host.requests().snapshot(), node, request)
-                  .orElseThrow(
-                      () ->
-                          new RejectedException(
-                              Refuse.denied("the node has no task that needs this pushed image")));
+              blob.apply(host.requests().snapshot())
+                  .orElseThrow(() -> new RejectedException(missing));
           return readAnywhere(request.toBuilder().setDigest(digest).build());
         });
   }

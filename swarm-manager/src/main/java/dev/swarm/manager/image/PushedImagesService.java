@@ -89,4 +89,9 @@ public final class PushedImagesService extends PushedImagesGrpc.PushedImagesImpl
   public void getBlob(GetBlobRequest request, StreamObserver<BlobChunk> observer) {
     Replies.answer(storage.read(Caller.currentNode(), request), observer);
   }
+
+  @Override
+  public void exportBlob(GetBlobRequest request, StreamObserver<BlobChunk> observer) {
+    Replies.answer(storage.export(request), observer);
+  }
 }

@@ -48,6 +48,7 @@ public final class LeaderGate implements ServerInterceptor {
           ExecGrpc.getAttachMethod().getFullMethodName(),
           PushedImagesGrpc.getWriteLayerMethod().getFullMethodName(),
           PushedImagesGrpc.getGetBlobMethod().getFullMethodName(),
+          PushedImagesGrpc.getExportBlobMethod().getFullMethodName(),
           VolumesGrpc.getExportVolumeMethod().getFullMethodName(),
           VolumesGrpc.getImportVolumeMethod().getFullMethodName(),
           VolumesGrpc.getSyncVolumeMethod().getFullMethodName(),

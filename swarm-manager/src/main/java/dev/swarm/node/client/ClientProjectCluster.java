@@ -8,6 +8,8 @@ import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.progress.NodeProgress;
 import dev.swarm.core.wire.FromWire;
+import dev.swarm.host.SystemClock;
+import dev.swarm.host.image.BlobDownload;
 import dev.swarm.host.image.ImageSource;
 import dev.swarm.host.registry.JsonParser;
 import dev.swarm.manager.volume.ArchiveCall;
@@ -15,9 +17,11 @@ import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.DeploysGrpc;
+import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.PushedImagesGrpc;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.SyncVolumeRequest;
 import dev.swarm.v1.UpdateProjectRequest;
@@ -182,6 +186,18 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
   @Override
   public void export(String volume, OutputStream out) throws IOException {
     var unused = client.volumes().withSparseExports().exportStoppedTo(volume, out);
+  }
+
+  @Override
+  public void exportBlob(GetBlobRequest request, OutputStream out) throws IOException {
+    BlobDownload.Source chunks =
+        offset ->
+            connection.callService(
+                PushedImagesGrpc::newBlockingStub,
+                stub -> stub.exportBlob(request.toBuilder().setOffset(offset).build()));
+    try (BlobDownload blob = new BlobDownload(chunks, 0, new SystemClock())) {
+      blob.transferTo(out);
+    }
   }
 
   @Override

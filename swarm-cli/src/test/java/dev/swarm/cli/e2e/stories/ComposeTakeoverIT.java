@@ -9,6 +9,7 @@ import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.ImageStore;
 import dev.swarm.cli.e2e.lab.NeedsDockerCompose;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
@@ -152,7 +153,7 @@ final class ComposeTakeoverIT {
 
   @Test
   void tagsReturnToTheImagesThatRanInTheContainerdStore() throws IOException {
-    node.engine().with("--feature=containerd-snapshotter=true");
+    node.engine().with(ImageStore.CONTAINERD);
     start();
     ComposeFixture.write(
         project,

@@ -8,6 +8,7 @@ import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.ImageStore;
 import dev.swarm.cli.e2e.lab.NeedsDockerCompose;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
@@ -132,6 +133,7 @@ final class ComposeUpIT {
   @Test
   void projectOfDockerComposeKeepsItsDataAndDownKeepsVolumesUnlessAsked() throws IOException {
     Host old = lab.host("worker0");
+    List.of(laptop, manager, old).forEach(host -> host.engine().with(ImageStore.CONTAINERD));
     start(List.of(old));
     ComposeFixture.write(
         project,

@@ -77,6 +77,7 @@ class ApiAuthorizationTest {
           GET /swarm/images
           POST /swarm/images/prune
           GET /swarm/images/pushed
+          POST /swarm/images/pushed/export
           POST /swarm/images/pushed/remove
           POST /swarm/images/pushes
           POST /swarm/images/pushes/{id}/finish

@@ -67,6 +67,7 @@ class BadRequestsTest {
       GET /swarm/images | /v1.9/swarm/images | | 400 | client version 1.9 is too old
       POST /swarm/images/prune | /swarm/images/prune?dryRun=maybe | | 400 | invalid value for dryRun
       GET /swarm/images/pushed | /v1.9/swarm/images/pushed | | 400 | client version 1.9 is too old
+      POST /swarm/images/pushed/export | /v1.9/swarm/images/pushed/export | | 400 | client version 1.9 is too old
       POST /swarm/images/pushed/remove | /v1.9/swarm/images/pushed/remove | | 400 | client version 1.9 is too old
       POST /swarm/images/pushes | /v1.9/swarm/images/pushes | | 400 | client version 1.9 is too old
       POST /swarm/images/pushes/{id}/finish | /v1.9/swarm/images/pushes/x/finish | | 400 | client version 1.9 is too old

@@ -12,6 +12,7 @@ import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.VolumeReference;
 import docker.swarmkit.v1.Service;
@@ -145,6 +146,17 @@ final class RemoteTakeoverCluster extends RemoteProjectCluster implements Takeov
                     .with("sparse", "1")
                     .with("stop", "1"))) {
       archive.body().transferTo(out);
+    }
+  }
+
+  @Override
+  public void exportBlob(GetBlobRequest request, OutputStream out) throws IOException {
+    RequestTarget target =
+        RequestTarget.of("swarm", "images", "pushed", "export")
+            .with("image", request.getImage())
+            .with("digest", request.getDigest());
+    try (FileDownloadResponse blob = compose.context().api().downloadWithoutTimeout(target)) {
+      blob.body().transferTo(out);
     }
   }
 

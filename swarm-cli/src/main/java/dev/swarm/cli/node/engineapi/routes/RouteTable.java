@@ -167,6 +167,7 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/images/pushes/{id}/layer", DEPLOYER, pushed::upload),
         Route.extension("POST", "/swarm/images/pushes/{id}/finish", DEPLOYER, pushed::finish),
         Route.extension("GET", "/swarm/images/pushed", VIEWER, pushed::list),
+        Route.extension("POST", "/swarm/images/pushed/export", ADMIN, pushed::exportBlob),
         Route.extension("POST", "/swarm/images/pushed/remove", DEPLOYER, pushed::remove),
         Route.extension("POST", "/swarm/backup", ADMIN, local(recovery::backup)),
         Route.extension(

@@ -11,7 +11,9 @@ import dev.swarm.core.wire.PushProtocol;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.image.LayerUpload;
 import dev.swarm.v1.BeginPushRequest;
+import dev.swarm.v1.BlobChunk;
 import dev.swarm.v1.FinishPushRequest;
+import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.ListPushedImagesRequest;
 import dev.swarm.v1.PushedImagesGrpc;
 import dev.swarm.v1.PushedImagesGrpc.PushedImagesBlockingStub;
@@ -21,6 +23,7 @@ import io.grpc.Status;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
@@ -97,6 +100,25 @@ public final class PushedImageRoutes extends LeaderRoutes<PushedImagesBlockingSt
             leader()
                 .listPushedImages(
                     ListPushedImagesRequest.newBuilder().setStack(stack(exchange)).build())));
+  }
+
+  public void exportBlob(ApiExchange exchange) throws IOException {
+    GetBlobRequest request =
+        GetBlobRequest.newBuilder()
+            .setImage(exchange.parameter("image").orElse(""))
+            .setDigest(exchange.parameter("digest").orElse(""))
+            .build();
+    // The first chunk is read before the status is sent, so that a refusal has its own status.
+    BlobChunk chunk = leader().exportBlob(request);
+    try (OutputStream out = exchange.stream("application/octet-stream")) {
+      chunk.getData().writeTo(out);
+      for (long offset = chunk.getData().size();
+          offset < chunk.getSize();
+          offset += chunk.getData().size()) {
+        chunk = leader().exportBlob(request.toBuilder().setOffset(offset).build());
+        chunk.getData().writeTo(out);
+      }
+    }
   }
 
   public void remove(ApiExchange exchange) throws IOException {
