@@ -208,10 +208,11 @@ class EngineApiServerTest {
     assertEquals(404, missing.status());
     assertEquals("network back not found", missing.message());
     assertEquals("front", client.get("/networks/net1").json().path("Name").textValue());
-    // As in Docker Engine, the name filter must match the whole name.
     String named = "/networks?filters=%%7B%%22name%%22:%%5B%%22%s%%22%%5D%%7D";
-    assertEquals("net1", client.get(named.formatted("front")).json().at("/0/Id").textValue());
-    assertTrue(client.get(named.formatted("fron")).json().isEmpty());
+    for (String part : List.of("front", "ron", "%5Efront$")) {
+      assertEquals("net1", client.get(named.formatted(part)).json().at("/0/Id").textValue());
+    }
+    assertTrue(client.get(named.formatted("%5Eron")).json().isEmpty());
   }
 
   @Test

@@ -24,6 +24,15 @@ enum KnownDifference {
           && seen.docker().containsKey(path.replaceFirst("update$", "create"));
     }
   },
+  MISSING_NETWORK("A service update that names a missing network gets status 404") {
+    @Override
+    boolean covers(String path, Comparison seen) {
+      return path.equals("outcome")
+          && "status 500".equals(seen.docker().get(path))
+          && "status 404".equals(seen.swarm().get(path))
+          && seen.docker().keySet().stream().noneMatch(fact -> fact.startsWith("networks/"));
+    }
+  },
   EMPTY_ROLLBACK("The rollback of an unchanged update completes immediately") {
     @Override
     boolean covers(String path, Comparison seen) {

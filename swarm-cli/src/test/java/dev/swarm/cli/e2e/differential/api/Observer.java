@@ -73,7 +73,9 @@ final class Observer {
         namesById.put(object.path("ID").asText(), object.at("/Spec/Name").asText());
       }
     }
-    for (JsonNode network : side.list("networks", "name", prefix)) {
+    // Before Engine 29, a part of its name finds an overlay network only while a local task uses
+    // it.
+    for (JsonNode network : side.list("networks", "name", prefix + "network")) {
       objects.put("networks/" + network.path("Name").asText(), network);
       namesById.put(network.path("Id").asText(), network.path("Name").asText());
     }

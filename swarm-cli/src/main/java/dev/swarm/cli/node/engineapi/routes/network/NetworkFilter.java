@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Applies a client's network list filters to swarm networks. As in Docker Engine, a swarm network's
- * name must match in full, whereas local networks match by substring.
+ * Applies a client's network list filters to swarm networks. As in Engine 29, any part of a name
+ * matches.
  *
  * @param used IDs of the networks that services or tasks use; only set for the dangling filter
  */
@@ -78,7 +78,7 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
     String name = network.getSpec().getAnnotations().getName();
     String driver = network.getDriverState().getName();
     return !NetworkRoutes.isPredefined(network)
-        && any("name", name::equals)
+        && any("name", part -> hasPart(name, part))
         && any("id", network.getId()::startsWith)
         && any("driver", driver::equals)
         && any("scope", "swarm"::equals)
@@ -90,6 +90,11 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
                     labels.containsKey(label.getKey())
                         && (label.getValue().isEmpty()
                             || label.getValue().equals(labels.get(label.getKey()))));
+  }
+
+  /** Of a regular expression's syntax, only the anchors apply, so no filter can be slow. */
+  private static boolean hasPart(String name, String part) {
+    return ("^" + name + "$").contains(part);
   }
 
   /**
