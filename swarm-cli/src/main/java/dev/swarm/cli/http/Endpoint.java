@@ -3,6 +3,7 @@ package dev.swarm.cli.http;
 import dev.swarm.core.net.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -29,12 +30,15 @@ public sealed interface Endpoint
     @Override
     public HttpConnection open(Duration timeout) throws IOException {
       return HttpConnection.open(
-          this,
-          () ->
-              Link.connect(
-                  SocketChannel.open(StandardProtocolFamily.UNIX),
-                  UnixDomainSocketAddress.of(path),
-                  timeout));
+          this, () -> Link.connect(channel(), UnixDomainSocketAddress.of(path), timeout));
+    }
+
+    private static SocketChannel channel() throws IOException {
+      try {
+        return SocketChannel.open(StandardProtocolFamily.UNIX);
+      } catch (UnsupportedOperationException e) {
+        throw new SocketException("this system has no Unix sockets");
+      }
     }
 
     @Override

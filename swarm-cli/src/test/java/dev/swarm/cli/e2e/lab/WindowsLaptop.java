@@ -64,6 +64,11 @@ public final class WindowsLaptop implements AutoCloseable {
     if (Files.readString(JDK.resolve("release")).contains("JAVA_VERSION=\"24")) {
       markAsJava24(client.resolve("lib/swarm-cli-" + SwarmVersion.CURRENT + "-client.jar"));
     }
+    // The JDK's own random generator lists the network interfaces, which crashes under Wine 8.
+    String security = Files.readString(JDK.resolve("conf/security/java.security"));
+    Files.writeString(
+        directory.resolve("java.security"),
+        security.replaceAll("(?m)=SunMSCAPI$", "=SUN") + "\nsecurity.provider.1=SunMSCAPI\n");
     Path source = directory.resolve("stand-in.c");
     try (InputStream text = WindowsLaptop.class.getResourceAsStream("stand-in.c")) {
       Files.copy(Objects.requireNonNull(text), source);
@@ -133,14 +138,25 @@ public final class WindowsLaptop implements AutoCloseable {
 
   private Map<String, String> environment() {
     return Map.of(
-        "WINEPREFIX", directory.resolve("wine").toString(),
-        "WINEDEBUG", "-all",
+        "WINEPREFIX",
+        directory.resolve("wine").toString(),
+        "WINEDEBUG",
+        "-all",
         // Wine would otherwise offer to download .NET and a browser engine, and add menu entries.
-        "WINEDLLOVERRIDES", "mscoree,mshtml,winemenubuilder.exe=",
-        "WINEPATH", path(directory.resolve("bin")),
-        "HOME", directory.toString(),
-        "LC_ALL", "C.UTF-8",
-        "JAVA_HOME", path(JDK));
+        "WINEDLLOVERRIDES",
+        "mscoree,mshtml,winemenubuilder.exe=",
+        "WINEPATH",
+        path(directory.resolve("bin")),
+        "HOME",
+        directory.toString(),
+        // Wine lacks calls: the JVM warns of one on standard output, and needs one for IPv6.
+        "JAVA_TOOL_OPTIONS",
+        "-XX:-PrintWarnings -Djava.net.preferIPv4Stack=true -Djava.security.properties="
+            + path(directory.resolve("java.security")),
+        "LC_ALL",
+        "C.UTF-8",
+        "JAVA_HOME",
+        path(JDK));
   }
 
   @Override

@@ -47,8 +47,8 @@ final class WindowsClientIT {
     try (RentedMachines machines = RentedMachines.boot(log, 2);
         WindowsLaptop windows = new WindowsLaptop(directory, machines, log)) {
       windows.install();
-      buildArgumentsKeepTheirQuotes(windows);
       setUpAndUpgrade(windows);
+      buildArgumentsKeepTheirQuotes(windows);
       execRunsAShellInTheConsole(windows);
       unlockKeyIsNotEchoed(windows, machines);
     }

@@ -24,6 +24,23 @@ enum KnownDifference {
           && seen.docker().containsKey(path.replaceFirst("update$", "create"));
     }
   },
+  EMPTY_LABELS("A network without labels has `\"Labels\": {}`") {
+    @Override
+    boolean covers(String path, Comparison seen) {
+      return path.matches("networks/[^/]+/Labels")
+          && "null".equals(seen.docker().get(path))
+          && "{}".equals(seen.swarm().get(path));
+    }
+  },
+  PAUSED_ROLLBACK("A paused rollback's message says") {
+    @Override
+    boolean covers(String path, Comparison seen) {
+      return path.endsWith("/UpdateStatus/Message")
+          && String.valueOf(seen.docker().get(path))
+              .replaceFirst("^update paused", "rollback paused")
+              .equals(seen.swarm().get(path));
+    }
+  },
   MISSING_NETWORK("A service update that names a missing network gets status 404") {
     @Override
     boolean covers(String path, Comparison seen) {
