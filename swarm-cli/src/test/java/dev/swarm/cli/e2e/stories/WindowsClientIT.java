@@ -47,9 +47,10 @@ final class WindowsClientIT {
     try (RentedMachines machines = RentedMachines.boot(log, 2);
         WindowsLaptop windows = new WindowsLaptop(directory, machines, log)) {
       windows.install();
-      setUpAndUpgrade(windows);
+      setUp(windows);
       buildArgumentsKeepTheirQuotes(windows);
       execRunsAShellInTheConsole(windows);
+      upgradeAndAddANode(windows, machines);
       unlockKeyIsNotEchoed(windows, machines);
     }
   }
@@ -78,18 +79,25 @@ final class WindowsClientIT {
     }
   }
 
-  private void setUpAndUpgrade(WindowsLaptop windows) throws IOException {
-    log.step("setup, upgrade and node add");
-    String old = " --archive " + WindowsLaptop.path(PreviousVersion.file(".tar.gz", directory));
-    String current = " --archive " + WindowsLaptop.path(PreviousVersion.current(".tar.gz"));
+  private void setUp(WindowsLaptop windows) throws IOException {
+    log.step("setup");
+    String archive = WindowsLaptop.path(PreviousVersion.file(".tar.gz", directory));
+    windows.swarm("setup prod " + url(1) + " --yes --archive " + archive).ok();
+  }
 
-    windows.swarm("setup prod " + url(1) + " --yes" + old).ok();
-    windows.swarm("upgrade" + current).ok();
-    windows.swarm("node add " + url(2) + current).ok();
+  private void upgradeAndAddANode(WindowsLaptop windows, RentedMachines machines) {
+    log.step("upgrade and node add");
+    String archive = " --archive " + WindowsLaptop.path(PreviousVersion.current(".tar.gz"));
 
+    windows.swarm("upgrade" + archive).ok();
+    windows.swarm("node add " + url(2) + archive).ok();
+
+    String version = machines.on(1, "swarm version").ok();
+    assertFalse(version.contains(PreviousVersion.NUMBER), version);
+    assertTrue(version.contains(SwarmVersion.CURRENT), version);
     assertEquals(
-        List.of(SwarmVersion.CURRENT, SwarmVersion.CURRENT),
-        windows.swarm("node ls --format {{.EngineVersion}}").ok().lines().toList());
+        List.of("Ready", "Ready"),
+        windows.swarm("node ls --format {{.Status}}").ok().lines().toList());
   }
 
   private void execRunsAShellInTheConsole(WindowsLaptop windows) throws Exception {
@@ -100,11 +108,12 @@ final class WindowsClientIT {
     awaitOutput(console, "#");
     type(console, "busybox stty size | busybox tr ' ' x\r");
     awaitOutput(console, "30x100");
-    type(console, "echo asleep-$((1+1)); busybox sleep 1000\r");
-    awaitOutput(console, "asleep-2");
-    screen.setLength(0);
-    type(console, "\u0003");
-    awaitOutput(console, "#");
+    // A key arrives without Enter. Wine 8 turns Ctrl-C into the end of the input, so it is
+    // untested.
+    type(console, "echo waits-$((1+1)); read -n 1 key; echo got-$key\r");
+    awaitOutput(console, "waits-2");
+    type(console, "x");
+    awaitOutput(console, "got-x");
     type(console, "exit 5\r");
 
     assertEquals(5, awaitExit(console), screen::toString);

@@ -41,6 +41,24 @@ enum KnownDifference {
               .equals(seen.swarm().get(path));
     }
   },
+  COMPLETED_DESPITE_CRASHES("An update or rollback completes only if its tasks keep running") {
+    @Override
+    boolean covers(String path, Comparison seen) {
+      Matcher status = UPDATE_STATUS.matcher(path);
+      if (!status.matches()) {
+        return false;
+      }
+      String service = "services/" + status.group(1);
+      String state = service + "/UpdateStatus/State";
+      String theirs = String.valueOf(seen.docker().get(state));
+      return ServiceSpecs.CRASH.equals(seen.docker().get(service + "/Spec" + ServiceSpecs.SCRIPT))
+          && theirs.endsWith("completed")
+          && !String.valueOf(seen.swarm().get(state)).endsWith("completed")
+          && (theirs.startsWith("rollback")
+              || !"continue"
+                  .equals(seen.docker().get(service + "/Spec/UpdateConfig/FailureAction")));
+    }
+  },
   MISSING_NETWORK("A service update that names a missing network gets status 404") {
     @Override
     boolean covers(String path, Comparison seen) {
@@ -53,10 +71,7 @@ enum KnownDifference {
   EMPTY_ROLLBACK("The rollback of an unchanged update completes immediately") {
     @Override
     boolean covers(String path, Comparison seen) {
-      Matcher event =
-          Pattern.compile(
-                  "(?:events/service|services)/([^/]+)/(update/updatestate|UpdateStatus/).*")
-              .matcher(path);
+      Matcher event = UPDATE_STATUS.matcher(path);
       if (!event.matches()
           || !String.valueOf(seen.docker().get(path)).matches("sent|.*rollback.*")) {
         return false;
@@ -67,6 +82,9 @@ enum KnownDifference {
               .equals(under(service + "/PreviousSpec/", seen.swarm()));
     }
   };
+
+  private static final Pattern UPDATE_STATUS =
+      Pattern.compile("(?:events/service|services)/([^/]+)/(update/updatestate|UpdateStatus/).*");
 
   /** The beginning of the page's entry. */
   final String entry;
