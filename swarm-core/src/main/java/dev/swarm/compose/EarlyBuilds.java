@@ -149,8 +149,7 @@ public final class EarlyBuilds implements AutoCloseable {
     if (!early.images().tag(name, id.get())) {
       return Optional.empty();
     }
-    // That store deletes a tag's former image after a build with the tag, but not after "docker
-    // tag".
+    // That store deletes a tag's former image only if a build moves the tag.
     if (early.previous().isInContainerdStore()) {
       removeIfUntagged(early.previous().id(), early.json());
     }

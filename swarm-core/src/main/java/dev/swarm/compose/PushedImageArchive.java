@@ -19,11 +19,6 @@ import java.util.Set;
 
 /** Writes a pushed image from the managers as an OCI image layout, for {@code docker load}. */
 final class PushedImageArchive {
-  private static final String INDEX =
-      """
-      {"schemaVersion": 2, "manifests": [{"mediaType": "%s", "digest": "%s", "size": %d}]}
-      """;
-
   private final TakeoverCluster cluster;
   private final String image;
   private final ByteString manifest;
@@ -57,7 +52,13 @@ final class PushedImageArchive {
     String digest = PushedImage.digestOf(manifest);
     add(tar, pathOf(digest), manifest.toStringUtf8());
     // The index comes last, so that the engine rejects an archive that has been cut short.
-    add(tar, "index.json", INDEX.formatted(PushProtocol.MANIFEST_TYPE, digest, manifest.size()));
+    add(
+        tar,
+        "index.json",
+        """
+        {"schemaVersion": 2, "manifests": [{"mediaType": "%s", "digest": "%s", "size": %d}]}
+        """
+            .formatted(PushProtocol.MANIFEST_TYPE, digest, manifest.size()));
     tar.finish();
   }
 

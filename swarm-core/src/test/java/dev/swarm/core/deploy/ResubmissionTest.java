@@ -20,6 +20,7 @@ import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.UpdateServiceRequest.Rollback;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,7 +76,7 @@ class ResubmissionTest {
   private String imageAfterRollback(boolean docker) {
     submit(docker, seenBy(docker).getSpec(), Rollback.PREVIOUS);
     stack.run(TIMEOUT);
-    return stack.images().get("api");
+    return Objects.requireNonNull(stack.images().get("api"));
   }
 
   private long version() {

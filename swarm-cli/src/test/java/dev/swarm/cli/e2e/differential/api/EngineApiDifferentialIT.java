@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
  * -Dapi.seeds=1-40} chooses the seeds, and {@code -Dapi.concurrency=4} how many run concurrently.
  */
 @NeedsHosts
+@Tag("alone") // under load, Docker can notice a crash only after the monitor period
 final class EngineApiDifferentialIT {
   private static final int CONCURRENT_SEEDS = Integer.getInteger("api.concurrency", 4);
 

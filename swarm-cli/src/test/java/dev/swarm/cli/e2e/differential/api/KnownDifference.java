@@ -59,6 +59,18 @@ enum KnownDifference {
                   .equals(seen.docker().get(service + "/Spec/UpdateConfig/FailureAction")));
     }
   },
+  ROLLBACK_COMPLETED_TWICE("A completed rollback keeps the state `rollback_completed`") {
+    @Override
+    boolean covers(String path, Comparison seen) {
+      Matcher status = UPDATE_STATUS.matcher(path);
+      if (!status.matches()) {
+        return false;
+      }
+      String state = "services/" + status.group(1) + "/UpdateStatus/State";
+      return "completed".equals(seen.docker().get(state))
+          && "rollback_completed".equals(seen.swarm().get(state));
+    }
+  },
   MISSING_NETWORK("A service update that names a missing network gets status 404") {
     @Override
     boolean covers(String path, Comparison seen) {

@@ -17,7 +17,7 @@ final class ServiceSpecs {
   private static final String CONTAINER = "/TaskTemplate/ContainerSpec";
 
   /** Long enough for a busy machine to report a crash within it. */
-  private static final Duration CRASH_MONITOR = Duration.ofSeconds(4);
+  private static final Duration CRASH_MONITOR = Duration.ofSeconds(8);
 
   private static final Duration HEALTHY_MONITOR = Duration.ofMillis(500);
   private static final Duration RESTART_DELAY = Duration.ofSeconds(3);

@@ -11,23 +11,6 @@ import java.util.Random;
 
 /** Chooses requests and commands for a seed's services, one of which belongs to a stack. */
 final class ServiceSteps {
-  private static final String STACK_FILE =
-      """
-      services:
-        stacked:
-          image: busybox:latest
-          command: [sh, -c, '%s']
-          stop_signal: SIGKILL
-          networks: [host]
-          deploy:
-            placement: {constraints: [node.role==manager]}
-            restart_policy: {delay: 3s}
-            update_config: {monitor: %2$dms, failure_action: %3$s}
-            rollback_config: {monitor: %2$dms}
-      networks:
-        host: {external: true}
-      """;
-
   private final Random random;
   private final String prefix;
   private final int port;
@@ -187,11 +170,7 @@ final class ServiceSteps {
   /** Half of the deploys repeat the last file, as a retry in CI does. */
   private Step deploy() {
     stackCrashes ^= random.nextBoolean();
-    String text =
-        STACK_FILE.formatted(
-            ServiceSpecs.script(MissingNode.getInstance(), stackCrashes),
-            ServiceSpecs.monitor(stackCrashes).toMillis(),
-            stackFailureAction);
+    String text = stackFile();
     String stack = prefix.replace("_", "");
     return new Step(
         "docker stack deploy: %s, crashing %s".formatted(stackFailureAction, stackCrashes),
@@ -206,5 +185,27 @@ final class ServiceSteps {
                     "--resolve-image=never",
                     "--compose-file=" + side.file(stack + ".yaml", text),
                     stack)));
+  }
+
+  private String stackFile() {
+    return """
+      services:
+        stacked:
+          image: busybox:latest
+          command: [sh, -c, '%s']
+          stop_signal: SIGKILL
+          networks: [host]
+          deploy:
+            placement: {constraints: [node.role==manager]}
+            restart_policy: {delay: 3s}
+            update_config: {monitor: %2$dms, failure_action: %3$s}
+            rollback_config: {monitor: %2$dms}
+      networks:
+        host: {external: true}
+      """
+        .formatted(
+            ServiceSpecs.script(MissingNode.getInstance(), stackCrashes),
+            ServiceSpecs.monitor(stackCrashes).toMillis(),
+            stackFailureAction);
   }
 }
