@@ -54,7 +54,7 @@ public final class ContainerEngineProcess {
     return this;
   }
 
-  ImageStore store() {
+  public ImageStore store() {
     return store;
   }
 

@@ -78,6 +78,9 @@ final class ComposeTakeoverIT {
     buildImage("old");
     shell("docker-compose up -d").ok();
     write("docker-compose", "1");
+    if (node.engine().store() == ImageStore.CONTAINERD) {
+      node.docker("tag", "app:1", "app:old").ok(); // or the build deletes the running image
+    }
     buildImage("new");
     String container = shell("docker-compose ps -q web").ok();
 
