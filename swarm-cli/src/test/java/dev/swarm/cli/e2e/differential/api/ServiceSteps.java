@@ -189,20 +189,20 @@ final class ServiceSteps {
 
   private String stackFile() {
     return """
-        services:
-          stacked:
-            image: busybox:latest
-            command: [sh, -c, '%1$s']
-            stop_signal: SIGKILL
-            networks: [host]
-            deploy:
-              placement: {constraints: [node.role==manager]}
-              restart_policy: {delay: 3s}
-              update_config: {monitor: %2$dms, failure_action: %3$s}
-              rollback_config: {monitor: %2$dms}
-        networks:
-          host: {external: true}
-        """
+    services:
+      stacked:
+        image: busybox:latest
+        command: [sh, -c, '%1$s']
+        stop_signal: SIGKILL
+        networks: [host]
+        deploy:
+          placement: {constraints: [node.role==manager]}
+          restart_policy: {delay: 3s}
+          update_config: {monitor: %2$dms, failure_action: %3$s}
+          rollback_config: {monitor: %2$dms}
+    networks:
+      host: {external: true}
+    """
         .formatted(
             ServiceSpecs.script(MissingNode.getInstance(), stackCrashes),
             ServiceSpecs.monitor(stackCrashes).toMillis(),
