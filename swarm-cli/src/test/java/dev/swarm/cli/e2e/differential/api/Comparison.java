@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 
 /** What an {@link Observer} saw on each side. */
 record Comparison(Map<String, String> docker, Map<String, String> swarm) {
+  static final String CRASH_PENDING = "/a task is about to crash";
+
   private static final Set<String> RUNNING_UPDATES = Set.of("updating", "rollback_started");
 
   /** Describes each value that differs without a documented reason, on its own line. */
@@ -43,7 +45,7 @@ record Comparison(Map<String, String> docker, Map<String, String> swarm) {
     return unexplained().isEmpty() && isSettled();
   }
 
-  /** Whether no update is running, and every healthy service has its tasks. */
+  /** Whether no update is running, no crash is pending, and every healthy service has its tasks. */
   private boolean isSettled() {
     return Stream.of(docker, swarm)
             .flatMap(facts -> facts.entrySet().stream())
@@ -52,6 +54,7 @@ record Comparison(Map<String, String> docker, Map<String, String> swarm) {
                     fact.getKey().endsWith("/UpdateStatus/State")
                         && RUNNING_UPDATES.contains(fact.getValue())
                         && !isOfJob(fact.getKey()))
+        && docker.keySet().stream().noneMatch(path -> path.endsWith(CRASH_PENDING))
         && docker.keySet().stream().allMatch(this::hasItsTasks);
   }
 

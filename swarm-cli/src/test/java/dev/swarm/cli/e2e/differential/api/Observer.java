@@ -109,12 +109,14 @@ final class Observer {
     return ID.matcher(text).replaceAll(id -> namesById.getOrDefault(id.group(), "ID"));
   }
 
-  /** A crashing service runs and stops at its own times. */
   private void describeTasks(String path, JsonNode service, Map<String, String> facts) {
+    List<JsonNode> tasks = tasks(service);
+    if (tasks.stream().anyMatch(Observer::isAboutToCrash)) {
+      facts.put(path + Comparison.CRASH_PENDING, "true");
+    }
     if (ServiceSpecs.crashes(service.path("Spec"))) {
       return;
     }
-    List<JsonNode> tasks = tasks(service);
     if (service.has("JobStatus")) {
       JsonNode run = service.at("/JobStatus/JobIteration");
       List<JsonNode> current =
@@ -126,6 +128,12 @@ final class Observer {
     facts.put(path + "/running tasks", String.valueOf(running.size()));
     running.retainAll(tasksBefore.getOrDefault(path, Set.of()));
     facts.put(path + "/kept tasks", String.valueOf(running.size()));
+  }
+
+  private static boolean isAboutToCrash(JsonNode task) {
+    return ServiceSpecs.crashesIn(task.path("Spec"))
+        && task.path("DesiredState").asText().equals("running")
+        && !task.at("/Status/State").asText().equals("failed");
   }
 
   private List<JsonNode> tasks(JsonNode service) {

@@ -20,7 +20,9 @@ final class ServiceSpecs {
   private static final Duration CRASH_MONITOR = Duration.ofSeconds(8);
 
   private static final Duration HEALTHY_MONITOR = Duration.ofMillis(500);
-  private static final Duration RESTART_DELAY = Duration.ofSeconds(3);
+
+  /** A restart that races with an update gives different results from one run to the next. */
+  private static final Duration RESTART_DELAY = Duration.ofHours(1);
 
   private ServiceSpecs() {}
 

@@ -197,7 +197,7 @@ final class ServiceSteps {
         networks: [host]
         deploy:
           placement: {constraints: [node.role==manager]}
-          restart_policy: {delay: 3s}
+          restart_policy: {delay: 1h}
           update_config: {monitor: %2$dms, failure_action: %3$s}
           rollback_config: {monitor: %2$dms}
     networks:
