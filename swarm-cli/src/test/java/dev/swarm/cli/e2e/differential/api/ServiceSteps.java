@@ -188,6 +188,14 @@ final class ServiceSteps {
   }
 
   private String stackFile() {
+    // In Docker, the task that a rollback restores can wait for the failed task's restart delay.
+    boolean isRolledBack =
+        stackCrashes
+            && stackFailureAction.equals("rollback")
+            && docker
+                .find("/services/" + prefix + "stacked")
+                .filter(service -> !ServiceSpecs.crashes(service.path("Spec")))
+                .isPresent();
     return """
     services:
       stacked:
@@ -197,7 +205,7 @@ final class ServiceSteps {
         networks: [host]
         deploy:
           placement: {constraints: [node.role==manager]}
-          restart_policy: {delay: 1h}
+          restart_policy: {delay: %4$s}
           update_config: {monitor: %2$dms, failure_action: %3$s}
           rollback_config: {monitor: %2$dms}
     networks:
@@ -206,6 +214,7 @@ final class ServiceSteps {
         .formatted(
             ServiceSpecs.script(MissingNode.getInstance(), stackCrashes),
             ServiceSpecs.monitor(stackCrashes).toMillis(),
-            stackFailureAction);
+            stackFailureAction,
+            isRolledBack ? "1s" : "1h");
   }
 }
