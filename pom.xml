@@ -727,7 +727,7 @@
                   <!-- Every warning is an error. Excepted: what swarmkit and Netty call old and the wire needs;
                        annotations that a library was compiled with and does not bring; resources that
                        are only held, which Java 21 cannot leave unnamed. -->
-                  <arg>-Xlint:all,-processing,-deprecation,-try</arg>
+                  <arg>-Xlint:all,-processing,-classfile,-deprecation,-try</arg>
                   <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
