@@ -145,7 +145,15 @@ final class SlotProgressClassifier {
   }
 
   private boolean isOfThisUpdate(Task task) {
-    return !task.meta().createdAt().isBefore(startedAt);
+    return !task.meta().createdAt().isBefore(startedAt) || isInherited(task);
+  }
+
+  /** A resumed update also monitors the tasks that it had placed before, unless they had ended. */
+  private boolean isInherited(Task task) {
+    return task.template().specVersion() == service.specVersion()
+        && !task.attempt().restart()
+        && !task.state().isBefore(TaskState.ASSIGNED)
+        && (!task.state().isTerminal() || task.endedAt().minusMillis(1).isAfter(startedAt));
   }
 
   // The monitor period starts when the task runs; a failure before that always counts.

@@ -137,7 +137,12 @@ final class FullScanUpdater {
 
   private boolean isOfThisUpdate(Task task) {
     Instant startedAt = Durations.toJava(service.updateStatus().orElseThrow().getStartedAt());
-    return !task.meta().createdAt().isBefore(startedAt.minusMillis(1));
+    boolean inherited =
+        task.template().specVersion() == service.specVersion()
+            && !task.attempt().restart()
+            && !task.state().isBefore(TaskState.ASSIGNED)
+            && (!task.state().isTerminal() || task.endedAt().isAfter(startedAt));
+    return inherited || !task.meta().createdAt().isBefore(startedAt.minusMillis(1));
   }
 
   private boolean failedWhileMonitored(Task task) {
