@@ -296,6 +296,9 @@ public final class ServiceConvergence {
                 .anyMatch(task -> !task.status().err().isEmpty() || seen.isStranded(task)));
     out.setCrashLoop(
         matching(replica -> replica.failures() >= CRASH_LOOP_FAILURES).findAny().isPresent());
+    if (out.getCrashLoop()) {
+      out.setAdvice(FailureAdvice.inCrashLoop(service));
+    }
     out.setExited(out.getTotal() > 0 && all(ReplicaHistory::ended));
   }
 
@@ -325,7 +328,7 @@ public final class ServiceConvergence {
     if (state == UpdateState.ROLLBACK_STARTED) {
       return Optional.of(Progresses.waiting(out.getRollbackCause()));
     }
-    out.setAdvice("The service has its previous specification. Fix the cause and update it again.");
+    out.setAdvice(FailureAdvice.afterRollback(service));
     return Optional.of(
         Progresses.failed(
             "the update of service %s was rolled back: %s"
@@ -333,13 +336,7 @@ public final class ServiceConvergence {
   }
 
   private Progress paused(boolean rollback) {
-    out.setAdvice(
-        "Run 'swarm service ps --no-trunc %s' to list all tasks. Fix the service with 'swarm service update'%s."
-            .formatted(
-                service.name(),
-                rollback
-                    ? ""
-                    : ", or roll it back with 'swarm service rollback " + service.name() + "'"));
+    out.setAdvice(FailureAdvice.afterPause(service, rollback));
     return Progresses.failed(
         "service %s paused: %s%s"
             .formatted(
@@ -390,7 +387,9 @@ public final class ServiceConvergence {
       return Optional.of(Progresses.failed(seen.describe(unhealthy.get().task())));
     }
     // An update that tolerates failures completes even if none of its tasks can run.
-    if ((request.getFailsOnCrashLoop() || update.getState() == UpdateState.COMPLETED)
+    if ((request.getFailsOnCrashLoop()
+            || update.getState() == UpdateState.COMPLETED
+            || isRetriedUpdate())
         && out.getCrashLoop()) {
       return Optional.of(
           Progresses.failed(
@@ -398,6 +397,13 @@ public final class ServiceConvergence {
                   .formatted(service.name(), obstacle())));
     }
     return Optional.empty();
+  }
+
+  /** A retry clears the status of a paused update, and starts none if no old task remains. */
+  private boolean isRetriedUpdate() {
+    return update.getState() == UpdateState.UNKNOWN
+        && service.previous().isPresent()
+        && out.getRollout().getOutcome() == ServiceRollout.Outcome.OPEN;
   }
 
   private Progress towardsGoal() {
@@ -465,9 +471,10 @@ public final class ServiceConvergence {
 
   /** A crashing task also runs for a moment, so no wait ends before the replicas have recovered. */
   private Progress doneAt(Instant stable, Instant healthy) {
+    Duration monitor = monitorPeriod();
     Instant recovered =
         matching(ReplicaHistory::running)
-            .map(replica -> replica.recoveredAt(monitorPeriod()))
+            .map(replica -> replica.recoveredAt(monitor))
             .max(Comparator.naturalOrder())
             .orElse(now);
     Instant done = recovered.isAfter(stable) ? recovered : stable;

@@ -4,6 +4,7 @@ import static dev.swarm.core.deploy.DeployFixture.BROKEN;
 import static dev.swarm.core.deploy.DeployFixture.STUCK;
 import static dev.swarm.core.deploy.DeployFixture.TIMEOUT;
 import static dev.swarm.core.deploy.DeployFixture.spec;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +12,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.control.service.ServiceQueries;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.spec.CanaryPolicy;
+import dev.swarm.v1.Progress;
+import dev.swarm.v1.ServiceProgress;
+import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.ListServicesRequest;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
@@ -19,6 +27,7 @@ import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.UpdateServiceRequest.Rollback;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -149,6 +158,50 @@ class ResubmissionTest {
     }
 
     assertEquals("v1", imageAfterRollback(DOCKER));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {DOCKER, SWARM})
+  void retryMonitorsTheReplacementThatThePauseLeftWaiting(boolean docker) {
+    deploy(replicas(spec("api", "v1"), 2));
+    submit(docker, replicas(spec("api", "v2"), 2), Rollback.NONE);
+    ServiceId id = stack.service("api").id();
+    while (stack.cluster.tasks(id).size() < 4) {
+      stack.run(Duration.ofSeconds(1));
+    }
+    Task first = stack.cluster.liveTasks(id, 1).getLast();
+    Task second = stack.cluster.liveTasks(id, 2).getLast();
+    stack.cluster.report(first.id(), TaskState.FAILED);
+    stack.cluster.run();
+    stack.run(Duration.ofSeconds(2));
+    assertEquals(UpdateState.PAUSED, seenBy(docker).getUpdateStatus().getState());
+
+    resubmit(docker);
+    stack.run(Duration.ofSeconds(3));
+    assertEquals(UpdateState.UPDATING, seenBy(docker).getUpdateStatus().getState());
+    stack.cluster.report(second.id(), TaskState.FAILED);
+    stack.run(Duration.ofSeconds(1));
+
+    assertEquals(UpdateState.PAUSED, seenBy(docker).getUpdateStatus().getState());
+    resubmit(docker);
+    assertEquals("v1", imageAfterRollback(docker));
+  }
+
+  @Test
+  void retryOfAnUpdateWithoutOldTasksFailsInItsCrashLoop() {
+    deploy("v1", BROKEN);
+    resubmit(SWARM);
+    stack.run(Duration.ofMinutes(2));
+
+    ServiceProgress progress =
+        ServiceConvergence.of(
+                stack.snapshot(),
+                ServiceProgressRequest.newBuilder()
+                    .setServiceId(stack.service("api").id().value())
+                    .build(),
+                stack.cluster.now())
+            .orElseThrow();
+    assertEquals(Progress.State.FAILED, progress.getProgress().getState());
   }
 
   @Test

@@ -83,13 +83,17 @@ public final class ServiceProgressPrinter {
       own.show(Line.plain("verify", "Detected task failure"));
       own.restart("verify");
     }
+    String remedy =
+        service.getAdvice().isEmpty()
+            ? """
+            Run 'swarm service ps --no-trunc %1$s' and 'swarm service logs %1$s' for the cause. Fix the service \
+            with 'swarm service update', or remove it with 'swarm service rm %1$s'.\
+            """
+                .formatted(service.getName())
+            : service.getAdvice();
     String advice =
-        """
-        Tasks of service %1$s are failing repeatedly and being restarted. Run 'swarm service ps --no-trunc %1$s' \
-        and 'swarm service logs %1$s' for the cause. Fix the service with 'swarm service update', or remove it \
-        with 'swarm service rm %1$s'. Ctrl-C stops waiting and does not affect the service.\
-        """
-            .formatted(service.getName());
+        "Tasks of service %s are failing repeatedly and being restarted. %s Ctrl-C stops waiting and does not affect the service."
+            .formatted(service.getName(), remedy);
     if (service.getCrashLoop() && printed.add(advice)) {
       context.warn(advice);
       showLogs(service);
