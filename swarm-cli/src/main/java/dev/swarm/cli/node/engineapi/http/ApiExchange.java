@@ -109,6 +109,11 @@ public final class ApiExchange {
     return "swarm".equals(request.getHeaders().get("User-Agent"));
   }
 
+  /** Whether the client expects exactly Docker's behavior, as all but {@code swarm} do. */
+  public boolean isFromDockerClient() {
+    return !isFromSwarmCommand();
+  }
+
   boolean proxied() {
     return proxied;
   }

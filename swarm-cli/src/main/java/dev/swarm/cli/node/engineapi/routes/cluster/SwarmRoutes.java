@@ -202,7 +202,7 @@ public final class SwarmRoutes {
             .setClusterVersion(Version.newBuilder().setIndex(version))
             .setSpec(normalized(spec, cluster.getSpec().getRaft()))
             .setRotation(rotation)
-            .setDockerClient(!apiExchange.isFromSwarmCommand());
+            .setDockerClient(apiExchange.isFromDockerClient());
     apiExchange
         .parameter("featureLevel")
         .map(SwarmRoutes::level)

@@ -63,7 +63,7 @@ public final class NodeRoutes {
             .updateNode(
                 UpdateNodeRequest.newBuilder()
                     .setKeepData(apiExchange.keepData())
-                    .setDockerClient(!apiExchange.isFromSwarmCommand())
+                    .setDockerClient(apiExchange.isFromDockerClient())
                     .setNodeId(current.getId())
                     .setNodeVersion(Version.newBuilder().setIndex(version))
                     // The JSON has no membership field, so keep the current value.

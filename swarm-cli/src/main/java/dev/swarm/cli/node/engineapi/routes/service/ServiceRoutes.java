@@ -72,7 +72,7 @@ public final class ServiceRoutes {
             .listServices(
                 ListServicesRequest.newBuilder()
                     .setFilters(wanted)
-                    .setDockerClient(!apiExchange.isFromSwarmCommand())
+                    .setDockerClient(apiExchange.isFromDockerClient())
                     .build())
             .getServicesList()
             .stream()
@@ -119,7 +119,7 @@ public final class ServiceRoutes {
 
   private Service find(ApiExchange apiExchange, boolean insertDefaults) {
     return swarm.service(
-        apiExchange.variable("id"), insertDefaults, !apiExchange.isFromSwarmCommand());
+        apiExchange.variable("id"), insertDefaults, apiExchange.isFromDockerClient());
   }
 
   public void create(ApiExchange apiExchange) throws IOException {
@@ -172,7 +172,7 @@ public final class ServiceRoutes {
             .setServiceVersion(Version.newBuilder().setIndex(version))
             .setSpec(spec)
             .setRollback(rollback)
-            .setDockerClient(!apiExchange.isFromSwarmCommand())
+            .setDockerClient(apiExchange.isFromDockerClient())
             .setKeepData(apiExchange.keepData());
     if (apiExchange.strictFlag("adopted")) {
       request.setPreviousSpec(adoptedPrevious(body, current));

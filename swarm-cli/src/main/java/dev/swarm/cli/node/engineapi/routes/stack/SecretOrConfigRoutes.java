@@ -38,7 +38,7 @@ public final class SecretOrConfigRoutes<T extends Message, S extends Message> {
         payloads.id(found(apiExchange)),
         Version.newBuilder().setIndex(version).build(),
         spec,
-        !apiExchange.isFromSwarmCommand());
+        apiExchange.isFromDockerClient());
     apiExchange.reply(200);
   }
 
