@@ -4,6 +4,8 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.volume.HostPathLosses;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.BackupPathsLabel;
@@ -12,7 +14,11 @@ import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.HostPaths;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.HostPathRule;
+import dev.swarm.v1.HostPathState;
+import dev.swarm.v1.HostPathUse;
 import dev.swarm.v1.VolumeBackup;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
@@ -76,11 +82,64 @@ final class HostPathAdmission {
   }
 
   private static void keepConstraints(SpecChange change, Service service) {
-    if (!HostPaths.constraints(change.old().orElseThrow().spec())
-        .equals(HostPaths.constraints(service.spec()))) {
-      new HostPathLosses(change.state(), change.stateWith(service))
-          .firstLeft(service)
-          .ifPresent(path -> change.keepConstraints("host path " + path));
+    Service old = change.old().orElseThrow();
+    if (HostPaths.constraints(old.spec()).equals(HostPaths.constraints(service.spec()))) {
+      return;
+    }
+    for (HostPathMount mount : new HostPathRule(change.state(), service).mounts()) {
+      Node shared =
+          mount.writes() ? nodeOfOtherWriters(change.state(), service, mount).orElse(null) : null;
+      if (shared != null && VolumeUsers.admits(service, shared)) {
+        joinWriters(change, service, shared);
+        return;
+      }
+      if (shared != null && VolumeUsers.admits(old, shared)) {
+        change.keepConstraints("host path " + mount.path());
+        return;
+      }
+    }
+    new HostPathLosses(change.state(), change.stateWith(service))
+        .firstLeft(service)
+        .ifPresent(path -> change.keepConstraints("host path " + path));
+  }
+
+  /** Returns the one node on which the project's other services write a path. */
+  private static Optional<Node> nodeOfOtherWriters(
+      Snapshot state, Service service, HostPathMount mount) {
+    List<NodeId> nodes =
+        HostPaths.of(state, service)
+            .services(state.services())
+            .filter(other -> !other.id().equals(service.id()) && !other.isJob())
+            .map(other -> new HostPathRule(state, other))
+            .flatMap(
+                rule ->
+                    rule.mounts().stream()
+                        .filter(other -> other.writes() && other.overlaps(mount.path()))
+                        .flatMap(other -> rule.limit(other).homes().stream()))
+            .distinct()
+            .toList();
+    return nodes.size() == 1 ? state.nodes().find(nodes.getFirst()) : Optional.empty();
+  }
+
+  /** Forgets that the service wrote on another node, because that record would keep it there. */
+  private static void joinWriters(SpecChange change, Service service, Node shared) {
+    HostPaths paths = HostPaths.of(change.state(), service);
+    for (HostPathState path : paths.all().toList()) {
+      HostPathState.Builder next = path.toBuilder().clearUses();
+      for (HostPathUse use : path.getUsesList()) {
+        if (!use.getService().equals(service.name()) || use.getNodeId().equals(shared.idText())) {
+          next.addUses(use);
+        } else {
+          change.warn(
+              "service %s returns to node %s, where the project's other services write; what it wrote in %s stays on node %s"
+                  .formatted(
+                      service.name(),
+                      shared.name(),
+                      path.getPath(),
+                      change.state().nodeName(new NodeId(use.getNodeId()))));
+        }
+      }
+      paths.put(next.build()).ifPresent(change::add);
     }
   }
 
