@@ -36,6 +36,7 @@ final class AdmissionRules {
           DomainAdmission::check,
           HostPathAdmission::check,
           HostPathAdmission::checkBackupLabel,
+          JobLogin::inherit,
           VolumeAdmission::check);
 
   private AdmissionRules() {}
