@@ -1,11 +1,14 @@
 package dev.swarm.compose;
 
+import dev.swarm.core.port.Reason;
+import dev.swarm.host.internal.LargeTemporaryFiles;
 import dev.swarm.host.tar.Entry;
 import dev.swarm.host.tar.LocalTree;
 import dev.swarm.host.tar.TarEncoder;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,12 +44,17 @@ record LayerContext(String base, List<ProjectBinds.Embedded> parts, LocalBinds b
   /** An archive's size precedes it in the context, so it goes through a file. */
   private static void addArchive(
       String name, Path directory, List<Path> emptied, TarEncoder context) throws IOException {
-    Path file = Files.createTempFile("swarm-layer", ".tar");
+    Path file = LargeTemporaryFiles.create("swarm-layer", ".tar");
     try {
       try (OutputStream out = Files.newOutputStream(file)) {
         TarEncoder tar = new TarEncoder(out, false);
         LocalTree.archive(directory, "", emptied, tar);
         tar.finish();
+      } catch (IOException e) {
+        // As such an exception, it counts as the cause of the build's failure.
+        throw e instanceof FileSystemException
+            ? e
+            : new FileSystemException(null, null, Reason.of(LargeTemporaryFiles.explain(e)));
       }
       LocalTree.archive(file, name, List.of(), context);
     } finally {

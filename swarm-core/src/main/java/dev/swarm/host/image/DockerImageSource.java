@@ -3,6 +3,7 @@ package dev.swarm.host.image;
 import dev.swarm.host.IoFutures;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.exec.Programs;
+import dev.swarm.host.internal.LargeTemporaryFiles;
 import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;
@@ -139,7 +140,7 @@ final class DockerImageSource extends ImageSource {
   }
 
   private TarFile save(String id) throws IOException {
-    Path file = Files.createTempFile("swarm-image", ".tar");
+    Path file = LargeTemporaryFiles.create("swarm-image", ".tar");
     try {
       // The tag may name another image by now.
       Process docker = start(ProcessBuilder.Redirect.appendTo(file.toFile()), "image", "save", id);
@@ -152,7 +153,7 @@ final class DockerImageSource extends ImageSource {
       }
     } catch (IOException e) {
       Files.deleteIfExists(file);
-      throw e;
+      throw LargeTemporaryFiles.explain(e);
     }
   }
 

@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.image.LoopbackHttpServer.Exchange;
+import dev.swarm.host.internal.LargeTemporaryFiles;
 import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -266,7 +266,7 @@ final class SelectiveExport implements ExportedImage {
 
   private String newUpload() throws IOException {
     String upload = UUID.randomUUID().toString();
-    uploads.put(upload, FilePart.temporary(Files.createTempFile("swarm-blob", "")));
+    uploads.put(upload, FilePart.temporary(LargeTemporaryFiles.create("swarm-blob", "")));
     return upload;
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.host.image;
 
+import dev.swarm.host.internal.LargeTemporaryFiles;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.FileInputStream;
@@ -55,13 +56,17 @@ final class TarFile implements Closeable {
       return Files.isRegularFile(file) && !(in instanceof GZIPInputStream)
           ? new TarFile(FileChannel.open(file), channel -> {})
           : temporary(
-              Files.createTempFile("swarm-image", ".tar"),
+              LargeTemporaryFiles.create("swarm-image", ".tar"),
               copy -> in.transferTo(Channels.newOutputStream(copy)));
     }
   }
 
   static TarFile temporary(Path file, Filler filler) throws IOException {
-    return new TarFile(FilePart.temporary(file), filler);
+    try {
+      return new TarFile(FilePart.temporary(file), filler);
+    } catch (IOException e) {
+      throw LargeTemporaryFiles.explain(e);
+    }
   }
 
   /** Undoes gzip, if the data has it. */
