@@ -45,6 +45,7 @@ public final class StatsJsonMappings {
           .always("ServiceID", "service_id")
           .always("NodeID", "node_id")
           .field("Usage", "usage", AMOUNT)
+          .field("Health", "health")
           .build();
 
   public static final ProtobufJsonMapping REPORT =

@@ -34,7 +34,7 @@ public final class StatsQuery {
   private final Set<String> services;
   private final Map<NodeId, List<Task>> tasks = new LinkedHashMap<>();
 
-  private record TaskUsage(Task task, Optional<ResourceAmount> usage) {}
+  private record TaskUsage(Task task, Optional<ResourceAmount> usage, String health) {}
 
   public StatsQuery(Snapshot state, GetStatsRequest request) {
     this.state = state;
@@ -117,7 +117,8 @@ public final class StatsQuery {
             total.add(task, usage);
             byService.computeIfAbsent(task.serviceId(), key -> new UsageTotal()).add(task, usage);
             if (request.getTasks()) {
-              listed.add(new TaskUsage(task, usage));
+              listed.add(
+                  new TaskUsage(task, usage, sample.health().getOrDefault(task.id().value(), "")));
             }
           }
           report.addNodes(node(node, sample, total));
@@ -134,7 +135,7 @@ public final class StatsQuery {
         Comparator.comparing(
             TaskUsage::task,
             Comparator.comparing(StatsQuery::serviceName).thenComparing(Task::slot)));
-    listed.forEach(each -> report.addTasks(task(each.task(), each.usage())));
+    listed.forEach(each -> report.addTasks(task(each)));
     return report.build();
   }
 
@@ -144,7 +145,7 @@ public final class StatsQuery {
         : NodeSample.of(Map.of());
   }
 
-  private static NodeStats node(Node node, NodeSample sample, UsageTotal total) {
+  private NodeStats node(Node node, NodeSample sample, UsageTotal total) {
     NodeStats.Builder stats =
         NodeStats.newBuilder()
             .setId(node.id().value())
@@ -155,7 +156,7 @@ public final class StatsQuery {
             .setSampledTasks(total.sampled())
             .setReserved(total.reserved())
             .setCapacity(UsageTotal.amount(node.description().getResources()));
-    if (sample.status() == NodeStats.Status.OK) {
+    if (sample.status() == NodeStats.Status.OK && !request.getHealth()) {
       total.usage().ifPresent(stats::setUsage);
       if (total.sampled() < total.tasks()) {
         stats.setMessage(
@@ -179,14 +180,18 @@ public final class StatsQuery {
     return stats.build();
   }
 
-  private static TaskStats task(Task task, Optional<ResourceAmount> usage) {
+  private static TaskStats task(TaskUsage listed) {
+    Task task = listed.task();
     TaskStats.Builder stats =
         TaskStats.newBuilder()
             .setId(task.id().value())
             .setName(serviceName(task) + "." + task.slot())
             .setServiceId(task.serviceId().value())
             .setNodeId(task.node().value());
-    usage.ifPresent(stats::setUsage);
+    listed.usage().ifPresent(stats::setUsage);
+    if (listed.health().matches("starting|healthy|unhealthy")) {
+      stats.setHealth(listed.health());
+    }
     return stats.build();
   }
 

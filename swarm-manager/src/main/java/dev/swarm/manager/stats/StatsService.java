@@ -27,8 +27,12 @@ public final class StatsService extends StatsGrpc.StatsImplBase {
   private static final int REPORTS_CONCURRENT_MAX = 8;
   private static final Duration TIME_LIMIT = Duration.ofSeconds(9);
 
+  /** A task list must not wait long for a node. */
+  private static final Duration HEALTH_TIME_LIMIT = Duration.ofSeconds(2);
+
   private final Requests requests;
   private final UsageFanOut fanOut;
+  private final UsageFanOut healthFanOut;
   private final Clock clock;
   private final Executor blocking;
   private final Semaphore reports = new Semaphore(REPORTS_CONCURRENT_MAX);
@@ -44,6 +48,17 @@ public final class StatsService extends StatsGrpc.StatsImplBase {
             clock,
             NODES_CONCURRENT_MAX,
             TIME_LIMIT);
+    healthFanOut =
+        new UsageFanOut(
+            (node, request, timeout) ->
+                agents.ask(
+                    node,
+                    UsageSampling.METHOD,
+                    request.toBuilder().setHealth(true).build(),
+                    timeout),
+            clock,
+            NODES_CONCURRENT_MAX,
+            HEALTH_TIME_LIMIT);
   }
 
   @Override
@@ -63,7 +78,8 @@ public final class StatsService extends StatsGrpc.StatsImplBase {
     try {
       StatsQuery query = new StatsQuery(state, request);
       return query.report(
-          fanOut.collect(query.targets()), clock.now().truncatedTo(ChronoUnit.MILLIS));
+          (request.getHealth() ? healthFanOut : fanOut).collect(query.targets()),
+          clock.now().truncatedTo(ChronoUnit.MILLIS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw unavailable("the leader is stopping; try again");

@@ -55,8 +55,7 @@ record UsageFanOut(Agents agents, Clock clock, int concurrency, Duration timeLim
           .whenComplete(
               (answer, failure) -> {
                 samples.put(
-                    node.getKey(),
-                    failure == null ? NodeSample.of(answer.getUsageMap()) : missing(failure));
+                    node.getKey(), failure == null ? NodeSample.of(answer) : missing(failure));
                 permits.release();
               });
     }

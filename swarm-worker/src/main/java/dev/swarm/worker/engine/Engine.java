@@ -110,6 +110,16 @@ public interface Engine extends AutoCloseable {
     return CompletableFuture.completedFuture(Map.of());
   }
 
+  /**
+   * Reads the result of running tasks' health checks, for {@code swarm compose ps}.
+   *
+   * @return {@code starting}, {@code healthy} or {@code unhealthy} by task ID; omits the tasks
+   *     without a check
+   */
+  default CompletionStage<Map<String, String>> health(List<Task> tasks) {
+    return CompletableFuture.completedFuture(Map.of());
+  }
+
   /** Returns the engine's named volumes, for {@code swarm volume}. By default it has none. */
   default Optional<VolumeStore> volumes() {
     return Optional.empty();

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** A composite engine that routes each task to the first engine that supports its runtime. */
@@ -120,13 +121,25 @@ public final class Engines implements Engine {
 
   @Override
   public CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
+    return byTask(tasks, Engine::usage);
+  }
+
+  @Override
+  public CompletionStage<Map<String, String>> health(List<Task> tasks) {
+    return byTask(tasks, Engine::health);
+  }
+
+  /** Asks each engine about the tasks that it runs. */
+  private <T> CompletionStage<Map<String, T>> byTask(
+      List<Task> tasks, BiFunction<Engine, List<Task>, CompletionStage<Map<String, T>>> question) {
     return all(engine ->
-            engine.usage(tasks.stream().filter(task -> engine.runs(task.getSpec())).toList()))
+            question.apply(
+                engine, tasks.stream().filter(task -> engine.runs(task.getSpec())).toList()))
         .thenApply(
             parts -> {
-              Map<String, UsageReading> readings = new HashMap<>();
-              parts.forEach(readings::putAll);
-              return readings;
+              Map<String, T> answers = new HashMap<>();
+              parts.forEach(answers::putAll);
+              return answers;
             });
   }
 

@@ -83,6 +83,11 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public CompletionStage<Map<String, String>> health(List<Task> tasks) {
+    return engine.health(tasks);
+  }
+
+  @Override
   public Optional<ImageStore> images() {
     return engine.images();
   }

@@ -41,6 +41,11 @@ public final class UsageSampler {
   public CompletionStage<SampleUsageResponse> sample(SampleUsageRequest request) {
     Set<String> ids = Set.copyOf(request.getTaskIdsList());
     List<Task> selected = tasks.get().stream().filter(task -> ids.contains(task.getId())).toList();
+    if (request.getHealth()) {
+      return engine
+          .health(selected)
+          .thenApply(health -> SampleUsageResponse.newBuilder().putAllHealth(health).build());
+    }
     CompletableFuture<SampleUsageResponse> result = new CompletableFuture<>();
     Cancellable timer =
         loop.schedule(

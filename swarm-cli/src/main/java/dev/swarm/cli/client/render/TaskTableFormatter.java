@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.model.WireMarker;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -42,7 +44,12 @@ public final class TaskTableFormatter {
 
   private final Options options;
 
-  private TaskTableFormatter(Options options) {
+  /** Adds to the columns of a task's row. */
+  private final BiConsumer<JsonNode, Map<String, String>> completion;
+
+  private TaskTableFormatter(
+      Options options, BiConsumer<JsonNode, Map<String, String>> completion) {
+    this.completion = completion;
     this.options = options;
   }
 
@@ -50,14 +57,52 @@ public final class TaskTableFormatter {
    * Formats tasks sorted by name. A slot's newest task comes first; tables indent the older ones.
    */
   public static String render(Iterable<JsonNode> tasks, Options options) {
+    return new ListFormatter(DEFAULT_FORMAT, heads())
+        .render(options.format(), new TaskTableFormatter(options, (_, _) -> {}).rows(tasks));
+  }
+
+  /**
+   * Like {@link #render}, for {@code compose ps}. A running task also shows its service's ports and
+   * its health.
+   *
+   * @param health by task ID
+   */
+  public static String renderProject(
+      Iterable<JsonNode> tasks,
+      Options options,
+      List<JsonNode> services,
+      Map<String, String> health) {
+    Map<String, String> ports = new HashMap<>();
+    services.forEach(
+        service ->
+            ports.put(
+                service.path("ID").asText(),
+                PortFormatter.ofService(service.at("/Endpoint/Ports"))));
+    Map<String, String> heads = heads();
+    heads.put("Health", "HEALTH");
+    BiConsumer<JsonNode, Map<String, String>> completion =
+        (task, row) -> {
+          row.put("Health", health.getOrDefault(task.path("ID").asText(), ""));
+          if (task.at("/Status/State").asText().equals("running")) {
+            row.merge(
+                "Ports",
+                ports.getOrDefault(task.path("ServiceID").asText(), ""),
+                (own, shared) ->
+                    own.isEmpty() || shared.isEmpty() ? own + shared : own + ", " + shared);
+          }
+        };
+    return new ListFormatter(DEFAULT_FORMAT + "\t{{.Health}}", heads)
+        .render(options.format(), new TaskTableFormatter(options, completion).rows(tasks));
+  }
+
+  private static Map<String, String> heads() {
     Map<String, String> heads = new LinkedHashMap<>();
     for (String field : List.of("ID", "Name", "Image", "Node", "Error", "Ports")) {
       heads.put(field, field.toUpperCase(Locale.ROOT));
     }
     heads.put("DesiredState", "DESIRED STATE");
     heads.put("CurrentState", "CURRENT STATE");
-    List<JsonNode> rows = new TaskTableFormatter(options).rows(tasks);
-    return new ListFormatter(DEFAULT_FORMAT, heads).render(options.format(), rows);
+    return heads;
   }
 
   private List<JsonNode> rows(Iterable<JsonNode> tasks) {
@@ -99,17 +144,20 @@ public final class TaskTableFormatter {
     String since =
         TableValueFormatter.ago(TableValueFormatter.time(status.path("Timestamp")), options.now())
             .toLowerCase(Locale.ROOT);
-    return ListFormatter.row(
-        Map.of(
-            "ID", options.full() ? id : TableValueFormatter.shortId(id),
-            "Name", name,
-            "Image", TableValueFormatter.image(task.path("Spec"), !options.full()),
-            "Node", options.nodeName().apply(task.path("NodeID").asText()),
-            "DesiredState", TableValueFormatter.capitalize(task.path("DesiredState").asText()),
-            "CurrentState",
-                TableValueFormatter.capitalize(status.path("State").asText()) + " " + since,
-            "Error", error(errorOf(task)),
-            "Ports", PortFormatter.ofTask(status.path("PortStatus").path("Ports"))));
+    Map<String, String> columns =
+        new HashMap<>(
+            Map.of(
+                "ID", options.full() ? id : TableValueFormatter.shortId(id),
+                "Name", name,
+                "Image", TableValueFormatter.image(task.path("Spec"), !options.full()),
+                "Node", options.nodeName().apply(task.path("NodeID").asText()),
+                "DesiredState", TableValueFormatter.capitalize(task.path("DesiredState").asText()),
+                "CurrentState",
+                    TableValueFormatter.capitalize(status.path("State").asText()) + " " + since,
+                "Error", error(errorOf(task)),
+                "Ports", PortFormatter.ofTask(status.path("PortStatus").path("Ports"))));
+    completion.accept(task, columns);
+    return ListFormatter.row(columns);
   }
 
   /**

@@ -125,7 +125,7 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
         .isPresent();
   }
 
-  private String health() {
+  String health() {
     return state().path("Health").path("Status").asText();
   }
 

@@ -5,7 +5,9 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.service.ServiceLogPrinter;
 import dev.swarm.cli.client.command.task.TaskListPrinter;
+import dev.swarm.cli.client.render.TaskTableFormatter;
 import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
@@ -15,8 +17,10 @@ import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.InvalidValueException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -102,9 +106,35 @@ public final class ComposeServiceCommands {
           .map(service -> ComposeInvocation.shortName(stack, service))
           .forEach(compose.context()::line);
     } else {
-      TaskListPrinter.print(compose.context(), flags, listed);
+      Map<String, String> health = flags.on("quiet") ? Map.of() : health(api, serviceIds);
+      TaskListPrinter.print(
+          compose.context(),
+          flags,
+          listed,
+          options -> TaskTableFormatter.renderProject(listed, options, services, health));
     }
     return 0;
+  }
+
+  /** Asks the nodes for the health of the services' tasks, by task ID. */
+  private static Map<String, String> health(ApiClient api, Set<String> serviceIds)
+      throws IOException {
+    Map<String, String> health = new HashMap<>();
+    RequestTarget target =
+        RequestTarget.of("swarm", "stats").with("tasks", "1").with("health", "1");
+    for (String id : serviceIds) {
+      target = target.with("service", id);
+    }
+    try {
+      if (!serviceIds.isEmpty()) {
+        api.get(target)
+            .path("Tasks")
+            .forEach(task -> health.put(task.path("ID").asText(), task.path("Health").asText()));
+      }
+      return health;
+    } catch (DaemonErrorException unknown) {
+      return Map.of(); // the list matters more, and a service may just have been removed
+    }
   }
 
   private static Set<String> ids(List<JsonNode> services) {

@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.client.render.TaskTableFormatter;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
+import java.util.function.Function;
 
 /** Provides the flags and the output that {@code task ls} and the {@code ps} commands share. */
 public final class TaskListPrinter {
@@ -25,6 +26,15 @@ public final class TaskListPrinter {
 
   public static void print(
       CommandContext commandContext, ParsedFlags parsedFlags, Iterable<JsonNode> tasks) {
+    print(commandContext, parsedFlags, tasks, options -> TaskTableFormatter.render(tasks, options));
+  }
+
+  /** Like the other {@code print}, with another table. */
+  public static void print(
+      CommandContext commandContext,
+      ParsedFlags parsedFlags,
+      Iterable<JsonNode> tasks,
+      Function<TaskTableFormatter.Options, String> table) {
     ObjectNameCache objectNameCache =
         new ObjectNameCache(commandContext, !parsedFlags.on("no-resolve"));
     objectNameCache.prefetch(tasks);
@@ -35,7 +45,7 @@ public final class TaskListPrinter {
             objectNameCache::service,
             objectNameCache::node,
             commandContext.clientEnvironment().clock().instant());
-    commandContext.print(TaskTableFormatter.render(tasks, options));
+    commandContext.print(table.apply(options));
     if (!parsedFlags.on("quiet") && !parsedFlags.has("format")) {
       new TaskWarningPrinter(commandContext, objectNameCache).print(tasks);
     }

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.stack;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
@@ -145,6 +146,21 @@ final class ComposeServiceCommandsTest {
       assertEquals(3, cluster.get("services").size());
       var _ = compose(cluster, "down");
       assertEquals(0, cluster.get("services").size());
+    }
+  }
+
+  @Test
+  void psShowsTheServicesPortsAndAHealthColumn() throws IOException {
+    try (StackTestCluster cluster = new StackTestCluster(folder)) {
+      cluster.deploy(
+          "app",
+          "services: {web: {image: a, ports: ['8080:80'], deploy: {update_config: {monitor:"
+              + " 10ms}}}}",
+          "--resolve-image=never");
+
+      assertLinesMatch(
+          List.of("ID .* PORTS +HEALTH", ".* \\*:8080->80/tcp *"),
+          compose(cluster, "ps").lines().toList());
     }
   }
 }

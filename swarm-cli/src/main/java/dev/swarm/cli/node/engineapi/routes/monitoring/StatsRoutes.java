@@ -19,7 +19,10 @@ public final class StatsRoutes extends LeaderRoutes<StatsBlockingStub> {
   }
 
   public void report(ApiExchange apiExchange) throws IOException {
-    var request = GetStatsRequest.newBuilder().setTasks(apiExchange.strictFlag("tasks"));
+    var request =
+        GetStatsRequest.newBuilder()
+            .setTasks(apiExchange.strictFlag("tasks"))
+            .setHealth(apiExchange.strictFlag("health"));
     for (String service : parameters(apiExchange, "service")) {
       request.addServiceIds(swarm.service(service, false).getId());
     }
