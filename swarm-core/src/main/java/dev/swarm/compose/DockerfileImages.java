@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,8 +18,15 @@ final class DockerfileImages {
   private static final Pattern BACKTICK_ESCAPE =
       Pattern.compile("(?i)\\A(?:#.*\\R){0,2}#\\h*escape\\h*=\\h*`");
   private static final Pattern DEFAULT_VALUE = Pattern.compile("\\h(\\w+)=[\"']?([^\\s\"']*)");
-  private static final Pattern VARIABLE =
-      Pattern.compile("\\$(?:(\\w+)|\\{(\\w+)(?::?-([^}]*))?})");
+  private static final Pattern HEREDOC =
+      Pattern.compile(
+          "(?i)^(?:ONBUILD\\h+)?(?:RUN|COPY|ADD)\\h(?:.*\\h)?\\d*<<-?\\h*[\"']?([^\\s\"'<]+)");
+  private static final SourcePosition NOWHERE = new SourcePosition("Dockerfile", 1, 1, "");
+
+  /** The order of the builds is needed before their platforms are known. */
+  private static final List<String> PLATFORMS =
+      List.of("amd64", "arm64", "arm/v7", "arm/v6", "riscv64", "ppc64le", "s390x");
+
   private static final Pattern SOURCE =
       Pattern.compile(
           "(?i)^FROM\\h+(?:--\\S+\\h+)*+(?<base>\\S+)(?:\\h+AS\\h+(?<stage>\\S+))?"
@@ -31,7 +37,41 @@ final class DockerfileImages {
   /** Returns normalized references, without the Dockerfile's own stages. */
   static Set<String> of(String dockerfile, Map<String, String> arguments) {
     List<String> instructions = instructions(dockerfile.replace("\uFEFF", ""));
-    Map<String, String> values = new HashMap<>(arguments);
+    Set<String> images = new HashSet<>();
+    for (String platform :
+        dockerfile.matches("(?s).*(TARGET|BUILD)(ARCH|OS|PLATFORM|VARIANT).*")
+            ? PLATFORMS
+            : PLATFORMS.subList(0, 1)) {
+      Map<String, String> values = new HashMap<>();
+      List<String> parts = List.of((platform + "/").split("/", -1));
+      for (String side : List.of("TARGET", "BUILD")) {
+        values.putAll(
+            Map.of(
+                side + "OS",
+                "linux",
+                side + "PLATFORM",
+                "linux/" + platform,
+                side + "ARCH",
+                parts.get(0),
+                side + "VARIANT",
+                parts.get(1)));
+      }
+      values.putAll(arguments);
+      images.addAll(of(instructions, values));
+    }
+    return images;
+  }
+
+  /**
+   * Whether an instruction has a here-document. A shift in a shell command lacks the closing line.
+   */
+  static boolean hasHeredoc(String dockerfile) {
+    List<String> instructions = instructions(dockerfile);
+    return find(HEREDOC, instructions.stream()).stream()
+        .anyMatch(start -> instructions.contains(start.group(1)));
+  }
+
+  private static Set<String> of(List<String> instructions, Map<String, String> values) {
     for (MatchResult argument :
         find(DEFAULT_VALUE, instructions.stream().filter(line -> line.matches("(?i)ARG\\h.*")))) {
       values.putIfAbsent(argument.group(1), expand(argument.group(2), values));
@@ -68,11 +108,13 @@ final class DockerfileImages {
   }
 
   private static String expand(String text, Map<String, String> values) {
-    return VARIABLE.matcher(text).replaceAll(use -> Matcher.quoteReplacement(valueOf(use, values)));
-  }
-
-  private static String valueOf(MatchResult use, Map<String, String> values) {
-    String value = values.getOrDefault(Objects.requireNonNullElse(use.group(1), use.group(2)), "");
-    return value.isEmpty() ? Objects.requireNonNullElse(use.group(3), "") : value;
+    try {
+      return new VariableInterpolator(
+              values, ComposeDialect.PROJECT, (name, position, hasDefault) -> {})
+          .scalar(YamlValue.Scalar.text(NOWHERE, text))
+          .text();
+    } catch (ComposeError unknownOperator) {
+      return "";
+    }
   }
 }

@@ -58,8 +58,10 @@ final class ProjectImages {
   private final List<ProjectBinds.Embedded> embedded;
   private final Map<String, String> builders = new HashMap<>();
   private final BuiltImages built = new BuiltImages();
-  private Optional<Boolean> hasBuildx =
-      "0".equals(System.getenv("DOCKER_BUILDKIT")) ? Optional.of(false) : Optional.empty();
+
+  /** The flags of the user's {@code docker build}. */
+  private Optional<Set<String>> builderFlags =
+      "0".equals(System.getenv("DOCKER_BUILDKIT")) ? Optional.of(Set.of()) : Optional.empty();
 
   ProjectImages(
       ComposeProject project, StackNamespace stack, List<ProjectBinds.Embedded> embedded) {
@@ -426,6 +428,7 @@ final class ProjectImages {
       Consumer<String> output,
       Consumer<Process> started)
       throws IOException {
+    requireHeredocSupport(name);
     byte[] inline =
         service(name)
             .child("build")
@@ -512,17 +515,44 @@ final class ProjectImages {
     return words;
   }
 
-  private synchronized boolean hasBuildx() {
-    if (hasBuildx.isEmpty()) {
-      List<String> help = new ArrayList<>();
+  private boolean hasBuildx() {
+    return builderFlags().filter(flags -> flags.contains("--load")).isPresent();
+  }
+
+  /** Returns empty if docker cannot run. The build reports that failure. */
+  private synchronized Optional<Set<String>> builderFlags() {
+    if (builderFlags.isEmpty()) {
+      Set<String> flags = new HashSet<>();
       try {
-        LocalCommands.docker(List.of("build", "--help"), help::add);
+        LocalCommands.docker(
+            List.of("build", "--help"), line -> flags.add(line.strip().split(" ", 2)[0]));
+        builderFlags = Optional.of(flags);
       } catch (IOException e) {
-        return false; // the build reports the failure
+        return Optional.empty();
       }
-      hasBuildx = Optional.of(help.stream().anyMatch(line -> line.strip().startsWith("--load")));
     }
-    return hasBuildx.get();
+    return builderFlags;
+  }
+
+  /**
+   * The classic builder parses a here-document, and then drops its text. Only BuildKit has secrets.
+   */
+  private void requireHeredocSupport(String name) throws IOException {
+    String dockerfile;
+    try {
+      dockerfile = dockerfile(service(name).child("build"));
+    } catch (IOException | InvalidPathException remoteContext) {
+      return;
+    }
+    if (DockerfileImages.hasHeredoc(dockerfile)
+        && builderFlags()
+            .filter(flags -> !flags.contains("--load") && !flags.contains("--secret"))
+            .isPresent()) {
+      throw new IOException(
+          "its Dockerfile has a here-document (<<), which this machine's builder would leave empty;"
+              + " install buildx (the package docker-buildx or docker-buildx-plugin), and do not"
+              + " set DOCKER_BUILDKIT=0");
+    }
   }
 
   /** Returns the arguments of {@code docker}, and adds the build's secrets to {@code variables}. */

@@ -1,9 +1,12 @@
 package dev.swarm.compose;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,5 +22,22 @@ class DockerfileImagesTest {
       })
   void continuedLinesAreOneInstruction(String dockerfile) {
     assertEquals(Set.of("base:latest"), DockerfileImages.of(dockerfile, Map.of()));
+  }
+
+  @Test
+  void variablesOfTheBuilderAndAlternativeValuesAreExpanded() {
+    String prefixed = "ARG R\nFROM ${R:+$R/}base";
+    assertEquals(Set.of("base:latest"), DockerfileImages.of(prefixed, Map.of()));
+    assertEquals(Set.of("team/base:latest"), DockerfileImages.of(prefixed, Map.of("R", "team")));
+    assertTrue(
+        DockerfileImages.of("FROM base:$TARGETARCH", Map.of())
+            .containsAll(Set.of("base:amd64", "base:arm64")));
+  }
+
+  @Test
+  void heredocIsToldFromAShift() {
+    assertTrue(DockerfileImages.hasHeredoc("FROM a\nCOPY <<-'EOF' /a\ntext\nEOF"));
+    assertTrue(DockerfileImages.hasHeredoc("FROM a\nRUN cat <<EOF >/a\ntext\nEOF"));
+    assertFalse(DockerfileImages.hasHeredoc("FROM a\nRUN echo $((1 << 2))"));
   }
 }

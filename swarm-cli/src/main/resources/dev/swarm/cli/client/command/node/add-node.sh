@@ -65,6 +65,13 @@ inspect() {
 install_packages() {
   # One broken repository fails the update, but may not matter for these packages.
   run_package_tool apt-get -q update
+  # Newer distributions ship the client and BuildKit's plugin apart from the engine.
+  case " $* " in *" docker.io "*)
+    for part in docker-cli docker-buildx; do
+      ! apt-get -qs --no-remove install "$@" $part >/dev/null 2>&1 || set -- "$@" $part
+    done
+    ;;
+  esac
   run_package_tool apt-get -qy --no-remove --no-upgrade -o Dpkg::Options::=--force-confold install "$@" ||
     fail "apt cannot install $*: $why"
   say packages
