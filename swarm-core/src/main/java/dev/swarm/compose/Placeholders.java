@@ -2,6 +2,7 @@ package dev.swarm.compose;
 
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.StoppedServices;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
@@ -54,7 +55,8 @@ record Placeholders(StackNamespace stack, ProjectCluster cluster) {
           new ArrayList<>(
               List.of(
                   "create",
-                  "--name=%s-%s-%d".formatted(stack.name(), shortName, replica),
+                  // The node still holds the name that Docker Compose will give the replacement.
+                  "--name=%s-%s-%d-ejected".formatted(stack.name(), shortName, replica),
                   "--network=none",
                   "--entrypoint=/run-docker-compose-up-first",
                   "--label=" + PLACEHOLDER_HASH));
@@ -75,9 +77,7 @@ record Placeholders(StackNamespace stack, ProjectCluster cluster) {
   }
 
   static long replicas(ServiceSpec service) {
-    ServiceSpec.Builder started = service.toBuilder();
-    ProjectStops.start(started);
-    return Math.max(1, started.getReplicated().getReplicas());
+    return service.hasReplicated() ? Math.max(1, StoppedServices.startedReplicas(service)) : 1;
   }
 
   static Map<String, String> anonymousVolumes(ServiceSpec service, int replica) {

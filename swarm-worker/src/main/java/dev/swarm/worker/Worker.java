@@ -317,10 +317,25 @@ public final class Worker implements AutoCloseable {
             agent.close();
             networks.ifPresent(NetworkFollower::close);
             loop.schedule(tasks.longestGrace().plus(LEAVE_BEYOND_GRACE), () -> giveUpLeaving(left));
-            tasks.removeAll(() -> ended(left));
+            tasks.removeAll(() -> releaseNames(left));
           }
         });
     return left;
+  }
+
+  private void releaseNames(CompletableFuture<Void> left) {
+    var unused =
+        volumes
+            .leave()
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    LOG.warn(
+                        "cannot release the container names of Compose projects: {}",
+                        Reason.of(failure));
+                  }
+                  loop.execute(() -> ended(left));
+                });
   }
 
   private void ended(CompletableFuture<Void> left) {

@@ -137,8 +137,8 @@ public record ScalarJsonConverter(
       case BOOL -> BOOL;
       case INT64 -> INT64;
       case INT32 -> INT32;
-      case UINT32 -> UINT32;
-      case UINT64 -> UINT64;
+      case UINT32, FIXED32 -> UINT32;
+      case UINT64, FIXED64 -> UINT64;
       case FLOAT -> FLOAT;
       case BYTES -> BASE64;
       case ENUM -> EnumJsonConverter.of(field.getEnumType());

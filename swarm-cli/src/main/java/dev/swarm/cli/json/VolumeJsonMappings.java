@@ -76,6 +76,8 @@ public final class VolumeJsonMappings {
                   ProjectState.getDefaultInstance(), CommonJsonMappings.PLATFORM))
           .field("Machines", "machines")
           .field("HostPaths", "host_paths", HOST_PATH)
+          .field("HoldsNames", "holds_names")
+          .field("Now", "now")
           .build();
 
   public static final ProtobufJsonMapping REMOVED =

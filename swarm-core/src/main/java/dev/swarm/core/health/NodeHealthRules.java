@@ -3,6 +3,7 @@ package dev.swarm.core.health;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.text.DurationAndSizeFormatter;
 import java.time.Duration;
@@ -164,6 +165,13 @@ final class NodeHealthRules {
               nodeReference,
               "a TLS certificate of %s expires: %s".formatted(who, condition.detail()),
               "replace the file, and run 'systemctl reload swarm' on the node");
+      case OTHER_WRITER ->
+          problems.add(
+              ProblemKind.OTHER_WRITER,
+              nodeReference,
+              "on %s, %s, although it is not a task".formatted(who, condition.detail()),
+              "stop it with 'docker stop' on the node, because two databases corrupt their common files; if it is meant to share them, give it the label %s=true"
+                  .formatted(HostData.SHARED_WRITER_LABEL));
       case LOW_DISK -> DiskHealthRules.check(condition, who, nodeReference, problems);
     }
   }

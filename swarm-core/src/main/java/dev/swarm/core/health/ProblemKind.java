@@ -66,7 +66,8 @@ public enum ProblemKind {
   NO_ALERT_RECEIVER("NoAlertReceiver", "swarm", Severity.INFO, 0),
   LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0),
   UPGRADE_UNFINISHED("UpgradeUnfinished", "swarm", Severity.INFO, 0),
-  DECLARATION_NOT_APPLIED("DeclarationNotApplied", "service", Severity.WARNING, 60);
+  DECLARATION_NOT_APPLIED("DeclarationNotApplied", "service", Severity.WARNING, 60),
+  OTHER_WRITER("OtherWriter", "node", Severity.WARNING, 60);
 
   private final String id;
   private final String objectType;

@@ -125,6 +125,9 @@ public final class FeatureLevel {
   /** The format version that adds unchanged updates by Docker's clients, and the index offset. */
   public static final int RESUBMISSIONS = 11;
 
+  /** The format version that adds what each checkout of a Compose project last deployed. */
+  public static final int CHECKOUTS = 11;
+
   private static final int KNOWN = RESUBMISSIONS;
 
   private FeatureLevel() {}

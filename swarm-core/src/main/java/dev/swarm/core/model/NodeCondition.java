@@ -47,7 +47,9 @@ public record NodeCondition(Kind kind, String detail) {
     /** An application's reconciler keeps throwing for a key. The detail names its objects. */
     RECONCILER_FAILING,
     /** The last call of a versioned application's role listener threw. */
-    ROLE_LISTENER_FAILING;
+    ROLE_LISTENER_FAILING,
+    /** A container that is no task can write a task's data. The detail names both, and the data. */
+    OTHER_WRITER;
 
     private final String pluginType =
         "Condition/" + name().toLowerCase(Locale.ROOT).replace('_', '-');

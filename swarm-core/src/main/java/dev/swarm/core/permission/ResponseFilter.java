@@ -12,6 +12,7 @@ import dev.swarm.core.spec.AccessLogLine;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.NodeImage;
+import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.ServiceProgress;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ContainerSpec;
@@ -149,6 +150,7 @@ public final class ResponseFilter {
       case Task it -> ownership.ownsService(it.getServiceAnnotations());
       case Config it -> ownership.ownsObject(it.getSpec().getAnnotations());
       case Network it -> ownership.ownsObject(it.getSpec().getAnnotations());
+      case ProjectState it -> ownership.ownsStack(it.getStack());
       case DeployStatus it -> ownership.ownsStack(it.getDeployment().getStack());
       case ServiceProgress it ->
           scope

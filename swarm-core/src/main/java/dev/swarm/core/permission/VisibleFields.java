@@ -133,17 +133,18 @@ final class VisibleFields {
           StatsReport: at nodes services tasks; ResourceAmount: nano_cpus memory_bytes;
           NodeStats: id name status message tasks sampled_tasks usage reserved capacity;
           ServiceStats: id name tasks sampled_tasks usage reserved limit;
-          TaskStats: id name service_id node_id usage;
+          TaskStats: id name service_id node_id usage health;
           ImageReport: images warnings; PushedImageList: images;
           PushedImageInfo: stack reference platform size_bytes pushed_at current kept_for copies;
           NodeImage: id names size_bytes pulled in_use last_used_at node_id node_name kept_for;
-          ListVolumesResponse: copies warnings compose_containers project machines host_paths;
+          ListVolumesResponse: copies warnings compose_containers project machines host_paths
+            holds_names now;
           HostPathState: stack path uses contents stale_nodes groups; HostPathGroup: services node_ids;
           HostPathUse: service node_id constraints job converted;
           ProjectState: stack directory images; KeptImage: service tag image platforms;
           ProjectDirectory: node_id path sources former_node_ids;
           ProjectDirectory.Source: name path file;
-          ComposeContainer: name node_name service running binds networks id volumes;
+          ComposeContainer: name node_name service running binds networks id volumes never_started;
           VolumeCopy: name node_id node_name state driver services in_use size_bytes data_left_on conflicts_with
             move kind;
           VolumeMove: id name source_node_id source_node_name destination_node_id

@@ -13,6 +13,9 @@ public final class HostData {
   /** These trees have a machine's sockets and its engine's own files. */
   private static final List<String> RUNTIME_TREES = List.of("/run", "/var/run", "/var/lib/docker");
 
+  /** On a container that is no task: whether it is meant to write a task's volume or host path. */
+  public static final String SHARED_WRITER_LABEL = "swarm.shared-writer";
+
   private HostData() {}
 
   /** Whether a name in a backup or a request is that of a host path, and not of a volume. */

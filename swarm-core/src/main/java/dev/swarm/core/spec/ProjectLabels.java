@@ -31,6 +31,12 @@ public final class ProjectLabels {
   /** On a service that mounts files in the project's directory; has the ID of their node. */
   public static final String NODE = "swarm.compose.node";
 
+  /**
+   * On a service that stays on its {@link #NODE}, because it uses that machine's network or
+   * devices. Has the project's directory.
+   */
+  public static final String ON_NODE = "swarm.compose.on-node";
+
   /** On a service or its containers; lists the host paths that are the same on all nodes. */
   public static final String SHARED_PATHS = "swarm.compose.shared-paths";
 
@@ -54,6 +60,12 @@ public final class ProjectLabels {
 
   public static boolean isProject(Annotations service) {
     return service.containsLabels(PROJECT);
+  }
+
+  /** Whether a project's service is the job of {@code compose run}. */
+  public static boolean isRun(ServiceSpec service) {
+    // Only a deploy records the image as it was written.
+    return service.hasReplicatedJob() && !service.getAnnotations().containsLabels(StackLabel.IMAGE);
   }
 
   /** Whether an update only adds {@link #PULLED}, and so must not run a job. */

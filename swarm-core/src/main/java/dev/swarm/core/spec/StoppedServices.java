@@ -27,6 +27,13 @@ public final class StoppedServices {
         : service.getReplicated().getReplicas();
   }
 
+  /** Like {@link #replicas}, after a start. */
+  public static long startedReplicas(ServiceSpec service) {
+    ServiceSpec.Builder started = service.toBuilder();
+    start(started);
+    return replicas(started);
+  }
+
   private static void scale(ServiceSpec.Builder service, long replicas) {
     if (service.hasReplicatedJob()) {
       service.getReplicatedJobBuilder().setTotalCompletions(replicas);

@@ -3,6 +3,7 @@ package dev.swarm.core.wire;
 import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.HandOverVolumeRequest;
+import dev.swarm.v1.HeldNames;
 import dev.swarm.v1.HostPathsRequest;
 import dev.swarm.v1.HostPathsResponse;
 import dev.swarm.v1.ListVolumesRequest;
@@ -31,6 +32,9 @@ public final class VolumeProtocol {
 
   public static final AgentMethod<HandOverVolumeRequest, VolumeAnswer> HAND_OVER =
       new AgentMethod<>("volume-hand-over", HandOverVolumeRequest.parser(), VolumeAnswer.parser());
+
+  public static final AgentMethod<HeldNames, VolumeAnswer> HOLD_NAMES =
+      new AgentMethod<>("hold-names", HeldNames.parser(), VolumeAnswer.parser());
 
   public static final AgentMethod<VolumeInvitation, VolumeAnswer> INVITE =
       new AgentMethod<>("volume-transfer", VolumeInvitation.parser(), VolumeAnswer.parser());

@@ -63,7 +63,7 @@ class ResponseFilterTest {
       RootCA.ca_key RootCA.join_tokens RootCA.last_forced_rotation RootRotation.ca_key
       RootRotation.cross_signed_ca_cert SecretSpec.data ServiceProgress.failed_task_id
       Task.volumes TaskSpec.resource_references TaskStatus.applied_at TaskStatus.applied_by
-      Task.log_limit_bytes VolumeCopy.last_write
+      Task.log_limit_bytes VolumeCopy.last_write ProjectState.checkouts
       """;
 
   @Test

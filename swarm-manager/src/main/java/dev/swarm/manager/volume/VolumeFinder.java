@@ -14,6 +14,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.VolumeProtocol;
@@ -33,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Finds the copies of volumes in the cluster state and on the nodes. Blocks. */
 record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
@@ -67,6 +69,7 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
     Set<String> warnings = new ConcurrentSkipListSet<>();
     Queue<ComposeContainer> containers = new ConcurrentLinkedQueue<>();
     Map<String, String> machines = new ConcurrentHashMap<>();
+    AtomicBoolean holdsNames = new AtomicBoolean();
     Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
     for (Node node : snapshot.nodes().values()) {
       if (selected.isNone() || selected.equals(node.id())) {
@@ -78,6 +81,7 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
                 (answer, failure) -> {
                   if (failure == null) {
                     reports.put(node.id(), answer.getCopiesList());
+                    holdsNames.compareAndSet(false, answer.getHoldsNames());
                     answer
                         .getMachinesMap()
                         .values()
@@ -100,15 +104,19 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
     return describeProject(snapshot, request.getComposeProject())
         .addAllCopies(VolumeReport.copies(snapshot, request.getName(), selected, reports))
         .putAllMachines(machines)
+        .setHoldsNames(holdsNames.get())
         .addAllWarnings(warnings)
         .addAllComposeContainers(containers)
         .build();
   }
 
-  private static ListVolumesResponse.Builder describeProject(Snapshot snapshot, String project) {
+  private ListVolumesResponse.Builder describeProject(Snapshot snapshot, String project) {
     ListVolumesResponse.Builder response = ListVolumesResponse.newBuilder();
     if (!project.isEmpty() && snapshot.featureLevel() >= FeatureLevel.PROJECT_STATE) {
       response.setProject(ProjectControl.find(snapshot, project));
+      if (snapshot.featureLevel() >= FeatureLevel.CHECKOUTS) {
+        response.setNow(Durations.toWire(clock.now()));
+      }
       ProjectControl.paths(snapshot, project)
           .all()
           .forEach(

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ComposeContainer;
+import dev.swarm.worker.engine.internal.NameHolder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,16 @@ public interface VolumeStore {
    */
   @PublicApi.Excluded
   default Optional<BackupTools> backupTools() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns empty if Docker Compose cannot use the engine.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  default Optional<NameHolder> nameHolder() {
     return Optional.empty();
   }
 

@@ -67,6 +67,9 @@ final class NodeVolumes {
     }
     if (!request.getComposeProject().isEmpty()) {
       response.addAllComposeContainers(store.composeContainers(request.getComposeProject()));
+      store
+          .nameHolder()
+          .ifPresent(holder -> response.setHoldsNames(holder.holds(request.getComposeProject())));
       MachineId.read().ifPresent(machine -> response.putMachines("", machine));
     }
     return response.build();

@@ -10,6 +10,7 @@ import dev.swarm.core.wire.AgentMethod;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.host.VolumeStream;
+import dev.swarm.v1.HeldNames;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeAnswer;
@@ -20,6 +21,7 @@ import dev.swarm.worker.engine.BackupTools;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.VolumeStore;
+import dev.swarm.worker.engine.internal.NameHolder;
 import dev.swarm.worker.session.RequestHandlers;
 import java.io.IOException;
 import java.util.Optional;
@@ -50,6 +52,10 @@ public final class VolumeHandler {
   private final Optional<NodeMarks> marks;
   private final Optional<InventoryScanner> scanner;
   private final Optional<BackupJobs> backups;
+  private final Optional<NameHolder> nameHolder;
+
+  /** The last change of the held names. Confined to the event loop. */
+  private CompletionStage<?> holding = CompletableFuture.completedStage(true);
 
   public VolumeHandler(
       Engine engine,
@@ -77,6 +83,8 @@ public final class VolumeHandler {
                             () ->
                                 new EngineException("the node has no Docker Engine to run restic"))
                         .ask(job)));
+    nameHolder = store.flatMap(VolumeStore::nameHolder);
+    requests.register(VolumeProtocol.HOLD_NAMES, this::hold);
     requests.register(VolumeProtocol.LIST, request -> async(() -> list(request)));
     requests.register(VolumeProtocol.REMOVE, volume -> async(() -> remove(volume.getName())));
     requests.register(
@@ -119,6 +127,32 @@ public final class VolumeHandler {
   public void start() {
     store.ifPresent(present -> present.whenChanged(this::scan));
     volumes.ifPresent(present -> threads.execute(() -> removeLeftovers(present)));
+    var unused = changeHeldNames(NameHolder::resume);
+  }
+
+  private CompletionStage<VolumeAnswer> hold(HeldNames names) {
+    return changeHeldNames(holder -> holder.hold(names));
+  }
+
+  /** Releases the held container names, when the node has left its swarm. */
+  public CompletionStage<?> leave() {
+    return hold(HeldNames.getDefaultInstance());
+  }
+
+  /** Keeps the changes in the order of the leader's requests. */
+  private CompletionStage<VolumeAnswer> changeHeldNames(Consumer<NameHolder> change) {
+    if (nameHolder.isEmpty()) {
+      return CompletableFuture.completedStage(VolumeAnswer.getDefaultInstance());
+    }
+    CompletionStage<VolumeAnswer> changed =
+        holding.handleAsync(
+            (earlier, failure) -> {
+              change.accept(nameHolder.orElseThrow());
+              return VolumeAnswer.getDefaultInstance();
+            },
+            threads);
+    holding = changed;
+    return changed;
   }
 
   private void removeLeftovers(NodeVolumes present) {

@@ -43,7 +43,7 @@ public final class DockerBackupTools implements BackupTools {
   private static final Logger LOG = LoggerFactory.getLogger(DockerBackupTools.class);
 
   /** Marks a helper container. A watchdog's value lists the containers that are paused. */
-  private static final String LABEL = "dev.swarm.backup.helper";
+  static final String LABEL = "dev.swarm.backup.helper";
 
   private static final String NAME = "swarm-backup-";
   private static final int LINE_BYTES_MAX = 32 << 20;

@@ -35,6 +35,7 @@ import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,6 +80,7 @@ public final class DockerEngine implements Engine {
   private final SecretMountPreparer files;
   private final VolumeOptionsMismatchDetector volumes;
   private final DockerVolumeStore volumeStore;
+  private final DockerNameHolder nameHolder;
   private final ProjectMountPreparer projectMounts;
   private final EngineDiskMonitor disk = new EngineDiskMonitor();
   private final ExecutorService executor;
@@ -213,9 +215,13 @@ public final class DockerEngine implements Engine {
     this.engineCallRunner = new EngineCallRunner(executor);
     this.availability = new EngineAvailability(clock);
     this.containers = new TaskContainerClient(api);
+    this.nameHolder = new DockerNameHolder(api, executor);
     this.volumeStore =
         new DockerVolumeStore(
-            api, this::watchVolumes, Optional.of(new DockerBackupTools(api, executor, clock)));
+            api,
+            this::watchVolumes,
+            Optional.of(new DockerBackupTools(api, executor, clock)),
+            Optional.of(nameHolder));
     this.projectMounts = new ProjectMountPreparer(volumeStore, containers);
     this.spansNodes = addresses.isPresent();
     this.networks =
@@ -269,7 +275,8 @@ public final class DockerEngine implements Engine {
     EngineOffer offer =
         privileges
             .advertise(EngineDescriptionMapper.of(info, plugins, spansNodes))
-            .withConditions(disk.conditions(info));
+            .withConditions(disk.conditions(info))
+            .withConditions(new OtherWriters(api).conditions());
     offer =
         new EngineOffer(
             offer.platform(),
@@ -628,6 +635,21 @@ public final class DockerEngine implements Engine {
   }
 
   @Override
+  public CompletionStage<Map<String, String>> health(List<Task> tasks) {
+    return async(
+        () -> {
+          Map<String, String> health = new HashMap<>();
+          for (Task task : tasks) {
+            find(task.getId())
+                .flatMap(containers::inspectIfExists)
+                .filter(InspectedContainer::hasHealth)
+                .ifPresent(container -> health.put(task.getId(), container.health()));
+          }
+          return health;
+        });
+  }
+
+  @Override
   public Optional<ImageStore> images() {
     return Optional.of(new DockerImageStore(api, containers, inventory, engineCallRunner, puller));
   }
@@ -664,6 +686,7 @@ public final class DockerEngine implements Engine {
   @Override
   public void close() {
     watch.close();
+    nameHolder.close();
     Optional.ofNullable(volumeEvents.get()).ifPresent(EngineEventReader::close);
     executor.shutdownNow();
     api.close();

@@ -6,6 +6,7 @@ import dev.swarm.v1.ComposeContainer;
 import dev.swarm.worker.engine.BackupTools;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.VolumeStore.Use;
+import dev.swarm.worker.engine.internal.NameHolder;
 import docker.swarmkit.v1.Volume;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,14 +20,17 @@ import java.util.regex.Pattern;
 
 /** Manages volumes through the Docker Engine API. */
 record DockerVolumeStore(
-    EngineApi api, Consumer<Runnable> listeners, Optional<BackupTools> backupTools)
+    EngineApi api,
+    Consumer<Runnable> listeners,
+    Optional<BackupTools> backupTools,
+    Optional<NameHolder> nameHolder)
     implements VolumeStore {
   /** Selects the events after which a volume may have other data. */
   static final String EVENTS =
       "{\"type\":[\"volume\"],\"event\":[\"unmount\",\"destroy\",\"prune\"]}";
 
   static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
-  private static final String TASK_LABEL = ContainerCreateRequest.LABEL + "task.id";
+  static final String TASK_LABEL = ContainerCreateRequest.LABEL + "task.id";
 
   @Override
   public List<Volume> list() {
@@ -102,6 +106,7 @@ record DockerVolumeStore(
     return api.get("/containers/json?all=1&filters=" + EngineApi.escape(filters.toString()))
         .valueStream()
         .filter(container -> !container.path("Labels").has(TASK_LABEL))
+        .filter(container -> !DockerNameHolder.isHolder(container))
         .map(DockerVolumeStore::composeContainer)
         .toList();
   }
@@ -112,6 +117,7 @@ record DockerVolumeStore(
             .setName(json.path("Names").path(0).asText().replaceFirst("^/", ""))
             .setId(json.path("Id").asText())
             .setService(json.path("Labels").path("com.docker.compose.service").asText())
+            .setNeverStarted(json.path("State").asText().equals("created"))
             .setRunning(json.path("State").asText().matches("running|paused|restarting"));
     json.at("/NetworkSettings/Networks").fieldNames().forEachRemaining(container::addNetworks);
     for (JsonNode mount : json.path("Mounts")) {

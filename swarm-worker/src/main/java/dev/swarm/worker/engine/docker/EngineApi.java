@@ -127,6 +127,11 @@ public final class EngineApi implements AutoCloseable {
     return call("POST", path, Map.of(), body.toString());
   }
 
+  /** Sends a body that is not JSON. */
+  void post(String path, String body) {
+    var unused = call("POST", path, Map.of(), body);
+  }
+
   JsonNode postWithoutTimeout(String path) {
     return reply("POST", path, Map.of(), "");
   }

@@ -90,6 +90,11 @@ public final class NodeLeftovers implements AutoCloseable {
     networks(Network.NODE_LABEL + "=" + nodeId).forEach(this::removeNetwork);
   }
 
+  /** Lets Docker Compose start the projects that the engine's last node had data of. */
+  public void releaseNames() {
+    DockerNameHolder.releaseAll(api);
+  }
+
   private void removeTask(JsonNode container, Consumer<String> taskStopped) {
     String path = "/containers/" + container.path("Id").asText();
     ignoring(Set.of(304, 404), () -> api.post(path + "/stop?t=" + STOP_GRACE_SECONDS));

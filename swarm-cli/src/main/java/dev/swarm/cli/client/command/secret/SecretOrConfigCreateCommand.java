@@ -9,6 +9,7 @@ import dev.swarm.cli.client.command.spec.FlagValueParsers;
 import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.SecretAndConfigJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.spec.LabelScope;
 import dev.swarm.core.text.TextSplitter;
 import docker.swarmkit.v1.SecretSpec;
 import java.io.IOException;
@@ -72,6 +73,9 @@ public final class SecretOrConfigCreateCommand {
     ObjectNode request = SecretAndConfigJsonMappings.SECRET_SPEC.write(spec.build());
     commandContext.line(
         ApiViews.Named.of(commandContext.api().post(kind.creation(), request)).id());
+    LabelScope.SECRET_OR_CONFIG
+        .warnings(kind.noun() + " " + operands.getFirst(), spec.getAnnotations().getLabelsMap())
+        .forEach(commandContext::warn);
     return 0;
   }
 

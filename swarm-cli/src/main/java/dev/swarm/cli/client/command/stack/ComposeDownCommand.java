@@ -4,11 +4,13 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectCopies;
 import dev.swarm.compose.ProjectOutline;
+import dev.swarm.compose.internal.HeldNameRelease;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.v1.ProjectDirectory;
@@ -100,6 +102,9 @@ public final class ComposeDownCommand {
         .ifPresent(
             file ->
                 ProjectCopies.differences(file, project.stack(), cluster).forEach(cluster::warn));
+    if (whole) {
+      HeldNameRelease.await(cluster, new DaemonPoller(context, "the project")::pause);
+    }
     if (flags.on("forget")) {
       cluster.updateProject(
           forget
