@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Reads, validates and merges Compose files. For a project, also follows {@code include} and {@code
@@ -38,6 +39,9 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
 
     /** The relative bind sources as they were written, by their absolute paths. */
     final Map<String, String> relativeBinds = new HashMap<>();
+
+    /** The files that variables were read from. */
+    final Set<Path> envFiles = new TreeSet<>();
 
     /** The flags of {@link ProjectReader#rebuild}, if it was called. */
     Optional<List<String>> rebuild = Optional.empty();

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,12 +59,16 @@ public final class ComposeProject {
     this.warnings = composeWarnings.texts();
   }
 
-  private ComposeProject(ComposeProject original, Mapping tree, Optional<InPlaceFiles> inPlace) {
+  private ComposeProject(
+      ComposeProject original,
+      Mapping tree,
+      Optional<InPlaceFiles> inPlace,
+      ServiceSelection selection) {
     this.inPlace = inPlace;
     this.tree = tree;
     whole = original.whole;
     loader = original.loader;
-    selection = original.selection;
+    this.selection = selection;
     warnings = original.warnings;
     optionLabels.putAll(original.optionLabels);
   }
@@ -177,11 +182,22 @@ public final class ComposeProject {
   }
 
   ComposeProject withTree(Mapping translated) {
-    return new ComposeProject(this, translated, inPlace);
+    return new ComposeProject(this, translated, inPlace, selection);
+  }
+
+  /** Returns the project without some of its selected services. */
+  ComposeProject without(Set<String> services) {
+    Set<String> rest = new LinkedHashSet<>(selection.all());
+    rest.removeAll(services);
+    return new ComposeProject(
+        this,
+        tree,
+        inPlace,
+        new ServiceSelection(selection.named(), rest, selection.withDependencies()));
   }
 
   ComposeProject withInPlace(Optional<InPlaceFiles> files) {
-    return new ComposeProject(this, tree, files);
+    return new ComposeProject(this, tree, files, selection);
   }
 
   /** Returns the project with its stored choice of where its writable files are. */

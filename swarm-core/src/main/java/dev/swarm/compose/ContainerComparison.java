@@ -12,6 +12,7 @@ import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Compares Docker Compose's containers with the planned tasks, which must get all their data. */
@@ -131,25 +133,55 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
                     container -> stack.scope(container.service()), Collectors.counting()));
     needed.forEach(
         (service, containers) -> {
-          List<String> nodes =
-              plan.getPrediction().getChangesList().stream()
-                  .filter(task -> task.getService().equals(service))
-                  .map(TaskChange::getToNode)
-                  .toList();
+          List<String> nodes = nodesOf(service, plan);
           if (Collections.frequency(nodes, node) < Math.min(containers, nodes.size())) {
             throw refusal(
-                "service %s would start on another node, without its data; activate node %s, and let the service's placement choose it"
+                "service %s would start on another node, without its data or its machine's network; activate node %s, and let the service's placement choose it"
                     .formatted(service, node));
           }
         });
   }
 
+  private static List<String> nodesOf(String service, StackPlan plan) {
+    return plan.getPrediction().getChangesList().stream()
+        .filter(task -> task.getService().equals(service))
+        .map(TaskChange::getToNode)
+        .toList();
+  }
+
+  /** Names each service's nodes. */
+  List<String> describeNodes(StackPlan plan) {
+    List<String> lines = new ArrayList<>();
+    for (StackPlan.Service service : plan.getServicesList()) {
+      Set<String> nodes = new TreeSet<>(nodesOf(service.getName(), plan));
+      nodes.remove("");
+      if (deploy.origin().replaced().stream()
+          .anyMatch(
+              each ->
+                  stack.scope(each.service()).equals(service.getName())
+                      && !each.anonymousVolumes().isEmpty())) {
+        // The managers learn of its anonymous volumes only after the user has agreed.
+        nodes = Set.of(node);
+      }
+      if (!nodes.isEmpty()) {
+        lines.add(
+            "%s: runs on node %s"
+                .formatted(stack.descope(service.getName()), String.join(", ", nodes)));
+      }
+    }
+    return lines;
+  }
+
   private boolean needsItsNode(AdoptedContainer container, StackPlan plan, boolean withAnonymous) {
+    ServiceSpec planned = serviceOf(container);
+    // A constraint is the user's own choice of a node.
+    if (MachineUse.by(planned) && planned.getTask().getPlacement().getConstraintsCount() == 0) {
+      return true;
+    }
     for (String target : container.written().keySet()) {
-      ServiceSpec service = serviceOf(container);
-      Mount mount = mountAt(service, target);
+      Mount mount = mountAt(planned, target);
       boolean tied =
-          ProjectLabels.isAnonymous(mount) ? withAnonymous : hasData(service, mount, plan);
+          ProjectLabels.isAnonymous(mount) ? withAnonymous : hasData(planned, mount, plan);
       if (tied) {
         return true;
       }
@@ -190,7 +222,7 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
     return List.copyOf(warnings);
   }
 
-  private ServiceSpec serviceOf(AdoptedContainer container) {
+  ServiceSpec serviceOf(AdoptedContainer container) {
     return deploy.request().getSpec().getServicesList().stream()
         .map(StackService::getSpec)
         .filter(spec -> spec.getAnnotations().getName().equals(stack.scope(container.service())))

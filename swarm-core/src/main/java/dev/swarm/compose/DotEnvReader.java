@@ -40,6 +40,7 @@ final class DotEnvReader {
   static void read(
       Path file, Map<String, String> outer, Map<String, String> into, ComposeLoader.Shared shared)
       throws IOException {
+    shared.envFiles.add(file.toAbsolutePath().normalize());
     new DotEnvReader(file.toString(), shared.inputs.text(file, BYTES_MAX))
         .parse(outer, into, shared.warnings);
   }

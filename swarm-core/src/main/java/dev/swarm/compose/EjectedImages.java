@@ -24,6 +24,8 @@ import java.util.TreeMap;
 
 /** Points the tags in the client's engine to the images that a project's tasks ran. */
 final class EjectedImages {
+  private static final String LOADED = "Loaded image ID:";
+
   private final ComposeProject project;
   private final StackNamespace stack;
   private final TakeoverCluster cluster;
@@ -137,6 +139,12 @@ final class EjectedImages {
             .findFirst()
             .flatMap(local -> Inspected.image(cluster, local))
             .or(() -> adopted ? Inspected.image(cluster, adoptedName(image)) : Optional.empty());
+    if (found.isEmpty() && Inspected.image(cluster, tag).isEmpty()) {
+      Optional<Inspected> loaded = loadAfterPrune(image.substring(image.indexOf('@') + 1), tag);
+      if (loaded.isPresent()) {
+        return loaded;
+      }
+    }
     if (found.isEmpty()) {
       warnings.add(
           "This node lacks the pushed image that ran as %s. Docker Compose will use the local tag, which may be another version; pass it --build to build the present sources."
@@ -161,16 +169,38 @@ final class EjectedImages {
     }
     cluster.report("Loading the layers of image " + tag);
     try {
-      LocalCommands.docker(
-          List.of("image", "load", "--quiet"),
-          Map.of(),
-          new PushedImageArchive(cluster, digest)::write,
-          line -> {});
+      var unused = load(digest);
     } catch (IOException | RuntimeException e) {
       warnings.add(
           "Cannot load the layers of %s from the managers: %s. Docker Compose can run the image, but build it again before you save or push it."
               .formatted(tag, Reason.of(e)));
     }
+  }
+
+  /** Docker Compose could not start a service of which the node has no version at all. */
+  private Optional<Inspected> loadAfterPrune(String digest, String tag) {
+    cluster.report("Loading image " + tag);
+    try {
+      return Inspected.image(cluster, load(digest));
+    } catch (IOException | RuntimeException e) {
+      warnings.add("Cannot load %s from the managers: %s.".formatted(tag, Reason.of(e)));
+      return Optional.empty();
+    }
+  }
+
+  /** Loads a pushed image into the client's engine, and returns its ID. */
+  private String load(String digest) throws IOException {
+    List<String> output = new ArrayList<>();
+    LocalCommands.docker(
+        List.of("image", "load", "--quiet"),
+        Map.of(),
+        new PushedImageArchive(cluster, digest)::write,
+        output::add);
+    return output.stream()
+        .filter(line -> line.startsWith(LOADED))
+        .map(line -> line.substring(LOADED.length()).strip())
+        .findFirst()
+        .orElse(digest);
   }
 
   /** Returns the local tag under which an adoption keeps an image that it has pushed. */

@@ -66,6 +66,53 @@ final class GitFiles {
     }
   }
 
+  /** Returns those paths in a source that git ignores. Neither they nor the source need exist. */
+  static Set<Path> ignoredAmong(Path source, Collection<Path> paths) {
+    Path base = source;
+    while (!Files.isDirectory(base) && base.getParent() != null) {
+      base = base.getParent();
+    }
+    Map<String, Path> byName = new HashMap<>();
+    for (Path path : paths) {
+      byName.put("./" + LocalTree.bytes(base.relativize(path)), path);
+    }
+    try {
+      return git(base.toRealPath(), List.copyOf(byName.keySet()), "check-ignore", "-z", "--stdin")
+          .stream()
+          .flatMap(name -> Stream.ofNullable(byName.get(name)))
+          .collect(Collectors.toSet());
+    } catch (IOException e) {
+      return Set.of();
+    }
+  }
+
+  /** Describes the versions of a directory's tracked files. Empty without any, or without git. */
+  static String tracked(Path directory) {
+    try {
+      return String.join("\n", git(directory, List.of(), "ls-files", "-z", "--stage"));
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
+  /** Whether a directory has exactly its {@link #tracked} files. */
+  static boolean isClean(Path directory) {
+    try {
+      return git(
+              directory,
+              List.of(),
+              "ls-files",
+              "-z",
+              "--others",
+              "--directory",
+              "--deleted",
+              "--modified")
+          .isEmpty();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** An application such as a wiki keeps its data in a repository of its own. */
   private static boolean isIgnoredRepository(Path project, Path source) {
     try {

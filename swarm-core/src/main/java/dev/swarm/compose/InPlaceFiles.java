@@ -12,11 +12,10 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -29,7 +28,7 @@ final class InPlaceFiles {
   private final boolean here;
   private final Map<String, Source> sources = new TreeMap<>();
   private final Map<String, Source> mounted = new TreeMap<>();
-  private final Set<String> warnings = new LinkedHashSet<>();
+  private final Map<String, Path> localPaths = new TreeMap<>();
 
   private InPlaceFiles(ProjectDirectory directory, String nodeName, boolean here) {
     this.directory = directory;
@@ -79,6 +78,10 @@ final class InPlaceFiles {
     return directory.getNodeId();
   }
 
+  String path() {
+    return directory.getPath();
+  }
+
   String location() {
     return directory.getPath()
         + " on "
@@ -119,11 +122,7 @@ final class InPlaceFiles {
     if (Files.exists(local) && (here || !sources.containsKey(name))) {
       source.setFile(!Files.isDirectory(local));
     }
-    if (!here && hasContent(local)) {
-      warnings.add(
-          "%s: the local files are not sent, because the tasks use %s on node %s"
-              .formatted(name, source.getPath(), nodeName));
-    }
+    localPaths.put(name, local);
     mounted.put(name, source.build());
     return source.build();
   }
@@ -160,8 +159,14 @@ final class InPlaceFiles {
         .toList();
   }
 
-  Set<String> warnings() {
-    return warnings;
+  /** Returns the client's counterparts of the sources that this deploy mounts, by name. */
+  Map<String, Path> localPaths() {
+    return localPaths;
+  }
+
+  String describeUnsent(String name) {
+    return "%s: the local files are not sent, because the tasks use %s on node %s"
+        .formatted(name, Objects.requireNonNull(mounted.get(name)).getPath(), nodeName);
   }
 
   /** Stores the directory and its sources, if the client sees them and they have changed. */

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides which differences between a bind mount's source and its volume a deploy sends. */
@@ -22,6 +24,8 @@ final class LocalEdits {
   private final List<String> skip;
   private final FileOwnership ownership;
   private final Set<String> held;
+  private final Set<String> outdated;
+  private final Set<String> keptOutdated;
   private final List<String> sentDirectories;
   private final Set<String> changed = new LinkedHashSet<>();
 
@@ -30,26 +34,51 @@ final class LocalEdits {
    *
    * @param send the paths whose local version replaces any other
    * @param skip the paths whose edits are recorded, but not sent
+   * @param isOutdated selects the paths that this checkout has not edited since another one
+   *     deployed
+   * @param sendsOutdated whether those paths are sent too, as in a deploy
    */
-  LocalEdits(LocalFiles local, VolumeFiles volume, List<String> send, List<String> skip) {
+  LocalEdits(
+      LocalFiles local,
+      VolumeFiles volume,
+      List<String> send,
+      List<String> skip,
+      Predicate<String> isOutdated,
+      boolean sendsOutdated) {
     this.local = local;
     this.volume = volume;
     this.send = send;
     this.skip = skip;
     ownership = new FileOwnership(local, volume);
-    held =
-        ownership.withheld(
-            volume.paths().stream().filter(path -> isEdit(path) && !isForced(path)).toList());
+    List<String> edits =
+        volume.paths().stream().filter(path -> isEdit(path) && !isForced(path)).toList();
+    held = ownership.withheld(edits);
+    outdated =
+        edits.stream()
+            .filter(
+                path ->
+                    !held.contains(path) && !VolumePaths.isIn(path, skip) && isOutdated.test(path))
+            .collect(Collectors.toCollection(LinkedHashSet::new));
+    keptOutdated = sendsOutdated ? Set.of() : outdated;
     for (String path : volume.paths()) {
       if (isForced(path)
           ? isDifferent(path) || !volume.isSurveyed()
-          : isEdit(path) && !held.contains(path) && !VolumePaths.isIn(path, skip)) {
+          : isEdit(path) && !isKept(path) && !VolumePaths.isIn(path, skip)) {
         changed.add(path);
       }
     }
     Set<String> affected = VolumePaths.parents(changed);
     sentDirectories =
         send.stream().filter(path -> affected.contains(path) && !skip.contains(path)).toList();
+  }
+
+  private boolean isKept(String path) {
+    return held.contains(path) || keptOutdated.contains(path);
+  }
+
+  /** Returns the paths at which the volume has another checkout's later version. */
+  Set<String> outdated() {
+    return outdated;
   }
 
   private boolean isDifferent(String path) {
@@ -111,7 +140,7 @@ final class LocalEdits {
   /** Returns the other paths that still differ after the changes. */
   List<String> differences() {
     return volume.differences().stream()
-        .filter(path -> !held.contains(path) && (!changed.contains(path) || keepsContent(path)))
+        .filter(path -> !isKept(path) && (!changed.contains(path) || keepsContent(path)))
         .toList();
   }
 
@@ -158,7 +187,7 @@ final class LocalEdits {
     Map<String, SentFiles.File> files = new TreeMap<>(volume.sent());
     for (String path : volume.paths()) {
       boolean gone = isMissing(path) && !isDifferent(path);
-      if (gone || isForced(path) || (!held.contains(path) && ownership.mayChange(path))) {
+      if (gone || isForced(path) || (!isKept(path) && ownership.mayChange(path))) {
         files.put(path, entry(path));
       }
     }

@@ -48,6 +48,7 @@ final class LocalFiles implements LocalTree.Visitor {
   private final List<String> unvisited = new ArrayList<>();
   private Optional<IOException> firstFailure = Optional.empty();
   private long bytes;
+  private long newest;
   private int count;
 
   private LocalFiles(LocalBinds binds, Path source, SentFiles record, boolean digests)
@@ -94,7 +95,16 @@ final class LocalFiles implements LocalTree.Visitor {
   static void archive(LocalBinds binds, Path source, OutputStream out) throws IOException {
     TarEncoder tar = new TarEncoder(out, false);
     if (Files.exists(source)) {
-      LocalTree.archive(source, pathInVolume(binds, source), binds.volumesBelow(source), tar);
+      LocalTree.archive(
+          source,
+          pathInVolume(binds, source),
+          binds.volumesBelow(source),
+          DirectoryPermissions::forVolume,
+          tar);
+    } else if (DirectoryPermissions.isMac()) {
+      tar.add(
+          DirectoryPermissions.forVolume(Entry.of(VolumePaths.ROOT, Entry.Kind.DIRECTORY, 0)),
+          new byte[0]);
     }
     tar.finish();
   }
@@ -105,11 +115,15 @@ final class LocalFiles implements LocalTree.Visitor {
       return entry.path().isEmpty();
     }
     bytes += entry.size();
+    newest = Math.max(newest, entry.seconds() * 1_000_000_000 + entry.nanos());
     if (++count > FILES_MAX) {
       return digests; // a first copy needs the size, and every failure
     }
     FileState.Builder state =
-        FileState.newBuilder().setMode(entry.mode()).setUid(entry.uid()).setGid(entry.gid());
+        FileState.newBuilder()
+            .setMode(DirectoryPermissions.forVolume(entry).mode())
+            .setUid(entry.uid())
+            .setGid(entry.gid());
     if (entry.kind() == Entry.Kind.FILE) {
       SentFiles.File recorded =
           sent.getOrDefault(entry.path(), SentFiles.File.getDefaultInstance());
@@ -195,6 +209,11 @@ final class LocalFiles implements LocalTree.Visitor {
 
   boolean isTooLarge() {
     return count > FILES_MAX;
+  }
+
+  /** Returns the latest modification time, in nanoseconds since 1970; 0 without files. */
+  long newest() {
+    return newest;
   }
 
   long bytes() {

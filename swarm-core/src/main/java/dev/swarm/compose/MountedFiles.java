@@ -31,6 +31,7 @@ final class MountedFiles {
   private final ComposeProject project;
   private final StackNamespace stack;
   private final LocalBinds local;
+  private final KeptFiles kept;
   private final String name;
   private final Mapping service;
   private final TaskSpec.Builder task;
@@ -39,8 +40,13 @@ final class MountedFiles {
   private final List<Path> stale = new ArrayList<>();
 
   MountedFiles(
-      ComposeProject project, StackNamespace stack, LocalBinds local, ServiceSpec deployed) {
+      ComposeProject project,
+      StackNamespace stack,
+      LocalBinds local,
+      ServiceSpec deployed,
+      KeptFiles kept) {
     this.project = project;
+    this.kept = kept;
     this.stack = stack;
     this.local = local;
     name = stack.descope(deployed.getAnnotations().getName());
@@ -65,6 +71,16 @@ final class MountedFiles {
                       && !local.volumes().containsKey(source))
           .ifPresent(source -> refresh(mount, source));
     }
+    kept.running().forEach(this::keepVersion);
+  }
+
+  private void keepVersion(ProjectFile file) {
+    TaskFiles.editSecrets(task).stream()
+        .filter(each -> file.secret() && each.getSecretName().equals(file.object()))
+        .forEach(each -> each.setSecretId(file.id()));
+    TaskFiles.editConfigs(task).stream()
+        .filter(each -> !file.secret() && each.getConfigName().equals(file.object()))
+        .forEach(each -> each.setConfigId(file.id()));
   }
 
   /** Returns the new task spec, whose references to {@link #objects} still need their IDs. */
@@ -75,6 +91,10 @@ final class MountedFiles {
   /** Returns the secrets and configs to store. */
   StackSpec objects() {
     return objects.build();
+  }
+
+  KeptFiles kept() {
+    return kept;
   }
 
   List<ProjectBinds.Embedded> embedded() {
@@ -93,6 +113,7 @@ final class MountedFiles {
         all.retain(
             key ->
                 used.contains(ComposeValues.name(stack, key, all.child(key)))
+                    && !kept.has(section, ComposeValues.name(stack, key, all.child(key)))
                     && all.child(key).text("file").map(Path::of).filter(Files::exists).isPresent());
     new ComposeObjectConverter(project.withTree(empty().with(section, files)), stack)
         .addObjects(objects);
@@ -109,7 +130,7 @@ final class MountedFiles {
     ContainerSpec rest = without(deployed, source, target);
     ProjectBinds binds =
         new ProjectBinds(
-            only(mount, targets(rest).filter(path -> isBelow(path, target)).toList()), local);
+            only(mount, targets(rest).filter(path -> isBelow(path, target)).toList()), local, kept);
     Mapping tree =
         ComposePathResolver.each(binds.translate(), "services", each -> each.without("tmpfs"));
     boolean wasSent = !rest.equals(deployed);

@@ -1,5 +1,6 @@
 package dev.swarm.compose;
 
+import dev.swarm.compose.internal.HeldNameRelease;
 import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.docker.ImageReference;
@@ -37,6 +38,7 @@ public final class ProjectAdoption {
   private final String stack;
   private final TakeoverVolumes onNode;
   private final ContainerComparison check;
+  private final AdoptedHealth health;
   private final ComposeContainers containers;
 
   /** Whether an interrupted adoption has deployed the services, whose volumes have the data. */
@@ -66,6 +68,8 @@ public final class ProjectAdoption {
     volumes = check.matchVolumes();
     check.requireSameLocalImages(cluster);
     check.requirePlacement(deploy.plan(), false);
+    health = new AdoptedHealth(deploy, check, cluster);
+    health.requireNoFailure();
     containers = new ComposeContainers(deploy.origin(), deploy.request().getSpec(), cluster);
   }
 
@@ -75,6 +79,7 @@ public final class ProjectAdoption {
     for (AdoptedContainer container : deploy.origin().containers()) {
       notes.add(container.name() + ": " + outcomeOf(container));
     }
+    notes.addAll(check.describeNodes(deploy.plan()));
     if (deploy.request().getSpec().getConfigsCount() + deploy.request().getSpec().getSecretsCount()
         > 0) {
       notes.add(
@@ -102,6 +107,7 @@ public final class ProjectAdoption {
    */
   public DeployRequest prepare() throws IOException {
     prepareImages();
+    health.awaitFirstResults();
     DeployRequest.Builder request =
         deploy.request().toBuilder().clearInspect().clearRollbackOnFailure();
     if (Durations.toJava(request.getTimeout()).isZero()) {
@@ -167,6 +173,7 @@ public final class ProjectAdoption {
       throw new IOException(
           "cannot adopt project %s: %s\n%s".formatted(stack, Reason.of(e), undo()), e);
     }
+    deploy.recordCheckout();
     return removeContainers(response);
   }
 
@@ -248,6 +255,14 @@ public final class ProjectAdoption {
     }
   }
 
+  private void awaitNames() {
+    try {
+      HeldNameRelease.await(cluster, cluster::pause);
+    } catch (IOException e) {
+      cluster.warn(Reason.of(e)); // the containers run nevertheless
+    }
+  }
+
   /** Returns the project to Docker Compose, and says what runs afterwards. */
   private String undo() {
     boolean interrupted = Thread.interrupted();
@@ -269,6 +284,7 @@ public final class ProjectAdoption {
         }
       }
       containers.start();
+      awaitNames();
       return containers.wereRunning()
           ? "Docker Compose's containers run again."
           : "Docker Compose has the project again; start it with 'docker compose up -d'.";

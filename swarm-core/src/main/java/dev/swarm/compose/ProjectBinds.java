@@ -28,13 +28,15 @@ final class ProjectBinds {
   record Embedded(String service, Path source, String target, SourcePosition position) {}
 
   private final LocalBinds local;
+  private final KeptFiles kept;
   private final Set<String> notes = new LinkedHashSet<>();
   private final List<Embedded> embedded = new ArrayList<>();
   private Mapping tree;
   private Mapping translated;
 
-  ProjectBinds(ComposeProject project, LocalBinds local) {
+  ProjectBinds(ComposeProject project, LocalBinds local, KeptFiles kept) {
     this.local = local;
+    this.kept = kept;
     tree = project.tree();
     translated = tree;
   }
@@ -112,6 +114,8 @@ final class ProjectBinds {
       }
       if (local.volumes().containsKey(source)) {
         addVolume(source, target);
+      } else if (isKept(source)) {
+        note(source, "keeps its deployed version");
       } else if (Files.isRegularFile(source)) {
         sendFile(source);
       } else if (Files.notExists(source)) {
@@ -125,6 +129,9 @@ final class ProjectBinds {
             .error(
                 "a socket or device cannot be sent to the nodes; give its absolute path on the"
                     + " nodes");
+      }
+      if (!local.volumes().containsKey(source)) {
+        kept.in(source).forEach(file -> addKept(file, source));
       }
       for (Path inner : local.volumesBelow(source)) {
         String at = below(source.relativize(inner));
@@ -147,13 +154,41 @@ final class ProjectBinds {
       if (local.inPlace().isEmpty() || isGlobal()) {
         return false;
       }
-      if (!InPlaceFiles.hasContent(source)) {
+      if (kept.onNode().contains(source)) {
         return true;
+      }
+      if (!InPlaceFiles.hasContent(source)) {
+        return !kept.sent().contains(source);
       }
       return local.inPlace().get().isHere()
           && !(Files.isDirectory(source)
               ? configEntries(source).isPresent()
               : Files.isRegularFile(source) && fits(source));
+    }
+
+    /** Whether the path is a kept file, or is below one. */
+    private boolean isKept(Path path) {
+      return kept.running().stream()
+          .anyMatch(file -> !file.isDeclared() && path.startsWith(file.path()));
+    }
+
+    private void addKept(ProjectFile file, Path source) {
+      String at = file.path().equals(source) ? target : below(source.relativize(file.path()));
+      if (!isHidden(at)) {
+        add(
+            file.section(),
+            empty
+                .with(
+                    "source",
+                    declare(
+                        file.section(),
+                        file.object(),
+                        empty.with("external", Scalar.yes(mount.position()))))
+                .with("target", at)
+                .with("mode", Scalar.integer(mount.position(), file.target().getMode()))
+                .with("uid", file.target().getUid())
+                .with("gid", file.target().getGid()));
+      }
     }
 
     private boolean isGlobal() {
@@ -225,9 +260,12 @@ final class ProjectBinds {
       }
       addDirectory(target);
       for (Path entry : entries.get()) {
+        if (isKept(entry)) {
+          continue;
+        }
         if (Files.isDirectory(entry)) {
           addDirectory(below(source.relativize(entry)));
-        } else {
+        } else if (!kept.omitted().test(entry)) {
           addFile(entry, below(source.relativize(entry)));
         }
       }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Node;
 import dev.swarm.host.SystemRandom;
 import dev.swarm.host.image.ImageSource;
+import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.host.registry.JsonParser;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ListVolumesResponse;
@@ -14,6 +15,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** The requests that {@link ProjectDeploy} sends for one stack, from the CLI or the Java client. */
@@ -53,6 +55,18 @@ public interface ProjectCluster {
   /** Runs the client's {@code docker}, and returns its output. */
   default String docker(List<String> arguments) throws IOException {
     return LocalCommands.output(arguments);
+  }
+
+  /** Returns lookups with the user's registry login, which the deploy was not told to store. */
+  default Optional<ImageLookups> userLogin() {
+    return Optional.empty();
+  }
+
+  /**
+   * Asks a question, and returns whether the user agrees. Returns empty if no user can be asked.
+   */
+  default Optional<Boolean> ask(String question) throws IOException {
+    return Optional.empty();
   }
 
   /** Shows a line of progress. */

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,6 +41,10 @@ public final class ProjectDeploy {
   private final List<Node> nodes;
   private final ProjectOrigin origin;
   private final ProjectTags tags;
+  private final CheckoutComparison comparison;
+  private final KeptFiles kept;
+  private final Set<String> keptDependencies = new TreeSet<>();
+  private final boolean forJob;
   private final WritableFiles files;
   private final AnonymousVolumes anonymous;
   private final ProjectVolumes volumes;
@@ -93,7 +98,21 @@ public final class ProjectDeploy {
     origin =
         new ProjectOrigin(
             file.contents(), stack, listing, nodes, !deployed.isEmpty(), mode, cluster);
-    project = origin.project();
+    comparison =
+        new CheckoutComparison(
+            origin.project(), stack, listing.getProject(), deployed.values(), options.send());
+    forJob = mode == ProjectMode.JOB;
+    ServiceSelection selection = origin.project().selection();
+    selection.all().stream()
+        .filter(
+            name ->
+                forJob
+                    && !selection.named().contains(name)
+                    && deployed.containsKey(stack.scope(name)))
+        .filter(comparison::isOutdated)
+        .forEach(keptDependencies::add);
+    project = origin.project().without(keptDependencies);
+    kept = adopts() ? KeptFiles.NONE : comparison.keptInDeploy();
     tags = new ProjectTags(origin, stack, deployed, lookups, cluster);
     if (adopts() && (options.renew() || when == ResolveImage.ALWAYS)) {
       throw origin.cannotAdopt(
@@ -113,11 +132,11 @@ public final class ProjectDeploy {
             listing.getCopiesList(),
             cluster.random());
     files = new WritableFiles(project, stack, deployed, existing, options);
-    translator = new ProjectTranslator(project, stack, files.readOnly(), existing);
+    translator = new ProjectTranslator(project, stack, files.readOnly(), existing, kept);
     base = withImages(translator.toSpec(), when);
     replan(ImageInspection.PRESENT_IMAGES);
     if (files.giveUpUnplaced(plan, volume -> nodeFor(volume).isPresent())) {
-      translator = new ProjectTranslator(project, stack, files.readOnly(), existing);
+      translator = new ProjectTranslator(project, stack, files.readOnly(), existing, kept);
       base = withImages(translator.toSpec(), when);
       replan(ImageInspection.PRESENT_IMAGES);
     }
@@ -126,12 +145,13 @@ public final class ProjectDeploy {
     checkPlan();
     volumes.plan(
         base,
-        options,
+        comparison.forVolumes(options, binds()),
         cluster,
         volume ->
             listing.getCopiesList().stream()
                 .filter(copy -> copy.getName().equals(volume))
-                .anyMatch(copy -> receivesFiles(copy.getNodeName())));
+                .anyMatch(copy -> receivesFiles(copy.getNodeName())),
+        volume -> volume.compareWith(comparison, !forJob));
     volumes.created().forEach(this::requireNode);
     restarts.plan(volumes.existing(), this::users, deployed);
     recreated.addAll(restarts.services());
@@ -153,6 +173,14 @@ public final class ProjectDeploy {
   /** Whether the deploy replaces containers of Docker Compose. */
   public boolean adopts() {
     return !origin.containers().isEmpty();
+  }
+
+  /**
+   * Returns the short names of the dependencies that a {@link ProjectMode#JOB} leaves as another
+   * checkout has deployed them.
+   */
+  public Set<String> keptDependencies() {
+    return keptDependencies;
   }
 
   ProjectOrigin origin() {
@@ -211,14 +239,52 @@ public final class ProjectDeploy {
   /** Returns how the project will differ from what Docker Compose does. */
   public List<String> warnings() {
     boolean inspected = request.getInspect() == ImageInspection.ALL_IMAGES;
+    CheckoutNotices notices = notices();
     return Stream.of(
             origin.warnings(),
+            undone(notices),
+            notices.warnings(),
+            jobWarnings(),
             tags.warnings(),
             translator.warnings(),
             files.warnings(),
             volumes.warnings(),
             inspected ? anonymous.warnings() : List.<String>of())
         .flatMap(Collection::stream)
+        .toList();
+  }
+
+  /** A job changes neither its own service nor that service's files. */
+  private CheckoutNotices notices() {
+    StackPlan changing =
+        plan.toBuilder()
+            .clearServices()
+            .addAllServices(
+                plan.getServicesList().stream()
+                    .filter(service -> isDeployed(service.getName()))
+                    .toList())
+            .build();
+    return new CheckoutNotices(comparison, project, stack, kept, changing, translator.binds());
+  }
+
+  private boolean isDeployed(String service) {
+    return !forJob || !project.selection().named().contains(stack.descope(service));
+  }
+
+  private List<String> undone(CheckoutNotices notices) {
+    return Stream.concat(
+            notices.undone().stream(),
+            volumes.existing().stream().flatMap(volume -> volume.undone().stream()))
+        .toList();
+  }
+
+  private List<String> jobWarnings() {
+    return project.selection().named().stream()
+        .filter(name -> forJob && comparison.isOutdated(name))
+        .map(
+            name ->
+                "%s: the job uses this checkout's version, although %s has deployed the service since"
+                    .formatted(name, comparison.describeLater(name)))
         .toList();
   }
 
@@ -288,7 +354,13 @@ public final class ProjectDeploy {
     StackSpec.Builder spec = anonymous.keep(base, plan, translator.binds().embedded()).toBuilder();
     spec.getServicesBuilderList().forEach(service -> adapt(service.getSpecBuilder()));
     boolean changed = !spec.build().equals(request.getSpec());
-    request = header.toBuilder().setSpec(spec).setInspect(inspection).build();
+    request =
+        header.toBuilder()
+            .setSpec(spec)
+            .setInspect(inspection)
+            .addAllKeptFiles(
+                kept.running().stream().map(ProjectFile::object).distinct().sorted().toList())
+            .build();
     if (changed) {
       plan = cluster.plan(request);
     }
@@ -299,13 +371,7 @@ public final class ProjectDeploy {
     service.getAnnotationsBuilder().putAllLabels(restarts.labels(name));
     ComposeRoutes.exposeImagePorts(service, plan);
     ServiceSpec old = deployed.get(name);
-    origin
-        .nodeOf(service.build())
-        .or(
-            () ->
-                Optional.ofNullable(old)
-                    .map(spec -> spec.getAnnotations().getLabelsMap().get(ProjectLabels.NODE)))
-        .ifPresent(node -> service.getAnnotationsBuilder().putLabels(ProjectLabels.NODE, node));
+    origin.placeOnNode(service, Optional.ofNullable(old));
     if (old == null) {
       return;
     }
@@ -388,6 +454,14 @@ public final class ProjectDeploy {
     volumes.created().forEach(volumes::requireUnused);
     volumes.requireReplaceable();
     prepareImages();
+    List<String> undone = undone(notices());
+    if (!undone.isEmpty()
+        && !cluster
+            .ask(String.join("\n", undone) + "\nDeploy this checkout's version?")
+            .orElse(true)) {
+      throw new IOException(
+          "cancelled: no service was changed; update this checkout, and deploy again");
+    }
     storeDirectory();
     for (SourceVolume volume : volumes.created()) {
       Optional<String> node = requireNode(volume);
@@ -399,7 +473,31 @@ public final class ProjectDeploy {
     for (SourceVolume volume : volumes.existing()) {
       volume.sendEdits();
     }
+    recordCheckout();
     return request.toBuilder().clearInspect().build();
+  }
+
+  void recordCheckout() {
+    CheckoutUpdate update = new CheckoutUpdate(comparison);
+    Set<String> recorded = new HashSet<>();
+    for (StackService service : request.getSpec().getServicesList()) {
+      String name = nameOf(service.getSpec());
+      if (isDeployed(service.getSpec().getAnnotations().getName())) {
+        recorded.add(name);
+        update.addService(name, service.getSpec(), kept);
+        if (tags.startsInterval(service)) {
+          update.add(name, PullSchedule.PART, 1);
+        }
+      }
+    }
+    Stream.concat(volumes.created().stream(), volumes.existing().stream())
+        .forEach(update::addVolume);
+    project.inPlace().filter(InPlaceFiles::isHere).ifPresent(update::addInPlace);
+    update.removeOthers(
+        name ->
+            recorded.contains(name)
+                || !(name.equals(CheckoutComparison.SHARED) || project.allServices().has(name)));
+    update.store(origin.listing(), cluster);
   }
 
   void prepareImages() throws IOException {
@@ -436,6 +534,26 @@ public final class ProjectDeploy {
 
   /** Waits until a node has each service's image, and adds the image's volumes to the request. */
   public void pull() throws IOException {
+    PrivateImages logins = new PrivateImages(project, stack, cluster);
+    for (List<StackPlan.Service> missing = awaitImages();
+        !missing.isEmpty();
+        missing = awaitImages()) {
+      StackSpec.Builder next = base.toBuilder();
+      for (StackPlan.Service planned : missing) {
+        for (StackService.Builder service : next.getServicesBuilderList()) {
+          if (service.getSpec().getAnnotations().getName().equals(planned.getName())) {
+            logins.addLogin(service, planned.getImageVolumes().getMessage());
+          }
+        }
+      }
+      base = next.build();
+    }
+    replan(ImageInspection.ALL_IMAGES);
+    checkPlan();
+  }
+
+  /** Returns the services whose new image their node cannot pull. */
+  private List<StackPlan.Service> awaitImages() throws IOException {
     StackSpec planned = request.getSpec();
     replan(ImageInspection.ALL_IMAGES);
     if (planned.equals(request.getSpec()) && !inState(ImageVolumes.State.UNKNOWN).isEmpty()) {
@@ -449,20 +567,13 @@ public final class ProjectDeploy {
           .forEach(name -> cluster.report("Pulling the image of " + name));
       plan = cluster.plan(request);
     }
-    for (StackPlan.Service service : inState(ImageVolumes.State.UNAVAILABLE)) {
-      // Other nodes may still have the image that the service runs now.
-      if (!imageOf(service.getAfter()).equals(imageOf(service.getBefore()))) {
-        throw project
-            .services()
-            .child(stack.descope(service.getName()))
-            .at("image")
-            .error(
-                service.getImageVolumes().getMessage()
-                    + ". To push the image from this machine, set \"pull_policy: never\"");
-      }
-    }
-    replan(ImageInspection.ALL_IMAGES);
-    checkPlan();
+    // Other nodes may still have the image that a service runs now.
+    return inState(ImageVolumes.State.UNAVAILABLE).stream()
+        .filter(
+            service ->
+                service.hasAfter()
+                    && !imageOf(service.getAfter()).equals(imageOf(service.getBefore())))
+        .toList();
   }
 
   private static String imageOf(ServiceSpec service) {

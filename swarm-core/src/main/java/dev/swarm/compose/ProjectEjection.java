@@ -1,6 +1,7 @@
 package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.internal.HeldNameRelease;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.Reason;
@@ -43,6 +44,13 @@ public final class ProjectEjection {
   private final List<String> warnings = new ArrayList<>();
 
   /**
+   * The containers that a blocked 'docker compose up' has left, on networks that go with the stack.
+   */
+  private final List<String> strays = new ArrayList<>();
+
+  private volatile boolean cancelled;
+
+  /**
    * Plans the return. It changes nothing, but pulls the images that this node lacks.
    *
    * @throws ComposeError if Docker Compose would not find all data on this node
@@ -75,7 +83,26 @@ public final class ProjectEjection {
     checkVolumes();
     checkHostPaths(nodes);
     checkNetworks();
+    checkCheckout(copied);
     images = new EjectedImages(project, services, listing.getProject(), cluster);
+  }
+
+  private void checkCheckout(List<Path> copied) throws IOException {
+    List<Path> selected =
+        project.services().children().stream()
+            .flatMap(service -> service.mappings("volumes").stream())
+            .flatMap(mount -> local.source(mount).stream())
+            .filter(copied::contains)
+            .toList();
+    EjectedDifferences differences =
+        new EjectedDifferences(project, stack, services, listing.getProject(), selected, cluster);
+    if (!differences.losses().isEmpty()) {
+      throw refusal(
+          String.join("; ", differences.losses())
+              + ". Update this checkout, for example with 'git pull', or deploy its version with"
+              + " 'swarm compose up' first");
+    }
+    warnings.addAll(differences.notes());
   }
 
   private void checkProject() throws IOException {
@@ -86,7 +113,12 @@ public final class ProjectEjection {
     }
     List<String> own = placeholders.ids();
     for (ComposeContainer container : listing.getComposeContainersList()) {
-      if (container.getNodeName().equals(node.name()) && !own.contains(container.getId())) {
+      if (!container.getNodeName().equals(node.name()) || own.contains(container.getId())) {
+        continue;
+      }
+      if (container.getNeverStarted() && !services.isEmpty()) {
+        strays.add(container.getId());
+      } else {
         throw refusal(
             "Docker Compose already has container %s. If an adoption was interrupted, run 'swarm compose up --adopt' first"
                 .formatted(container.getName()));
@@ -236,6 +268,20 @@ public final class ProjectEjection {
   }
 
   /**
+   * Makes {@link #run} start the project again soon, unless it has begun to replace files.
+   * Thread-safe.
+   */
+  public void cancel() {
+    cancelled = true;
+  }
+
+  private void requireNotCancelled() throws IOException {
+    if (cancelled) {
+      throw new IOException("the command was interrupted");
+    }
+  }
+
+  /**
    * Stops and removes the stack, and keeps all volumes. After a failure, a new run continues.
    * Returns warnings.
    */
@@ -245,8 +291,10 @@ public final class ProjectEjection {
 
     ProjectShutdown shutdown = new ProjectShutdown(project.file(), stack, cluster);
     try {
-      shutdown.stopJobs();
+      shutdown.stopJobs(() -> cancelled);
+      requireNotCancelled();
       images.tag();
+      requireNotCancelled();
       shutdown.stopServices();
       copyFiles();
     } catch (IOException | RuntimeException e) {
@@ -256,7 +304,7 @@ public final class ProjectEjection {
           e);
     }
     try {
-      return leaveSwarm();
+      return leaveDespiteInterrupt();
     } catch (IOException | RuntimeException e) {
       throw new IOException(
           "cannot finish ejecting project %s: %s\nIt is stopped. Run the command again before you start it."
@@ -265,8 +313,23 @@ public final class ProjectEjection {
     }
   }
 
+  /** Ctrl-C also ends the 'docker' that runs at that moment. */
+  private List<String> leaveDespiteInterrupt() throws IOException {
+    try {
+      return leaveSwarm();
+    } catch (IOException e) {
+      if (!cancelled) {
+        throw e;
+      }
+      return leaveSwarm();
+    }
+  }
+
   private List<String> leaveSwarm() throws IOException {
-    if (!services.isEmpty()) {
+    if (!cluster.services().isEmpty()) {
+      for (String stray : strays) {
+        cluster.docker(List.of("rm", "--force", stray));
+      }
       placeholders.replace(services, images);
       cluster.removeStack();
     }
@@ -281,6 +344,7 @@ public final class ProjectEjection {
     cluster.updateProject(update().setForgetImages(true).setForgetPaths(true).build());
     List<String> retired = TakeoverVolumes.retire(cluster, local);
     ComposeContainers.awaitRemoval(cluster, networks(false));
+    HeldNameRelease.await(cluster, cluster::pause);
     return retired;
   }
 
@@ -291,8 +355,10 @@ public final class ProjectEjection {
   private void copyFiles() throws IOException {
     try {
       for (ReturnedFiles files : returned) {
+        requireNotCancelled();
         files.download();
       }
+      requireNotCancelled();
       for (ReturnedFiles files : returned) {
         files.install();
       }

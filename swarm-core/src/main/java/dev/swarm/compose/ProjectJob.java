@@ -33,7 +33,11 @@ public final class ProjectJob {
 
   /** The labels that place a job with its service's host paths. */
   private static final List<String> INHERITED_LABELS =
-      List.of(ProjectLabels.PROJECT, ProjectLabels.NODE, ProjectLabels.SHARED_PATHS);
+      List.of(
+          ProjectLabels.PROJECT,
+          ProjectLabels.NODE,
+          ProjectLabels.ON_NODE,
+          ProjectLabels.SHARED_PATHS);
 
   private ProjectJob() {}
 

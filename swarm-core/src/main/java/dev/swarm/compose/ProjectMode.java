@@ -11,5 +11,10 @@ public enum ProjectMode {
   /**
    * For a plan: {@link #ADOPT} if only that can deploy the project, and otherwise {@link #STORED}.
    */
-  PREVIEW
+  PREVIEW,
+  /**
+   * Like {@link #STORED}, for a job with the named service's settings. Nothing that another
+   * checkout has deployed is replaced, unless it was edited here.
+   */
+  JOB
 }

@@ -3,10 +3,12 @@ package dev.swarm.compose;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.ComposeContainer;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeCopy;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
@@ -18,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Decides what a deploy starts from: the directory that has the project's data, and the containers
@@ -49,13 +50,17 @@ final class ProjectOrigin {
     this.deployed = deployed;
     client = ClientNode.find(listing, nodes);
     inPlace = InPlaceFiles.stored(project.loader().folder(), listing, nodes);
-    Optional<ComposeContainer> obstacle =
+    // A 'docker compose up' that a held name has failed can leave containers that never ran.
+    List<ComposeContainer> used =
         listing.getComposeContainersList().stream()
+            .filter(container -> !(deployed && container.getNeverStarted()))
+            .toList();
+    Optional<ComposeContainer> obstacle =
+        used.stream()
             .filter(this::blocksDeploy)
             .max(Comparator.comparing(ComposeContainer::getRunning));
 
-    if (mode == ProjectMode.ADOPT
-        && (listing.getComposeContainersCount() > 0 || inPlace.isEmpty())) {
+    if (mode == ProjectMode.ADOPT && (!used.isEmpty() || inPlace.isEmpty())) {
       adopt(ClientNode.require(listing, nodes, "adopt the project"), cluster);
     } else if (obstacle.isPresent() && mode != ProjectMode.PREVIEW) {
       throw project.services().at(obstacle.get().getService()).error(explain(obstacle.get()));
@@ -66,6 +71,11 @@ final class ProjectOrigin {
       }
     } else if (mode == ProjectMode.IN_PLACE) {
       keepInPlace(nodes);
+    }
+    if (containers.isEmpty() && obstacle.isEmpty()) {
+      used.stream()
+          .filter(container -> project.services().has(container.getService()))
+          .forEach(this::warnOfStopped);
     }
     inPlace.ifPresent(files -> files.requirePresent(client));
   }
@@ -96,20 +106,50 @@ final class ProjectOrigin {
   }
 
   List<String> warnings() {
-    return Stream.concat(
-            warnings.stream(), inPlace.stream().flatMap(files -> files.warnings().stream()))
-        .toList();
+    return warnings;
   }
 
-  /** Returns the node of a service's files, if this deploy knows it. */
-  Optional<String> nodeOf(ServiceSpec service) {
-    List<Mount> mounts = service.getTask().getContainer().getMountsList();
+  /**
+   * Gives a service the labels that keep it on the project's node. {@code old} is its deployed
+   * spec.
+   */
+  void placeOnNode(ServiceSpec.Builder service, Optional<ServiceSpec> old) {
+    ServiceSpec spec = service.build();
+    Annotations.Builder annotations = service.getAnnotationsBuilder();
+    old.map(deployed -> deployed.getAnnotations().getLabelsMap().get(ProjectLabels.NODE))
+        .ifPresent(node -> annotations.putLabels(ProjectLabels.NODE, node));
+    if (inPlace.isEmpty()) {
+      return;
+    }
+    InPlaceFiles files = inPlace.get();
+    List<Mount> mounts = spec.getTask().getContainer().getMountsList();
     boolean adoptsData =
         !containers.isEmpty()
             && mounts.stream().anyMatch(mount -> mount.getType() != Mount.Type.TMPFS);
-    return inPlace
-        .filter(files -> adoptsData || mounts.stream().anyMatch(files::isSourceOf))
-        .map(InPlaceFiles::nodeId);
+    // A service that an earlier version has placed elsewhere stays there.
+    boolean stays =
+        MachineUse.by(spec)
+            && old.map(deployed -> deployed.getAnnotations().containsLabels(ProjectLabels.ON_NODE))
+                .orElse(true)
+            && mounts.stream().noneMatch(mount -> isElsewhere(mount, files.nodeId()));
+    if (stays) {
+      annotations.putLabels(ProjectLabels.ON_NODE, files.path());
+    }
+    if (stays || adoptsData || mounts.stream().anyMatch(files::isSourceOf)) {
+      annotations.putLabels(ProjectLabels.NODE, files.nodeId());
+    }
+  }
+
+  private boolean isElsewhere(Mount mount, String nodeId) {
+    List<String> nodes =
+        listing.getCopiesList().stream()
+            .filter(
+                copy ->
+                    copy.getName().equals(mount.getSource())
+                        && copy.getState() == VolumeCopy.State.CURRENT)
+            .map(VolumeCopy::getNodeId)
+            .toList();
+    return !nodes.isEmpty() && !nodes.contains(nodeId);
   }
 
   private void adopt(Node node, ProjectCluster cluster) throws IOException {
@@ -219,7 +259,20 @@ final class ProjectOrigin {
     return false;
   }
 
-  private static String explain(ComposeContainer container) {
+  /** The node cannot hold a name that a container has. */
+  private void warnOfStopped(ComposeContainer container) {
+    if (container.getVolumesCount() + container.getBindsCount() > 0) {
+      warnings.add(
+          "Docker Compose can start the stopped %s on the tasks' data; remove it with 'docker compose rm'."
+              .formatted(describe(container)));
+    }
+  }
+
+  private String explain(ComposeContainer container) {
+    if (deployed && container.getRunning()) {
+      return "Docker Compose runs %s beside the swarm's tasks; to keep the swarm's version, run 'docker compose rm --stop' on that node"
+          .formatted(describe(container));
+    }
     return "Docker Compose still %s %s; to take the project over with its data, run 'swarm compose up --adopt' in its directory on that node"
         .formatted(container.getRunning() ? "runs" : "has the stopped", describe(container));
   }

@@ -46,6 +46,14 @@ public final class ProjectOutline {
     return all;
   }
 
+  /** Returns the selected services, and the dependents that restart with them. */
+  public Set<String> restarted() {
+    ServiceSelection selection = project.selection();
+    return selection.withDependencies()
+        ? restartedWith(List.copyOf(selection.all()))
+        : selection.all();
+  }
+
   /** Selects the volumes that {@code down --volumes} deletes with some of the deployed services. */
   public Predicate<String> volumesOnlyOf(Collection<String> services, List<ServiceSpec> deployed) {
     Mapping declared = project.whole().child("volumes");

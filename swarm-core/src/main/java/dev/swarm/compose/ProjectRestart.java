@@ -4,6 +4,7 @@ import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
+import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.ContainerSpec;
@@ -12,6 +13,7 @@ import docker.swarmkit.v1.SecretSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
  * Gives deployed services the present versions of their mounted files, which a container sees when
- * Docker Compose starts it again. No other change of the project applies.
+ * Docker Compose starts it again. Only the files that were edited in this checkout change, and no
+ * other part of the project.
  */
 public final class ProjectRestart {
   /** Stores a version of a secret or config. */
@@ -33,8 +37,17 @@ public final class ProjectRestart {
   }
 
   private final ComposeProject project;
+
+  /**
+   * The project with its directory on a node. The files of a start ignore that, and follow the
+   * deployed specs.
+   */
+  private final ComposeProject placed;
+
   private final StackNamespace stack;
   private final ProjectCluster cluster;
+  private final ListVolumesResponse listing;
+  private final CheckoutComparison comparison;
   private final LocalBinds local;
   private final Map<ServiceSpec, MountedFiles> files = new LinkedHashMap<>();
   private final List<SourceVolume> volumes = new ArrayList<>();
@@ -52,10 +65,16 @@ public final class ProjectRestart {
     project = file.contents();
     stack = StackNamespace.named(file.projectName().orElseThrow());
     local = asDeployed(volumesOf(cluster.services()));
+    listing = cluster.volumes();
+    placed =
+        listing.getProject().hasDirectory() ? project.asStored(listing, cluster.nodes()) : project;
+    comparison =
+        new CheckoutComparison(placed, stack, listing.getProject(), services, options.send());
     for (ServiceSpec service : services) {
-      files.put(service, new MountedFiles(project, stack, local, service));
+      KeptFiles kept = comparison.keptInStart(stack.descope(service.getAnnotations().getName()));
+      files.put(service, new MountedFiles(project, stack, local, service, kept));
     }
-    planEdits(volumesOf(services), options);
+    planEdits(volumesOf(services), comparison.forVolumes(options, local));
     restarts.plan(
         volumes,
         volume ->
@@ -89,6 +108,7 @@ public final class ProjectRestart {
     for (Path source : local.volumes().keySet()) {
       if (mounted.contains(local.volumeName(source))) {
         SourceVolume volume = new SourceVolume(source, local, options, cluster);
+        volume.compareWith(comparison, false);
         volume.planEdits(true);
         volumes.add(volume);
       }
@@ -98,24 +118,43 @@ public final class ProjectRestart {
   /** Sends the files, and returns the specs that use them, by the services' full names. */
   public Map<String, ServiceSpec> send(DataStore store) throws IOException {
     Map<String, ServiceSpec> specs = new LinkedHashMap<>();
+    CheckoutUpdate update = new CheckoutUpdate(comparison);
     for (var service : files.entrySet()) {
       String fullName = service.getKey().getAnnotations().getName();
       String name = stack.descope(fullName);
       MountedFiles mounted = service.getValue();
       TaskSpec.Builder task = mounted.task().toBuilder();
-      mounted
-          .stale()
+      mounted.stale().stream()
+          .filter(
+              source ->
+                  comparison.isDefinitionEdited(name) || comparison.isSourceEdited(name, source))
           .forEach(source -> warnStale(name, source, "it is not deployed in its present form"));
       if (!mounted.embedded().isEmpty()) {
         replaceLayers(name, mounted.embedded(), task.getContainerBuilder());
+      }
+      if (!task.getContainer()
+          .getImage()
+          .equals(service.getKey().getTask().getContainer().getImage())) {
+        update.add(name, CheckoutComparison.IMAGE, Fingerprints.of(task.getContainer().getImage()));
       }
       store(mounted.objects(), store, task);
       ServiceSpec.Builder spec = service.getKey().toBuilder().setTask(task);
       spec.getAnnotationsBuilder().putAllLabels(restarts.labels(fullName));
       specs.put(fullName, spec.build());
+      List<ProjectFile> sent = comparison.filesOf(spec.build());
+      explain(name, service.getKey(), mounted.kept(), sent, store);
+      // A source that is missing, or deployed in another form, is not sent either.
+      update.addFiles(
+          name,
+          sent,
+          file ->
+              mounted.kept().hasName(file)
+                  || !Files.exists(file.source())
+                  || mounted.stale().contains(file.source()));
     }
     for (SourceVolume volume : volumes) {
       volume.sendEdits();
+      update.addVolume(volume);
       volume.warnings().forEach(cluster::warn);
       if (volume.note().isPresent()) {
         cluster.report(
@@ -123,25 +162,90 @@ public final class ProjectRestart {
                 .formatted(local.shown(volume.source()), volume.name(), volume.note().get()));
       }
     }
+    update.store(listing, cluster);
     return specs;
+  }
+
+  /** Names the kept files that differ here, and the edits that replace another checkout's. */
+  private void explain(
+      String name, ServiceSpec deployed, KeptFiles kept, List<ProjectFile> sent, DataStore store)
+      throws IOException {
+    CheckoutNotices.heldBack(comparison, kept, placed).ifPresent(cluster::warn);
+    Set<String> different = new TreeSet<>();
+    List<ProjectFile> unedited =
+        kept.running().stream().filter(file -> !comparison.isProtected(file)).toList();
+    StackSpec objects =
+        unedited.isEmpty()
+            ? StackSpec.getDefaultInstance()
+            : new MountedFiles(project, stack, local, deployed, KeptFiles.NONE).objects();
+    for (ProjectFile file : unedited) {
+      if (!isRunning(file, objects, store)) {
+        different.add(comparison.shown(file.path()));
+      }
+    }
+    if (!different.isEmpty()) {
+      cluster.report(
+          "%s: keeps the deployed version of %s, because this checkout has not edited its own since it deployed; to use that, pass --send PATH"
+              .formatted(name, SourceMessages.abridged(different)));
+    }
+    List<String> replaced =
+        comparison.running(name).stream()
+            .filter(
+                old ->
+                    sent.stream()
+                        .noneMatch(
+                            file -> file.name().equals(old.name()) && file.id().equals(old.id())))
+            .filter(
+                old -> comparison.isBehind(name, old.name()) && !comparison.isForced(old.path()))
+            .map(old -> comparison.shown(old.path()))
+            .toList();
+    if (!replaced.isEmpty()) {
+      cluster.warn(
+          "%s: the edits to %s replace the version that %s deployed"
+              .formatted(name, SourceMessages.abridged(replaced), comparison.describeLater(name)));
+    }
+  }
+
+  /**
+   * Asks the managers, because a rollback or a failed deploy leaves no trace in the checkouts'
+   * records.
+   */
+  private static boolean isRunning(ProjectFile file, StackSpec local, DataStore store)
+      throws IOException {
+    ApplyDataRequest.Builder request = ApplyDataRequest.newBuilder().setDryRun(true);
+    local.getSecretsList().stream()
+        .filter(each -> file.secret() && each.getAnnotations().getName().equals(file.object()))
+        .forEach(request::setSecret);
+    local.getConfigsList().stream()
+        .filter(each -> !file.secret() && each.getAnnotations().getName().equals(file.object()))
+        .forEach(request::setConfig);
+    return (request.hasSecret() || request.hasConfig())
+        && store.apply(request.build()).getId().equals(file.id());
   }
 
   private void replaceLayers(
       String name, List<ProjectBinds.Embedded> parts, ContainerSpec.Builder container)
       throws IOException {
+    // Another checkout's layers may have changes that this one lacks.
+    boolean behind =
+        comparison.isBehind(name, CheckoutComparison.IMAGE)
+            && parts.stream().noneMatch(part -> comparison.isForced(part.source()));
     Optional<String> image =
-        new ProjectImages(project, stack, parts)
-            .replaceFiles(name, container.getImage(), local, cluster);
+        behind
+            ? Optional.empty()
+            : new ProjectImages(project, stack, parts)
+                .replaceFiles(name, container.getImage(), local, cluster);
     if (image.isPresent()) {
       container.setImage(image.get());
-    } else {
-      parts.forEach(
-          part ->
-              warnStale(
-                  name,
-                  part.source(),
-                  "it is an image layer, and this machine cannot reproduce the deployed image"));
+      return;
     }
+    String cause =
+        behind
+            ? "another checkout has deployed the image since"
+            : "this machine cannot reproduce the deployed image";
+    parts.stream()
+        .filter(part -> comparison.isSourceEdited(name, part.source()))
+        .forEach(part -> warnStale(name, part.source(), "it is an image layer, and " + cause));
   }
 
   private void warnStale(String service, Path source, String cause) {

@@ -61,7 +61,7 @@ final class ProjectSchema {
           .field("profiles", TEXTS)
           .field("network_mode", TEXT)
           .field("platform", TEXT)
-          .field("pull_policy", TEXT)
+          .field("pull_policy", ComposeValueSchemas.checked(PullSchedule::interval))
           .field("runtime", TEXT)
           .field("cpus", CPUS)
           .field("cpu_quota", INTEGER)

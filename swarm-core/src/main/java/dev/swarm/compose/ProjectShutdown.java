@@ -11,6 +11,7 @@ import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Stops everything of a project that can write to its volumes, and can start it again. */
@@ -30,14 +31,14 @@ final class ProjectShutdown {
   }
 
   /** Suspends the schedules, and lets running jobs finish: an interrupted run cannot be resumed. */
-  void stopJobs() throws IOException {
+  void stopJobs(BooleanSupplier cancelled) throws IOException {
     for (String job :
         names(spec -> Schedule.of(spec).filter(each -> !each.suspended()).isPresent())) {
       suspended.add(job);
       cluster.edit(
           job, spec -> spec.getAnnotationsBuilder().putLabels(Schedule.SUSPENDED_LABEL, "true"));
     }
-    awaitEnd(task -> task.getDesiredState() == TaskState.COMPLETE);
+    awaitEnd(task -> task.getDesiredState() == TaskState.COMPLETE && !cancelled.getAsBoolean());
   }
 
   /** Stops each service before its dependencies, and returns once no task runs. */

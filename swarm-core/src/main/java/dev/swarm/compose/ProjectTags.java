@@ -14,6 +14,7 @@ import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -188,13 +189,24 @@ final class ProjectTags {
   }
 
   private boolean keepsDigest(ServiceSpec service) {
+    String name = nameOf(service);
     return !service.getAnnotations().containsLabels(ProjectLabels.PULLED)
-        && !origin
-            .project()
-            .services()
-            .child(nameOf(service))
-            .text("pull_policy")
-            .equals(Optional.of("always"));
+        && !PullSchedule.isDue(pullPolicy(name), name, origin.listing());
+  }
+
+  private String pullPolicy(String service) {
+    return origin.project().services().child(service).text("pull_policy").orElse("");
+  }
+
+  /**
+   * Whether the service's tag was looked up, and its {@code pull_policy} needs the time of that.
+   */
+  boolean startsInterval(StackService service) {
+    return PullSchedule.interval(pullPolicy(nameOf(service.getSpec())))
+            .filter(Duration::isPositive)
+            .isPresent()
+        && !keepsDigest(service.getSpec())
+        && !service.getImageLookup().getDigest().isEmpty();
   }
 
   private static String tagOf(StackService.Builder service) {

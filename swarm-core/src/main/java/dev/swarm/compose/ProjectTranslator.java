@@ -58,16 +58,21 @@ final class ProjectTranslator {
         project,
         stack,
         new WritableFiles(project, stack, Map.of(), Set.of(), ProjectOptions.DEFAULTS).readOnly(),
-        Set.of());
+        Set.of(),
+        KeptFiles.NONE);
   }
 
-  /** The last arguments are those of {@link LocalBinds}. */
+  /** {@code readOnly} and {@code existing} are as in {@link LocalBinds}. */
   ProjectTranslator(
-      ComposeProject project, StackNamespace stack, Set<Path> readOnly, Set<String> existing) {
+      ComposeProject project,
+      StackNamespace stack,
+      Set<Path> readOnly,
+      Set<String> existing,
+      KeptFiles kept) {
     this.project = project;
     this.stack = stack;
     ProjectLimits.check(project.tree());
-    binds = new ProjectBinds(project, new LocalBinds(project, stack, readOnly, existing));
+    binds = new ProjectBinds(project, new LocalBinds(project, stack, readOnly, existing), kept);
     Mapping bound = binds.translate();
     images = new ProjectImages(project, stack, binds.embedded());
     project.allServices().children().forEach(this::findReferences);
@@ -83,6 +88,14 @@ final class ProjectTranslator {
             .flatMap(secret -> secret.text("source").stream())
             .collect(Collectors.toSet());
     bound = bound.edit("secrets", all -> all.retain(mounted::contains));
+    for (String section : List.of("secrets", "configs")) {
+      bound =
+          bound.edit(
+              section,
+              all ->
+                  ComposePathResolver.named(
+                      all, (key, object) -> unlessKept(section, key, object, kept)));
+    }
     Mapping host =
         Mapping.empty(bound.position())
             .with("name", "host")
@@ -91,6 +104,16 @@ final class ProjectTranslator {
         ComposePathResolver.each(
                 bound.with("services", services), "networks", ProjectTranslator::overlay)
             .edit("networks", all -> all.with(HOST_NETWORK, host));
+  }
+
+  /** A kept secret or config counts as external, so that the deploy does not send it. */
+  private Mapping unlessKept(String section, String key, Mapping object, KeptFiles kept) {
+    String name = ComposeValues.name(stack, key, object);
+    return kept.has(section, name)
+        ? Mapping.empty(object.position())
+            .with("name", name)
+            .with("external", Scalar.yes(object.position()))
+        : object;
   }
 
   private void findReferences(Mapping service) {

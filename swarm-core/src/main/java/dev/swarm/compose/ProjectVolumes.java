@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,7 +49,8 @@ final class ProjectVolumes {
       StackSpec spec,
       ProjectOptions options,
       ProjectCluster cluster,
-      Predicate<String> receivesEdits)
+      Predicate<String> receivesEdits,
+      Consumer<SourceVolume> beforeEdits)
       throws IOException {
     Set<String> mounted =
         spec.getServicesList().stream()
@@ -76,6 +78,7 @@ final class ProjectVolumes {
         volume.planReplacement(nextReplacement(volume));
         existing.add(volume);
       } else {
+        beforeEdits.accept(volume);
         volume.planEdits(receivesEdits.test(volume.name()));
         existing.add(volume);
       }

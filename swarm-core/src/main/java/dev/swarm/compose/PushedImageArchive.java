@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Writes a pushed image from the managers as an OCI image layout, for {@code docker load}. */
 final class PushedImageArchive {
@@ -51,6 +52,16 @@ final class PushedImageArchive {
     }
     String digest = PushedImage.digestOf(manifest);
     add(tar, pathOf(digest), manifest.toStringUtf8());
+    // Engines without the containerd store read only this file.
+    add(
+        tar,
+        "manifest.json",
+        "[{\"Config\": \"%s\", \"Layers\": [%s]}]"
+            .formatted(
+                pathOf(parts.text("config", "digest")),
+                parts.at("layers").items().stream()
+                    .map(layer -> '"' + pathOf(layer.text("digest")) + '"')
+                    .collect(Collectors.joining(", "))));
     // The index comes last, so that the engine rejects an archive that has been cut short.
     add(
         tar,

@@ -40,10 +40,9 @@ final class ServiceChanges {
     if (!service.hasBefore() || !service.hasAfter()) {
       return service.hasAfter() ? "created" : "removed";
     }
-    Set<String> changes = new LinkedHashSet<>();
-    if (service.getAction() != DeployStep.Action.UNCHANGED) {
-      compare(
-          withoutImageLabel(service.getBefore()), withoutImageLabel(service.getAfter()), changes);
+    Set<String> changes = fields(service);
+    if (volumes.stream().anyMatch(SourceVolume::changesDirectories)) {
+      changes.add("directory permissions sent");
     }
     count(volumes.stream().mapToInt(SourceVolume::sentFiles).sum(), "sent", changes);
     count(volumes.stream().mapToInt(SourceVolume::deletedFiles).sum(), "deleted", changes);
@@ -65,6 +64,16 @@ final class ServiceChanges {
     return different.isEmpty()
         ? "unchanged"
         : "not updated (keeps its own version of " + String.join(", ", different) + ")";
+  }
+
+  /** Names the settings in which a service that exists before and after a deploy changes. */
+  static Set<String> fields(StackPlan.Service service) {
+    Set<String> changes = new LinkedHashSet<>();
+    if (service.getAction() != DeployStep.Action.UNCHANGED) {
+      compare(
+          withoutImageLabel(service.getBefore()), withoutImageLabel(service.getAfter()), changes);
+    }
+    return changes;
   }
 
   private static void count(int files, String verb, Set<String> changes) {

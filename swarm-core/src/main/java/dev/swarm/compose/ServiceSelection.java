@@ -17,9 +17,9 @@ import java.util.Set;
  * The active services that a command applies to.
  *
  * @param named those that the user named, or else all
- * @param all also their dependencies
+ * @param all also their dependencies, if {@code withDependencies}
  */
-record ServiceSelection(Set<String> named, Set<String> all) {
+record ServiceSelection(Set<String> named, Set<String> all, boolean withDependencies) {
   static ServiceSelection of(Mapping services, List<String> names, boolean withDependencies) {
     Set<String> named = names.isEmpty() ? services.names() : new LinkedHashSet<>(names);
     Set<String> all = new LinkedHashSet<>();
@@ -29,7 +29,7 @@ record ServiceSelection(Set<String> named, Set<String> all) {
         open.addAll(services.child(name).child("depends_on").names());
       }
     }
-    return new ServiceSelection(named, all);
+    return new ServiceSelection(named, all, withDependencies);
   }
 
   /** Removes the other services from a stack, and the objects that only they use. */

@@ -17,13 +17,17 @@ record SourceMessages(String source, String volume, boolean isFile) {
 
   /** Names git's own files last, so that they do not hide the user's. */
   private String names(Collection<String> paths) {
-    List<String> all = VolumePaths.leaves(paths);
-    return all.stream()
+    return abridged(
+        VolumePaths.leaves(paths).stream()
             .sorted(Comparator.comparing(path -> path.startsWith(".git/")))
-            .limit(NAMES_MAX)
             .map(this::name)
-            .collect(Collectors.joining(", "))
-        + (all.size() > NAMES_MAX ? " and %d more".formatted(all.size() - NAMES_MAX) : "");
+            .toList());
+  }
+
+  /** Joins the first names, and counts the rest. */
+  static String abridged(Collection<String> names) {
+    return names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "))
+        + (names.size() > NAMES_MAX ? " and %d more".formatted(names.size() - NAMES_MAX) : "");
   }
 
   private String name(String path) {
@@ -62,6 +66,24 @@ record SourceMessages(String source, String volume, boolean isFile) {
   String withheld(Collection<String> paths) {
     return "%s: held back the changes to %s: files outside git may be live data, and those in volume %s came from another checkout, or from before this one was cleaned. To overwrite or delete a file, or to send build output, pass --send PATH. For a database, %s."
         .formatted(source, names(paths), volume, replacement());
+  }
+
+  String keptNewer(Collection<String> paths) {
+    return "keeps %s, which another checkout has changed since this one deployed"
+        .formatted(names(paths));
+  }
+
+  String undone(Collection<String> paths) {
+    return "%s: returns to this checkout's older version of %s, which another checkout has changed since"
+        .formatted(source, names(paths));
+  }
+
+  String directoriesKept(Collection<String> paths, String cause) {
+    return "%s: the owner and mode of %s are not sent, because %s. To change them, run chmod or chown with 'swarm compose run --user 0'."
+        .formatted(
+            source,
+            abridged(paths.stream().map(path -> path.isEmpty() ? source : name(path)).toList()),
+            cause);
   }
 
   String deletion(List<String> paths) {

@@ -4,6 +4,7 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.core.wire.ReplacedVolume;
 import dev.swarm.host.tar.LocalTree;
 import dev.swarm.host.tar.PipedContent;
+import dev.swarm.v1.DirectoryChange;
 import dev.swarm.v1.FileChange;
 import dev.swarm.v1.FileSurvey;
 import dev.swarm.v1.FileSync;
@@ -11,6 +12,7 @@ import dev.swarm.v1.FileSyncResult;
 import dev.swarm.v1.SentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,6 +20,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +41,11 @@ final class SourceVolume {
   private Optional<LocalEdits> edits = Optional.empty();
   private PipedContent.Writer content = out -> {};
   private OptionalInt replacement = OptionalInt.empty();
+  private Optional<DirectoryPermissions> directories = Optional.empty();
+  private Predicate<Path> outdated = path -> false;
+  private boolean sendsOutdated = true;
+  private Set<String> outdatedPaths = Set.of();
+  private long newestFile;
   private boolean differs;
   private boolean begun;
   private @Nullable String note;
@@ -48,6 +57,44 @@ final class SourceVolume {
     messages = new SourceMessages(shown(), name(), local.isFile(source));
     send = own(options.send());
     skip = own(options.skip());
+  }
+
+  /** Recognizes the files that another checkout has sent since. Only a deploy replaces them. */
+  void compareWith(CheckoutComparison comparison, boolean isDeploy) {
+    outdated = comparison.outdatedIn(source);
+    sendsOutdated = isDeploy;
+  }
+
+  private boolean isOutdated(String path) {
+    try {
+      return outdated.test(
+          local.isFile(source) ? source : source.resolve(VolumePaths.encode(path).toStringUtf8()));
+    } catch (InvalidPathException notOnThisSystem) {
+      return outdated.test(source);
+    }
+  }
+
+  /**
+   * Returns the latest modification time of the files that are sent; 0 if the volume holds only
+   * data.
+   */
+  long newestFile() {
+    return newestFile;
+  }
+
+  boolean keepsOthersFiles() {
+    return !sendsOutdated && !outdatedPaths.isEmpty();
+  }
+
+  /** Describes the later edits of another checkout that a deploy replaces. */
+  Optional<String> undone() {
+    return sendsOutdated && !outdatedPaths.isEmpty()
+        ? Optional.of(messages.undone(outdatedPaths))
+        : Optional.empty();
+  }
+
+  boolean changesDirectories() {
+    return directories.filter(planned -> !planned.changes().isEmpty()).isPresent();
   }
 
   private List<String> own(List<Path> paths) {
@@ -102,7 +149,7 @@ final class SourceVolume {
 
   /** Whether a deploy changes the existing volume's files. */
   boolean isChanged() {
-    return isReplaced() || edits.isPresent();
+    return isReplaced() || edits.isPresent() || changesDirectories();
   }
 
   /** Whether {@link #sendEdits} has begun to change files. */
@@ -137,7 +184,14 @@ final class SourceVolume {
         .setOrigin("a checkout on " + Checkout.hostName())
         .setRevision(revision().orElse(0L))
         .addAllFiles(files)
+        .mergeFrom(directoryRecord())
         .build();
+  }
+
+  private SentFiles directoryRecord() {
+    SentFiles.Builder part = SentFiles.newBuilder();
+    directories.ifPresent(planned -> part.setDirectories(planned.next()));
+    return part.build();
   }
 
   /** Reads the files for a volume that does not exist yet. */
@@ -157,6 +211,10 @@ final class SourceVolume {
     }
     if (found.isTooLarge()) {
       warnings.add(messages.tooLarge());
+    }
+    newestFile = found.newest();
+    if (!local.isFile(source)) {
+      directories = Optional.of(new DirectoryPermissions(local, source, Optional.empty()));
     }
     record =
         Optional.of(
@@ -207,6 +265,27 @@ final class SourceVolume {
    * @throws ComposeError if a task has changed one of the files too, or the volume is unreachable
    */
   void planEdits(boolean supported) throws IOException {
+    planFiles(supported);
+    SentFiles last = stored.filter(found -> !isMissing(found)).orElse(null);
+    if (last == null) {
+      return;
+    }
+    if (!Files.isDirectory(source) || skip.contains(whole())) {
+      if (last.hasDirectories()) {
+        record = record.map(next -> next.toBuilder().setDirectories(last.getDirectories()).build());
+      }
+      return;
+    }
+    DirectoryPermissions planned =
+        new DirectoryPermissions(local, source, Optional.of(last.getDirectories()));
+    directories = Optional.of(planned);
+    record = Optional.of(record.orElse(last).toBuilder().setDirectories(planned.next()).build());
+    if (!planned.unknown().isEmpty()) {
+      warnings.add(messages.directoriesKept(planned.unknown(), "the volume has no record of them"));
+    }
+  }
+
+  private void planFiles(boolean supported) throws IOException {
     // A checkout without the ignored files must not empty the volume.
     if (Files.notExists(source) || isEmptyDirectory()) {
       if (supported) {
@@ -311,7 +390,9 @@ final class SourceVolume {
         .firstFailure()
         .ifPresent(failure -> warnOfDifference(messages.unreadable(failure, found.isUnreadable())));
     VolumeFiles files = new VolumeFiles(volume, found, last, send);
-    LocalEdits planned = new LocalEdits(found, files, send, skip);
+    LocalEdits planned = new LocalEdits(found, files, send, skip, this::isOutdated, sendsOutdated);
+    newestFile = found.newest();
+    outdatedPaths = planned.outdated();
     requireOneState(planned, found, files);
     List<FileChange> changes = planned.changes();
     if (!changes.isEmpty()) {
@@ -319,6 +400,9 @@ final class SourceVolume {
       edits = Optional.of(planned);
       content = out -> found.writeContent(changes, out);
       note = messages.plan(sentFiles(), planned.deleted());
+    }
+    if (keepsOthersFiles()) {
+      note = (note == null ? "" : note + "; ") + messages.keptNewer(outdatedPaths);
     }
     record = Optional.of(recordOf(planned.after()));
     if (!files.isSurveyed()) {
@@ -384,6 +468,9 @@ final class SourceVolume {
               .formatted(shown(), name()));
     }
     begun = isChanged();
+    if (changesDirectories() && !sendDirectories()) {
+      next = next.toBuilder().setDirectories(current.getDirectories()).build();
+    }
     if (replacement.isPresent()) {
       FileSync.Builder header = FileSync.newBuilder();
       header
@@ -412,6 +499,29 @@ final class SourceVolume {
     } else if (!current.equals(next)) {
       updateRecord(next);
     }
+  }
+
+  /** Returns false if the node is too old. */
+  private boolean sendDirectories() throws IOException {
+    List<DirectoryChange> changes = directories.orElseThrow().changes();
+    FileSyncResult result = volume.send(FileSync.newBuilder().addAllDirectories(changes));
+    if (!result.getChangedDirectories()) {
+      warnOfDifference(
+          messages.directoriesKept(
+              changes.stream()
+                  .map(change -> VolumePaths.decode(change.getAfter().getPath()))
+                  .toList(),
+              "the volume's node runs an older version"));
+    } else if (result.getConflictsCount() > 0) {
+      warnOfDifference(
+          messages.directoriesKept(
+              result.getConflictsList().stream().map(VolumePaths::decode).toList(),
+              "a task has changed them"));
+    }
+    if (!result.getChangedDirectories() || result.getConflictsCount() == changes.size()) {
+      directories = Optional.empty();
+    }
+    return result.getChangedDirectories();
   }
 
   /** Unless the record stores a choice of the user, the next deploy can derive it again. */

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.v1.DeployRequest;
 import docker.swarmkit.v1.ContainerSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,5 +170,38 @@ class ProjectAdoptionTest {
   void planNamesChangedVariablesWithoutTheirValues() throws IOException {
     String notes = plan(DB.replace("db,", "db, environment: [KEY=secret],")).notes().toString();
     assertTrue(notes.contains("container's: KEY") && !notes.contains("secret"), notes);
+  }
+
+  @Test
+  void unhealthyContainerIsRefusedUnlessTheFileHasAnotherCheck() throws IOException {
+    cluster.container =
+        cluster
+            .container
+            .replace(
+                "\"Running\": true",
+                """
+                "Running": true, "Health": {"Status": "unhealthy", "Log": [{"Output": "sh: curl: not found"}]}\
+                """)
+            .replace(
+                "\"Env\"", "\"Healthcheck\": {\"Test\": [\"CMD-SHELL\", \"curl db\"]}, \"Env\"");
+
+    expectRefusal(
+        "fails its health check (sh: curl: not found)",
+        DB.replace("db,", "db, healthcheck: {test: curl db},"));
+    assertFalse(plan(DB.replace("db,", "db, healthcheck: {disable: true},")).notes().isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"network_mode: host", "extra_hosts: ['server:host-gateway']"})
+  void serviceThatUsesItsMachineIsTiedToIt(String key) throws IOException {
+    cluster.prediction.addChangesBuilder().setService("app_agent").setToNode("one");
+
+    ProjectAdoption adoption = plan("agent: {image: db, %s}, %s".formatted(key, DB));
+
+    Map<String, String> labels =
+        adoption.prepare().getSpec().getServices(0).getSpec().getAnnotations().getLabelsMap();
+    assertEquals(folder.toString(), labels.get(ProjectLabels.ON_NODE));
+    assertEquals("1", labels.get(ProjectLabels.NODE));
+    assertTrue(adoption.notes().contains("agent: runs on node one"), adoption.notes()::toString);
   }
 }

@@ -22,6 +22,7 @@ import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -277,5 +278,42 @@ class ProjectStateTest {
 
   private void eject(Path folder) throws IOException {
     new ProjectEjection(TakeoverFixture.read(folder), "app", cluster).run();
+  }
+
+  @Test
+  void cancelledEjectStartsTheServicesAgain() throws IOException {
+    Path server = checkout("server", "'./data:/data'", "== data/rows\nvolume\n");
+    cluster.upAs(STORED, server);
+    List<ServiceSpec> before = cluster.services();
+    ProjectEjection ejection = new ProjectEjection(TakeoverFixture.read(server), "app", cluster);
+    cluster.onChange =
+        change -> {
+          if (change.equals("stop services")) {
+            ejection.cancel();
+          }
+        };
+
+    assertTrue(assertThrows(IOException.class, ejection::run).toString().contains("interrupted"));
+
+    assertEquals(before, cluster.services());
+    assertFalse(Files.exists(server.resolve("data.before-eject")));
+  }
+
+  @Test
+  void dailyPullPolicyLooksUpTheTagOnceADay() throws IOException {
+    Path folder =
+        checkout("server", "", "== compose.override.yaml\nservices: {db: {pull_policy: daily}}");
+    assertDeploys(OLD, folder);
+    cluster.newest = NEW;
+    cluster.managers.advanceTime(Duration.ofHours(23));
+    assertDeploys(OLD, folder);
+    cluster.managers.advanceTime(Duration.ofHours(2));
+    assertDeploys(NEW, folder);
+
+    ComposeFixture.write(folder, "== compose.override.yaml\nservices: {db: {pull_policy: hourly}}");
+    assertTrue(
+        assertThrows(ComposeError.class, () -> cluster.upAs(STORED, folder))
+            .toString()
+            .contains("every_12h"));
   }
 }

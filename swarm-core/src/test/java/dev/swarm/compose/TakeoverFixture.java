@@ -9,8 +9,10 @@ import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.deploy.ImagePinning;
 import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.host.net.MachineId;
 import dev.swarm.host.registry.ImageLookups;
@@ -36,14 +38,17 @@ import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A swarm on whose node the client runs. It stores the project's state, and logs each change. */
@@ -81,7 +86,13 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   String container = "[]";
   Consumer<String> onChange = change -> {};
 
-  private final ClusterFixture managers = new ClusterFixture();
+  /** The user's answer to every question; empty without a terminal. */
+  Optional<Boolean> answer = Optional.empty();
+
+  /** The content of each secret and config. */
+  private Map<String, String> files = Map.of();
+
+  final ClusterFixture managers = new ClusterFixture();
   private final ImageLookups lookups =
       new ImageLookups(
           name ->
@@ -119,12 +130,16 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   }
 
   ProjectDeploy planAs(ProjectMode mode, Path folder) throws IOException {
+    return planAs(mode, folder, ProjectOptions.DEFAULTS);
+  }
+
+  ProjectDeploy planAs(ProjectMode mode, Path folder, ProjectOptions options) throws IOException {
     return new ProjectDeploy(
         read(folder),
         DeployRequest.newBuilder().setStack("app").build(),
         lookups,
         ResolveImage.CHANGED,
-        ProjectOptions.DEFAULTS,
+        options,
         mode,
         this);
   }
@@ -159,12 +174,49 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
 
   @Override
   public ListVolumesResponse volumes() {
-    return listing.setProject(ProjectControl.find(managers.snapshot(), "app")).build();
+    return listing
+        .setProject(ProjectControl.find(managers.snapshot(), "app"))
+        .setNow(Durations.toWire(managers.now()))
+        .build();
   }
 
   @Override
   public StackPlan plan(DeployRequest request) {
-    return super.plan(request).toBuilder().setPrediction(prediction).build();
+    return super.plan(withFileIds(request)).toBuilder().setPrediction(prediction).build();
+  }
+
+  private Map<String, String> filesAfter(DeployRequest request) {
+    Map<String, String> after = new HashMap<>(files);
+    request
+        .getSpec()
+        .getSecretsList()
+        .forEach(each -> after.put(each.getAnnotations().getName(), idOf(each.getData())));
+    request
+        .getSpec()
+        .getConfigsList()
+        .forEach(each -> after.put(each.getAnnotations().getName(), idOf(each.getData())));
+    return after;
+  }
+
+  /** A version's ID is its content. */
+  static String idOf(ByteString content) {
+    return content.toStringUtf8().strip();
+  }
+
+  private DeployRequest withFileIds(DeployRequest request) {
+    Map<String, String> ids = filesAfter(request);
+    DeployRequest.Builder resolved = request.toBuilder();
+    for (StackService.Builder service : resolved.getSpecBuilder().getServicesBuilderList()) {
+      TaskSpec.Builder task = service.getSpecBuilder().getTaskBuilder();
+      TaskFiles.editSecrets(task).forEach(each -> each.setSecretId(ids.get(each.getSecretName())));
+      TaskFiles.editConfigs(task).forEach(each -> each.setConfigId(ids.get(each.getConfigName())));
+    }
+    return resolved.build();
+  }
+
+  @Override
+  public Optional<Boolean> ask(String question) {
+    return answer;
   }
 
   @Override
@@ -193,7 +245,8 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   @Override
   public DeployResponse deploy(DeployRequest request) throws IOException {
     deployed.clear();
-    for (StackService service : request.getSpec().getServicesList()) {
+    files = filesAfter(request);
+    for (StackService service : withFileIds(request).getSpec().getServicesList()) {
       ServiceSpec.Builder spec =
           label(
               service.getSpec(),

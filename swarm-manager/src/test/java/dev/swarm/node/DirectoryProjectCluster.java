@@ -57,6 +57,13 @@ final class DirectoryProjectCluster extends FakeProjectCluster {
       return result.setReplaced(true).build().toByteString();
     }
     try (TreePatcher patcher = new TreePatcher(volume, header)) {
+      if (header.getDirectoriesCount() > 0 && !old) {
+        return FileSyncResult.newBuilder()
+            .setChangedDirectories(true)
+            .addAllConflicts(patcher.changeDirectories())
+            .build()
+            .toByteString();
+      }
       if (result.addAllConflicts(patcher.conflicts()).getConflictsCount() == 0
           && !header.getRecord().isEmpty()) {
         if (failAfterBytes >= 0 && header.getChangesCount() > 0) {

@@ -8,15 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.compose.ComposeError;
+import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectOptions;
 import dev.swarm.host.tar.LocalTree;
 import dev.swarm.host.tar.PipedContent;
 import dev.swarm.host.tar.TarEncoder;
 import dev.swarm.testing.ComposeFixture;
+import dev.swarm.testing.FakeProjectCluster;
 import dev.swarm.v1.FileState;
 import dev.swarm.v1.FileSurvey;
 import dev.swarm.v1.FileSync;
 import dev.swarm.v1.SentFiles;
+import dev.swarm.worker.volume.files.TarArchive;
 import dev.swarm.worker.volume.files.TreePatcher;
 import dev.swarm.worker.volume.files.TreeSurvey;
 import java.io.IOException;
@@ -36,6 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -249,5 +254,56 @@ class ProjectEditsTest {
       assertEquals(expected, content(volume));
       sent = now;
     }
+  }
+
+  private static void chmod(Path directory, String mode) throws IOException {
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(mode));
+  }
+
+  private static String modeOf(Path directory) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(directory));
+  }
+
+  @Test
+  void directoryModeIsSentIfThisCheckoutChangedItAndNoTaskHas() throws IOException {
+    ComposeFixture.write(local, "== uploads/a\n1\n== cache/a\n1");
+    var unused = cluster.up(folder);
+    chmod(volume.resolve("cache"), "rwx------");
+    assertEquals(List.of("web: unchanged"), cluster.up(folder).changes());
+
+    for (String directory : List.of("", "uploads", "cache")) {
+      chmod(local.resolve(directory), "rwxrwxrwx");
+    }
+    ProjectDeploy deploy = cluster.up(folder);
+
+    assertLinesMatch(List.of("web: updated .directory permissions sent.*"), deploy.changes());
+    assertLinesMatch(
+        List.of(".* of ./code/cache are not sent, because a task has changed them.*"),
+        deploy.warnings());
+    assertEquals("rwxrwxrwx", modeOf(volume));
+    assertEquals("rwxrwxrwx", modeOf(volume.resolve("uploads")));
+    assertEquals("rwx------", modeOf(volume.resolve("cache")));
+  }
+
+  @Test
+  @ResourceLock(Resources.SYSTEM_PROPERTIES)
+  void directoriesFromAMacAreWritableByAllUsers() throws IOException {
+    ComposeFixture.write(local, "== uploads/a\n1");
+    // A first deploy loads the classes that check the real system.
+    new FakeProjectCluster().up(folder);
+    FakeProjectCluster fromMac = new FakeProjectCluster();
+    String system = System.setProperty("os.name", "Mac OS X");
+    try {
+      fromMac.up(folder);
+    } finally {
+      System.setProperty("os.name", system);
+    }
+    InputStream sent = fromMac.created.get("app_dir-code").newInput();
+    FileSync.parseDelimitedFrom(sent);
+    TarArchive.extract(sent, Files.createDirectory(volume), false);
+
+    assertEquals("rwxrwxrwx", modeOf(volume));
+    assertEquals("rwxrwxrwx", modeOf(volume.resolve("uploads")));
+    assertEquals("rw-r--r--", modeOf(volume.resolve("uploads/a")));
   }
 }

@@ -39,6 +39,8 @@ final class ExternalData {
         .getSpec()
         .getConfigsList()
         .forEach(each -> configs.remove(each.getAnnotations().getName()));
+    request.getKeptFilesList().forEach(secrets::remove);
+    request.getKeptFilesList().forEach(configs::remove);
     return Stream.concat(
             detach(StoredKinds.SECRETS, secrets, request.getStack(), state, caller),
             detach(StoredKinds.CONFIGS, configs, request.getStack(), state, caller))

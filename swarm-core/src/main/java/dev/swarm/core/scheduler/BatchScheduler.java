@@ -74,7 +74,7 @@ final class BatchScheduler {
       Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
     Task first = tasks.getFirst();
     BatchScheduler batch = new BatchScheduler(snapshot, service.at(first.slot()), first, now, plan);
-    List<Task> rest = VolumeAffinity.concerns(first) ? batch.returnToVolumes(tasks) : tasks;
+    List<Task> rest = batch.volumes.restricts(first) ? batch.returnToVolumes(tasks) : tasks;
     if (!batch.placed && batch.needs.neighbors().ownPattern().isPresent()) {
       batch.joinPredecessors(rest);
     }

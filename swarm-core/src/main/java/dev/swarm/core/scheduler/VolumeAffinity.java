@@ -122,8 +122,13 @@ final class VolumeAffinity {
     return VolumeNames.of(mount, task.template(), task.slot(), null);
   }
 
+  /** A service without mounts can also be tied to its project's directory. */
+  boolean restricts(Task task) {
+    return concerns(task) || !needs.hostPaths().limits().isEmpty();
+  }
+
   Access access(Task task, Node node) {
-    if (!concerns(task)) {
+    if (!restricts(task)) {
       return Access.ALLOWED;
     }
     if (VolumeRule.hold(snapshot, task, node).isPresent() || !hostPaths(task).allows(node)) {

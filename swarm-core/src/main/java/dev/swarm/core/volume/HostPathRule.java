@@ -75,9 +75,32 @@ public final class HostPathRule {
   /** Like {@link #limits()}, for tasks that may have an earlier spec. */
   public HostPathLimits limits(TaskSpec task) {
     List<HostPathMount> mounts = mounts(task);
-    return mounts.isEmpty()
-        ? HostPathLimits.NONE
-        : new HostPathLimits(mounts.stream().map(this::limit).toList());
+    if (mounts.isEmpty()
+        && !service.spec().getAnnotations().containsLabels(ProjectLabels.ON_NODE)) {
+      return HostPathLimits.NONE;
+    }
+    List<Limit> limits = mounts.stream().map(this::limit).toList();
+    return new HostPathLimits(
+        limits.stream().anyMatch(limit -> limit.mount().writes())
+            ? limits
+            : Stream.concat(limits.stream(), machineLimit().stream()).toList());
+  }
+
+  /**
+   * A service that uses its machine stays with the project's directory, as if it read that path.
+   */
+  private Optional<Limit> machineLimit() {
+    Annotations annotations = service.spec().getAnnotations();
+    if (snapshot.featureLevel() < FeatureLevel.CHECKOUTS
+        || !annotations.containsLabels(ProjectLabels.ON_NODE)) {
+      return Optional.empty();
+    }
+    HostPathMount directory =
+        new HostPathMount(annotations.getLabelsOrThrow(ProjectLabels.ON_NODE), false, false);
+    return declaredNode(snapshot, service)
+        .map(Node::id)
+        .filter(this::admits)
+        .map(node -> new Limit(directory, Kind.ON, List.of(node)));
   }
 
   /** Keeps a replica where it ran, if an earlier version has spread its path over several nodes. */

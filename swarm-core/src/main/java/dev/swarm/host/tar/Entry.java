@@ -152,4 +152,9 @@ public record Entry(
     String text = new String(bytes.getBytes(ISO_8859_1), 0, Math.min(bytes.length(), 300), UTF_8);
     return "'" + (text.isEmpty() ? "." : text.replaceAll("\\p{Cc}", "?")) + "'";
   }
+
+  public Entry withMode(int newMode) {
+    return new Entry(
+        path, kind, newMode, uid, gid, seconds, nanos, size, major, minor, target, xattrs);
+  }
 }

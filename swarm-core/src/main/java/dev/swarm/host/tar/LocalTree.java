@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Walks and archives a client's files, in the same way on every operating system. */
@@ -122,6 +123,13 @@ public final class LocalTree {
    */
   public static void archive(Path root, String name, List<Path> emptied, TarEncoder tar)
       throws IOException {
+    archive(root, name, emptied, UnaryOperator.identity(), tar);
+  }
+
+  /** Like the other {@code archive}, and changes the entries that are no regular files. */
+  public static void archive(
+      Path root, String name, List<Path> emptied, UnaryOperator<Entry> change, TarEncoder tar)
+      throws IOException {
     Map<Object, String> linked = new HashMap<>();
     walk(
         root,
@@ -141,7 +149,7 @@ public final class LocalTree {
           } else if (entry.kind() == Kind.FILE) {
             addFile(file, entry, tar);
           } else {
-            tar.add(entry, new byte[0]);
+            tar.add(change.apply(entry), new byte[0]);
           }
           return true;
         });

@@ -35,14 +35,17 @@ import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.internal.ComposeNames;
 import dev.swarm.core.whatif.WhatIf;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.Deployment;
+import dev.swarm.v1.HeldNames;
 import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathsResponse;
 import dev.swarm.v1.KeepData;
@@ -405,6 +408,46 @@ class ProjectHostPathsTest {
     ServiceSpec web = writing(replicated("shop_web", 1), PATH);
     assertContains("role deployer", refusal(web));
     assertEquals(0, surveys);
+  }
+
+  @Test
+  void serviceThatUsesItsMachineWaitsForIt() {
+    up(label(adopted(replicated("agent", 2)), ProjectLabels.ON_NODE, PATH));
+    assertRunOn(c, "agent");
+
+    cluster.availability(c, Availability.DRAIN);
+    assertWaits("agent", "--availability active n3");
+  }
+
+  @Test
+  void rollbackDoesNotSplitTheWritersOfAPath() {
+    up(on(a, WEB), on(a, WORKER));
+    up(on(a, WEB), on(b, WORKER));
+    UpdateServiceRequest rollback =
+        ClusterFixture.updateOf(service("worker"))
+            .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
+            .build();
+
+    assertContains(
+        "returns to node n1",
+        cluster.accept(ServiceControl.update(rollback)).getWarningsList().toString());
+    assertRunOn(a, "web", "worker");
+  }
+
+  @Test
+  void nodeWithDataHoldsTheNamesOfDockerComposesContainers() {
+    put(c, PATH, PATH_DATA);
+    up(WEB, label(project(replicated("cache", 1)), ExecLabels.CONTAINER_NAME, "redis"));
+    assertRunOn(c, "web");
+
+    Map<NodeId, HeldNames> held = ComposeNames.byNode(cluster.snapshot());
+    assertEquals(Set.of(c), held.keySet());
+    assertEquals(
+        Set.of("shop-web-1", "shop-web-2", "shop_web_1", "shop_web_2", "redis"),
+        held.get(c).getProjectsMap().keySet());
+
+    down();
+    assertEquals(Map.of(), ComposeNames.byNode(cluster.snapshot()));
   }
 
   private static ServiceSpec project(ServiceSpec spec) {

@@ -3,12 +3,14 @@ package dev.swarm.node.client;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectOutline;
-import dev.swarm.compose.ProjectRestart;
 import dev.swarm.compose.ProjectStops;
+import dev.swarm.compose.internal.ProjectStart;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.ProjectDirectory;
@@ -21,9 +23,11 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Creates, stops and starts a Compose project's services, like the {@code swarm compose} commands
@@ -62,9 +66,15 @@ public final class Projects {
   /** Stops each service before its dependencies, and waits for its tasks to end. Jobs continue. */
   public void stop(ComposeFile project) {
     Arguments.notNull("project", project);
-    for (List<Service> stage : stages(project).reversed()) {
-      cluster(project).stop(stage.stream().map(Projects::name).toList());
-    }
+    ClientProjectCluster cluster = cluster(project);
+    List<String> services =
+        deployed(project, new ProjectOutline(project).list("services")).stream()
+            .filter(service -> ProjectStops.canStop(service.getSpec()))
+            .map(Projects::name)
+            .toList();
+    ProjectStops.stages(project, services, new StackNamespace(cluster.stack())::descope)
+        .reversed()
+        .forEach(cluster::stop);
   }
 
   /**
@@ -79,7 +89,10 @@ public final class Projects {
     startStages(project, options, timeout, false);
   }
 
-  /** Like {@link #start}, and also replaces the running tasks. */
+  /**
+   * Like {@link #start}, and also replaces the running tasks. Unless the file was read without
+   * dependencies, that includes the dependents with {@code restart: true}.
+   */
   public void restart(ComposeFile project, DeployOptions options, Duration timeout)
       throws IOException {
     startStages(project, options, timeout, true);
@@ -110,81 +123,80 @@ public final class Projects {
     Arguments.notNull("project", project, "options", options, "timeout", timeout);
     ClientProjectCluster cluster = cluster(project);
     connection.requireFeatureLevel(FeatureLevel.START_EXITED, "start a project");
-    List<List<Service>> stages = stages(project);
-    List<Task> tasks = cluster.tasks();
-    List<ServiceSpec> starting =
-        stages.stream()
-            .flatMap(List::stream)
-            .filter(
-                service ->
-                    restart
-                        || ProjectStops.isStopped(service.getSpec())
-                        || ProjectStops.hasEnded(service, tasks))
-            .map(Service::getSpec)
-            .toList();
-    Map<String, ServiceSpec> edited =
-        new ProjectRestart(project, starting, options.projectOptions(), cluster)
-            .send(request -> new RevisionCalls(connection).apply(request.toBuilder()));
-    for (List<Service> stage : stages) {
-      List<Rollout> rollouts = new ArrayList<>();
-      for (Service service : stage) {
-        ServiceSpec wanted = edited.get(name(service));
-        if (wanted != null) {
-          rollouts.add(replaceTasks(service, wanted));
-        } else if (startExited(service)) {
-          rollouts.add(new Rollout(connection, service));
-        }
-      }
-      rollouts.forEach(rollout -> rollout.awaitConverged(timeout));
+    ProjectOutline outline = new ProjectOutline(project);
+    var unused =
+        new ProjectStart<>(new Requests(cluster, timeout), restart)
+            .run(
+                project,
+                deployed(project, restart ? outline.restarted() : outline.list("services")),
+                options.projectOptions(),
+                cluster);
+  }
+
+  private final class Requests implements ProjectStart.Services<Rollout> {
+    private final ClientProjectCluster cluster;
+    private final Duration timeout;
+
+    Requests(ClientProjectCluster cluster, Duration timeout) {
+      this.cluster = cluster;
+      this.timeout = timeout;
+    }
+
+    @Override
+    public ApplyDataResponse apply(ApplyDataRequest request) {
+      return new RevisionCalls(connection).apply(request.toBuilder());
+    }
+
+    @Override
+    public List<Task> tasks(List<Service> services) {
+      return cluster.tasks();
+    }
+
+    @Override
+    public Rollout update(Service service, Predicate<ServiceSpec.Builder> edit) {
+      return client
+          .services()
+          .update(
+              service.getId(),
+              builder ->
+                  builder.spec(
+                      spec -> {
+                        if (!edit.test(spec)) {
+                          throw new ConflictException(
+                              "cannot start %s: another client has changed the service; try again"
+                                  .formatted(name(service)),
+                              null);
+                        }
+                      }));
+    }
+
+    @Override
+    public Optional<Rollout> startExited(Service service) {
+      var request =
+          RestartServiceRequest.newBuilder().setServiceId(service.getId()).setExited(true).build();
+      return connection
+                  .callService(TaskMovesGrpc::newBlockingStub, stub -> stub.restartService(request))
+                  .getMovesCount()
+              > 0
+          ? Optional.of(new Rollout(connection, service))
+          : Optional.empty();
+    }
+
+    @Override
+    public boolean await(List<Rollout> changes) {
+      changes.forEach(rollout -> rollout.awaitConverged(timeout));
+      return true;
     }
   }
 
-  /** Returns whether any replica of a running service had exited. */
-  private boolean startExited(Service service) {
-    var request =
-        RestartServiceRequest.newBuilder().setServiceId(service.getId()).setExited(true).build();
-    return connection
-            .callService(TaskMovesGrpc::newBlockingStub, stub -> stub.restartService(request))
-            .getMovesCount()
-        > 0;
-  }
-
-  private Rollout replaceTasks(Service service, ServiceSpec wanted) {
-    return client
-        .services()
-        .update(
-            service.getId(),
-            builder -> {
-              if (!builder.build().equals(service.getSpec())) {
-                throw new ConflictException(
-                    "cannot start %s: another client has changed the service; try again"
-                        .formatted(name(service)),
-                    null);
-              }
-              builder.spec(spec -> ProjectStops.start(spec.clear().mergeFrom(wanted)));
-            });
-  }
-
-  /**
-   * Groups the services in their start order. A job counts only if {@link #create} has left it
-   * stopped.
-   */
-  private List<List<Service>> stages(ComposeFile project) {
+  /** Returns the deployed services with these short names. */
+  private List<Service> deployed(ComposeFile project, Collection<String> names) {
     StackNamespace stack = StackNamespace.named(cluster(project).stack());
-    List<Service> deployed = client.services().list(Map.of(StackNamespace.LABEL, stack.name()));
-    if (deployed.isEmpty()) {
+    List<Service> all = client.services().list(Map.of(StackNamespace.LABEL, stack.name()));
+    if (all.isEmpty()) {
       throw new NotFoundException("nothing found in stack: " + stack.name(), null);
     }
-    List<String> names = new ProjectOutline(project).list("services");
-    List<Service> selected =
-        deployed.stream()
-            .filter(service -> names.contains(stack.descope(name(service))))
-            .filter(
-                service ->
-                    ProjectStops.canStop(service.getSpec())
-                        || ProjectStops.isStopped(service.getSpec()))
-            .toList();
-    return ProjectStops.stages(project, selected, service -> stack.descope(name(service)));
+    return all.stream().filter(service -> names.contains(stack.descope(name(service)))).toList();
   }
 
   private ClientProjectCluster cluster(ComposeFile project) {

@@ -90,6 +90,8 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
     FileSyncResult result;
     if (request.hasSurvey()) {
       result = TreeSurvey.of(directory, request.getSurvey());
+    } else if (request.getDirectoriesCount() > 0) {
+      result = changeDirectories(name, directory, request);
     } else if (request.hasReplacement()) {
       result = replace(name, request.getReplacement(), in);
     } else {
@@ -97,6 +99,19 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
     }
     in.transferTo(OutputStream.nullOutputStream());
     sendData(result.toByteString());
+  }
+
+  private FileSyncResult changeDirectories(String name, Path directory, FileSync request)
+      throws IOException {
+    Runnable release = volumes.lock(name);
+    try (TreePatcher patcher = new TreePatcher(directory, request)) {
+      return FileSyncResult.newBuilder()
+          .setChangedDirectories(true)
+          .addAllConflicts(patcher.changeDirectories())
+          .build();
+    } finally {
+      release.run();
+    }
   }
 
   private FileSyncResult replace(String name, FileReplacement request, InputStream archive)

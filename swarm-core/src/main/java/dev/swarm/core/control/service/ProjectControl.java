@@ -30,7 +30,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Stores what a Compose project keeps without its services: its directory and its images. */
+/**
+ * Stores what a Compose project keeps without its services: its directory, images and checkouts.
+ */
 public final class ProjectControl {
   private static final int IMAGES_MAX = 200;
   private static final int REQUEST_BYTES_MAX = 128 << 10;
@@ -92,6 +94,7 @@ public final class ProjectControl {
                       ? image.toBuilder().clearImage().build()
                       : image)
           .ifPresent(next::addImages);
+      CheckoutRecords.removeService(next, service.name());
       changes.addAll(store(snapshot, next));
     }
     return changes;
@@ -114,6 +117,12 @@ public final class ProjectControl {
         next.setDirectory(request.getDirectory());
       } else if (request.hasDirectory()) {
         next.clearDirectory();
+      }
+      if (request.getForgetPaths() && !next.hasDirectory()) {
+        next.clearCheckouts();
+      }
+      if (request.hasCheckout() && draft.featureLevel() >= FeatureLevel.CHECKOUTS) {
+        CheckoutRecords.add(next, request.getCheckout(), context.now());
       }
       List<Change> changes = new ArrayList<>(store(draft, next));
       if (request.getForgetPaths()) {
@@ -196,7 +205,7 @@ public final class ProjectControl {
       return List.of();
     }
     return List.of(
-        next.hasDirectory() || next.getImagesCount() > 0
+        next.hasDirectory() || next.getImagesCount() > 0 || next.getCheckoutsCount() > 0
             ? new Change.Put<>(StoredKinds.PROJECTS, new Project(Meta.NONE, next))
             : new Change.Remove(StoredKinds.PROJECTS, next.getStack()));
   }

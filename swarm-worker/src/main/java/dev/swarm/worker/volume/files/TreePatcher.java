@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.pki.NativeCrypto;
 import dev.swarm.host.tar.Entry;
+import dev.swarm.v1.DirectoryAccess;
+import dev.swarm.v1.DirectoryChange;
 import dev.swarm.v1.FileChange;
 import dev.swarm.v1.FileState;
 import dev.swarm.v1.FileState.Kind;
@@ -245,6 +247,39 @@ public final class TreePatcher implements AutoCloseable {
     } finally {
       discardTemporary(parent);
     }
+  }
+
+  /**
+   * Changes the owners and modes of directories, and returns the paths of those that a task has
+   * changed.
+   */
+  public List<ByteString> changeDirectories() throws IOException {
+    List<ByteString> conflicts = new ArrayList<>();
+    for (DirectoryChange change : request.getDirectoriesList()) {
+      DirectoryAccess after = change.getAfter();
+      String path = after.getPath().toString(ISO_8859_1);
+      checkDepth(path);
+      try (Descriptor directory = open(path, null)) {
+        if (directory == null || has(directory, after)) {
+          continue;
+        }
+        if (has(directory, change.getBefore())) {
+          directory.setOwner(after.getUid(), after.getGid());
+          directory.setMode(after.getMode() & 07777);
+          directory.syncData();
+        } else {
+          conflicts.add(after.getPath());
+        }
+      }
+    }
+    return conflicts;
+  }
+
+  private static boolean has(Descriptor directory, DirectoryAccess access) throws IOException {
+    Status status = directory.status();
+    return (status.mode() & 07777) == access.getMode()
+        && status.uid() == access.getUid()
+        && status.gid() == access.getGid();
   }
 
   private static void discardTemporary(Descriptor parent) throws IOException {

@@ -58,11 +58,15 @@ public final class DataPrompt {
     return Printable.of(String.valueOf(e.getMessage()));
   }
 
-  /** Whether the user can be asked. The process's standard input may be a pipe with a file. */
+  /** Whether the user can be asked, and has not answered yet. */
   public boolean mayAsk() {
+    return !confirmed && hasUser(context);
+  }
+
+  /** Whether a user is at a terminal. The process's standard input may be a pipe with a file. */
+  public static boolean hasUser(CommandContext context) {
     CommandContext.ClientEnvironment environment = context.clientEnvironment();
-    return !confirmed
-        && environment.terminal()
+    return environment.terminal()
         && (environment.in() != System.in || LocalTerminal.settings().isPresent());
   }
 

@@ -9,7 +9,6 @@ import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.command.framework.LocalTerminal;
 import dev.swarm.cli.client.command.service.JobFollower;
 import dev.swarm.cli.client.command.service.JobTask;
-import dev.swarm.cli.client.command.service.RegistryAuthHeaderBuilder;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews;
@@ -21,6 +20,7 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.ExecLabels;
+import dev.swarm.host.registry.Credentials;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
@@ -197,11 +197,8 @@ record ComposeJobRunner(
   }
 
   private JobTask create(ServiceSpec job) throws IOException {
-    Map<String, String> auth =
-        flags.on("with-registry-auth")
-            ? RegistryAuthHeaderBuilder.header(
-                job.getTask().getContainer().getImage(), context.clientEnvironment().environment())
-            : Map.of();
+    String login = job.getTask().getContainer().getPullOptions().getRegistryAuth();
+    Map<String, String> auth = login.isEmpty() ? Map.of() : Map.of(Credentials.HEADER, login);
     RequestTarget target = RequestTarget.of("services", "create");
     try {
       // The constraint for the client's node must not separate the job from its service's data.

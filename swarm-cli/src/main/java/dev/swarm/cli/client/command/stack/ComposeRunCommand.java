@@ -12,12 +12,13 @@ import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.JobMounts;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectJob;
+import dev.swarm.compose.ProjectMode;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
-import dev.swarm.v1.StackPlan;
+import dev.swarm.v1.StackService;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -183,10 +184,16 @@ public final class ComposeRunCommand {
             StackDeployRequest.lookups(context, flags.on("with-registry-auth")),
             compose.pullPolicy(),
             ComposeUpCommand.options(compose, false, false),
+            ProjectMode.JOB,
             cluster);
     DataPrompt prompt = DataPrompt.of(context, flags);
     DeployRequest whole = ComposeUpCommand.prepare(context, deploy, cluster, prompt);
     deploy.warnings().forEach(warning -> context.warn(Printable.of(warning)));
+    if (!deploy.keptDependencies().isEmpty()
+        && !ComposeStartCommands.startUnchanged(
+            DeployedProject.of(compose, Optional.of(file)), deploy.keptDependencies())) {
+      return Optional.empty();
+    }
     DeployRequest.Builder rest = whole.toBuilder();
     rest.getSpecBuilder()
         .clearServices()
@@ -211,7 +218,28 @@ public final class ComposeRunCommand {
     // Only now do the new secrets and configs have IDs.
     return cluster.plan(whole).getServicesList().stream()
         .filter(each -> each.getName().equals(name))
-        .map(StackPlan.Service::getAfter)
+        .map(planned -> withLogin(planned.getAfter(), whole))
         .findFirst();
+  }
+
+  /** A plan omits the registry login, which the user may just have allowed. */
+  private static ServiceSpec withLogin(ServiceSpec planned, DeployRequest request) {
+    ServiceSpec.Builder spec = planned.toBuilder();
+    request.getSpec().getServicesList().stream()
+        .filter(
+            each ->
+                each.getSpec()
+                    .getAnnotations()
+                    .getName()
+                    .equals(planned.getAnnotations().getName()))
+        .map(StackService::getRegistryAuth)
+        .filter(auth -> !auth.isEmpty())
+        .forEach(
+            auth ->
+                spec.getTaskBuilder()
+                    .getContainerBuilder()
+                    .getPullOptionsBuilder()
+                    .setRegistryAuth(auth));
+    return spec.build();
   }
 }

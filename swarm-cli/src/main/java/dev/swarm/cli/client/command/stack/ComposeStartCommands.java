@@ -7,9 +7,11 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.TaskMoveJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ProjectOptions;
-import dev.swarm.compose.ProjectRestart;
 import dev.swarm.compose.ProjectStops;
+import dev.swarm.compose.internal.ProjectStart;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.Service;
@@ -19,7 +21,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** Implements {@code swarm compose start} and {@code restart}. */
 public final class ComposeStartCommands {
@@ -71,96 +75,94 @@ public final class ComposeStartCommands {
   }
 
   private int run(List<String> names) throws IOException {
-    List<Service> services = select(names);
-    Map<String, ServiceSpec> edited = sendFiles(services);
-    int code = 0;
-    for (List<Service> stage : project.stages(services)) {
-      int result = startStage(stage, edited);
-      if (result != 0 && !stage.stream().map(Service::getSpec).allMatch(ProjectStops::canStop)) {
-        return result; // later stages need the job to complete
-      }
-      code |= result;
-    }
-    return code;
-  }
-
-  /** A job starts only if {@code create} has left it stopped. */
-  private List<Service> select(List<String> names) throws IOException {
     List<Service> services = compose.services(project.stack(), names);
     if (restart && !compose.flags().on("no-deps") && project.file().isPresent()) {
       services = project.select(project.outline().orElseThrow().restartedWith(names));
     }
-    return services.stream()
-        .filter(
-            service ->
-                ProjectStops.canStop(service.getSpec())
-                    || ProjectStops.isStopped(service.getSpec()))
-        .toList();
+    ProjectStart<ServiceWaiter.Watched> start = new ProjectStart<>(new Requests(), restart);
+    if (project.file().isPresent()) {
+      ProjectOptions options = new ProjectOptions(false, false, paths("send"), paths("skip"));
+      return start.run(project.file().get(), services, options, project.cluster()) ? 0 : 1;
+    }
+    if (compose.flags().hasAny("send", "skip")) {
+      throw UsageError.conflict("--send and --skip need the project's files; name them with -f");
+    }
+    return start.runUnchanged(Optional.empty(), services) ? 0 : 1;
   }
 
-  /** Returns the new specs of the services of which all tasks start again. */
-  private Map<String, ServiceSpec> sendFiles(List<Service> services) throws IOException {
-    if (project.file().isEmpty()) {
-      if (compose.flags().hasAny("send", "skip")) {
-        throw UsageError.conflict("--send and --skip need the project's files; name them with -f");
+  /**
+   * Starts the named services that have stopped, without any local edit. Returns whether all have
+   * started.
+   */
+  static boolean startUnchanged(DeployedProject project, Set<String> names) throws IOException {
+    return new ProjectStart<>(new ComposeStartCommands(project, false).new Requests(), false)
+        .runUnchanged(project.file(), project.select(names));
+  }
+
+  private final class Requests implements ProjectStart.Services<ServiceWaiter.Watched> {
+    @Override
+    public ApplyDataResponse apply(ApplyDataRequest request) throws IOException {
+      return new SecretOrConfigApplier(compose.context(), request).apply();
+    }
+
+    @Override
+    public List<Task> tasks(List<Service> services) throws IOException {
+      return project.tasks(services);
+    }
+
+    @Override
+    public ServiceWaiter.Watched update(Service service, Predicate<ServiceSpec.Builder> edit)
+        throws IOException {
+      if (restart) {
+        compose.setStopTimeout(List.of(service));
       }
-      return Map.of();
+      ServiceWaiter.Watched changed =
+          compose.edit(
+              service,
+              spec -> {
+                if (!edit.test(spec)) {
+                  throw new IOException(
+                      "cannot start %s with the edited files: another command has changed the service; try again"
+                          .formatted(project.shortName(service)));
+                }
+              });
+      project.report(service, restart ? "restarting" : "starting");
+      return changed;
     }
-    List<Task> tasks = restart ? List.of() : project.tasks(services);
-    List<ServiceSpec> starting =
-        services.stream()
-            .filter(service -> restart || ProjectStops.hasEnded(service, tasks))
-            .map(Service::getSpec)
-            .toList();
-    return new ProjectRestart(
-            project.file().get(),
-            starting,
-            new ProjectOptions(false, false, paths("send"), paths("skip")),
-            project.cluster())
-        .send(request -> new SecretOrConfigApplier(compose.context(), request).apply());
-  }
 
-  private int startStage(List<Service> services, Map<String, ServiceSpec> edited)
-      throws IOException {
-    if (restart) {
-      compose.setStopTimeout(services);
-    }
-    List<ServiceWaiter.Watched> changed = new ArrayList<>();
-    for (Service service : services) {
-      ServiceSpec spec = service.getSpec();
-      ServiceSpec wanted = edited.getOrDefault(ComposeInvocation.nameOf(service), spec);
-      boolean all = restart || ProjectStops.isStopped(spec) || !wanted.equals(spec);
-      if (!all && compose.context().featureLevel() >= FeatureLevel.START_EXITED) {
-        if (startExited(compose, service)) {
-          changed.add(unchanged(service));
-          project.report(service, "starting");
-        }
-      } else if (all
-          || compose.tasks(project.stack(), List.of(service), false).size()
-              < Math.max(1, spec.getReplicated().getReplicas())) {
-        changed.add(replaceTasks(service, wanted));
-        project.report(service, restart ? "restarting" : "starting");
+    @Override
+    public Optional<ServiceWaiter.Watched> startExited(Service service) throws IOException {
+      if (compose.context().featureLevel() < FeatureLevel.START_EXITED) {
+        return replaceIfIncomplete(service);
       }
+      RequestTarget target =
+          RequestTarget.of("services", service.getId(), "restart").with("exited", "true");
+      if (TaskMoveJsonMappings.PLAN
+              .readResponse(MovePlan.class, compose.context().api().post(target, null))
+              .getMovesCount()
+          == 0) {
+        return Optional.empty();
+      }
+      project.report(service, "starting");
+      return Optional.of(unchanged(service));
     }
-    return ServiceWaiter.await(compose.context(), changed, true);
-  }
 
-  private ServiceWaiter.Watched replaceTasks(Service service, ServiceSpec wanted)
-      throws IOException {
-    ServiceSpec before = service.getSpec();
-    return compose.edit(
-        service,
-        spec -> {
-          if (!wanted.equals(before)) {
-            if (!spec.build().equals(before)) {
-              throw new IOException(
-                  "cannot start %s with the edited files: another command has changed the service; try again"
-                      .formatted(project.shortName(service)));
-            }
-            spec.clear().mergeFrom(wanted);
-          }
-          ProjectStops.start(spec);
-        });
+    /** Older managers can only replace all tasks. */
+    private Optional<ServiceWaiter.Watched> replaceIfIncomplete(Service service)
+        throws IOException {
+      if (compose.tasks(project.stack(), List.of(service), false).size()
+          >= Math.max(1, service.getSpec().getReplicated().getReplicas())) {
+        return Optional.empty();
+      }
+      ServiceWaiter.Watched changed = compose.edit(service, ProjectStops::start);
+      project.report(service, "starting");
+      return Optional.of(changed);
+    }
+
+    @Override
+    public boolean await(List<ServiceWaiter.Watched> changes) throws IOException {
+      return ServiceWaiter.await(compose.context(), changes, true) == 0;
+    }
   }
 
   /** Waits for the present spec, even if a rollback has restored it. */
@@ -172,16 +174,5 @@ public final class ComposeStartCommands {
             .setSince(service.getMeta().getVersion().getIndex())
             .setExpectsRollback(true)
             .build());
-  }
-
-  /** Returns whether any task had exited. */
-  private static boolean startExited(ComposeInvocation compose, Service service)
-      throws IOException {
-    RequestTarget target =
-        RequestTarget.of("services", service.getId(), "restart").with("exited", "true");
-    return TaskMoveJsonMappings.PLAN
-            .readResponse(MovePlan.class, compose.context().api().post(target, null))
-            .getMovesCount()
-        > 0;
   }
 }

@@ -46,23 +46,38 @@ public final class ComposeTakeoverCommands {
     show(context, adoption.notes(), deploy.plan().getWarningsList());
     confirm(compose, "Stop Docker Compose's containers, and start the tasks?");
 
-    // Ctrl-C or a lost terminal must not leave the project stopped.
-    CompletableFuture<Integer> code = new CompletableFuture<>();
-    Supplier<String> cancel =
+    return interruptibly(
+        context,
+        adoption::cancel,
+        "Undoing the adoption...",
         () -> {
-          adoption.cancel();
-          return "\nUndoing the adoption...\n";
+          DeployResponse response = adoption.run(request);
+          show(
+              context,
+              List.of(
+                  "Project %s runs in the swarm. 'swarm compose eject' returns it to Docker Compose."
+                      .formatted(request.getStack())),
+              response.getWarningsList().stream()
+                  .filter(each -> !deploy.plan().getWarningsList().contains(each))
+                  .toList());
+        });
+  }
+
+  private interface Takeover {
+    void run() throws IOException;
+  }
+
+  /** Ctrl-C or a lost terminal must not leave the project stopped. Returns the exit code. */
+  private static int interruptibly(
+      CommandContext context, Runnable cancel, String message, Takeover takeover) {
+    CompletableFuture<Integer> code = new CompletableFuture<>();
+    Supplier<String> onInterrupt =
+        () -> {
+          cancel.run();
+          return "\n" + message + "\n";
         };
-    try (InterruptHook _ = InterruptHook.install(context.out(), cancel, code::join)) {
-      DeployResponse response = adoption.run(request);
-      show(
-          context,
-          List.of(
-              "Project %s runs in the swarm. 'swarm compose eject' returns it to Docker Compose."
-                  .formatted(request.getStack())),
-          response.getWarningsList().stream()
-              .filter(each -> !deploy.plan().getWarningsList().contains(each))
-              .toList());
+    try (InterruptHook _ = InterruptHook.install(context.out(), onInterrupt, code::join)) {
+      takeover.run();
       code.complete(0);
     } catch (IOException e) {
       context.warn(Printable.lines(Reason.of(e)));
@@ -91,16 +106,18 @@ public final class ComposeTakeoverCommands {
           ProjectEjection ejection =
               new ProjectEjection(file, stack, new RemoteTakeoverCluster(compose, stack));
           show(context, ejection.notes(), List.of());
-          if (!flags.on("dry-run")) {
-            confirm(compose, "Stop the project?");
-            show(
-                context,
-                List.of(
-                    "Now start the project with 'docker compose up -d'. Do not run 'docker compose"
-                        + " down' before that: it detaches anonymous volumes."),
-                ejection.run());
+          if (flags.on("dry-run")) {
+            return 0;
           }
-          return 0;
+          confirm(compose, "Stop the project?");
+          String next =
+              "Now start the project with 'docker compose up -d'. Do not run 'docker compose down'"
+                  + " before that: it detaches anonymous volumes.";
+          return interruptibly(
+              context,
+              ejection::cancel,
+              "Undoing the eject, or finishing its last steps...",
+              () -> show(context, List.of(next), ejection.run()));
         });
   }
 

@@ -71,8 +71,7 @@ public final class ComposeUpCommand {
             Flag.value("wait-timeout", "seconds", "Like --timeout"),
             Flag.toggle(
                 "yes",
-                "Do not ask before an adoption, or before a service is separated from a volume's"
-                    + " data")));
+                "Do not ask before an adoption, an older version, or a loss of a volume's data")));
     return Command.of(
         "compose up",
         "[SERVICE...]",
@@ -89,7 +88,7 @@ public final class ComposeUpCommand {
             "replace",
             "path",
             "Replace the stopped services' copy of this bind source, and keep the old data"),
-        Flag.list("send", "path", "Overwrite the volume's version of this file or directory"),
+        Flag.list("send", "path", "Overwrite the swarm's version of this file or directory"),
         Flag.list("skip", "path", "Keep the volume's version of this file or directory"));
   }
 

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.image.ImagePushCommand;
 import dev.swarm.cli.http.DaemonErrorException;
@@ -18,6 +20,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.text.Printable;
 import dev.swarm.host.image.ImageSource;
+import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.host.registry.JsonParser;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ListVolumesResponse;
@@ -32,6 +35,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 
 /** Sends a project's requests to the daemon. */
 sealed class RemoteProjectCluster implements ProjectCluster permits RemoteTakeoverCluster {
@@ -42,6 +46,7 @@ sealed class RemoteProjectCluster implements ProjectCluster permits RemoteTakeov
   private final String stack;
   private final boolean quiet;
   private final boolean verbose;
+  private final boolean answersYes;
   private final ProgressDisplay pushes;
   private final List<String> withheld = new ArrayList<>();
   private Instant stepStart = Instant.EPOCH;
@@ -51,6 +56,7 @@ sealed class RemoteProjectCluster implements ProjectCluster permits RemoteTakeov
     this.stack = stack;
     quiet = flags.isDeclared("quiet") && flags.on("quiet");
     this.verbose = verbose;
+    answersYes = flags.isDeclared("yes") && flags.on("yes");
     pushes =
         ProgressDisplay.of(context, quiet || !(verbose || context.clientEnvironment().terminal()));
   }
@@ -131,6 +137,18 @@ sealed class RemoteProjectCluster implements ProjectCluster permits RemoteTakeov
           ? new IOException("the managers run an older version; upgrade them", e)
           : e;
     }
+  }
+
+  @Override
+  public Optional<ImageLookups> userLogin() {
+    return Optional.of(StackDeployRequest.lookups(context, true));
+  }
+
+  @Override
+  public Optional<Boolean> ask(String question) throws IOException {
+    return answersYes || !DataPrompt.hasUser(context)
+        ? Optional.empty()
+        : Optional.of(ConfirmationPrompt.confirm(context, Printable.lines(question)));
   }
 
   @Override
