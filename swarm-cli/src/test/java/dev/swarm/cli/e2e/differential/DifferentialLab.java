@@ -36,6 +36,7 @@ final class DifferentialLab implements AutoCloseable {
       mountTmpfs(host, host.disk().resolve("engine"));
       host.engine().with("--ip6tables=false");
       host.engine().with("--insecure-registry=" + registry.address());
+      host.engine().with("--insecure-registry=" + registry.privateAddress());
       engines.put(host, new DockerApi(host.engine().url()));
     }
     Concurrently.run(

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests that the differential test cannot pass without comparing. */
 class DifferentialLimitsTest {
   @ParameterizedTest
-  @CsvSource({"0, true", "2, false", "6 3 2, true", "6 3 3, false"})
+  @CsvSource({"0, true", "2, false", "6 5 3, true", "6 5 4, false"})
   void seedsMustCompareAThirdOfTheirSteps(String steps, boolean tooFew) {
     List<SeedCoverage> seeds =
         Stream.of(steps.split(" "))

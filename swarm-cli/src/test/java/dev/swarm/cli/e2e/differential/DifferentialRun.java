@@ -27,7 +27,7 @@ import java.util.SplittableRandom;
  */
 final class DifferentialRun {
   /** The number of steps under Swarm. */
-  static final int STEPS = 12;
+  static final int STEPS = 15;
 
   /** Without main.py, /code is only the parent of a mount point, and no restart keeps its files. */
   private static final String WRITE_EVERYWHERE =
@@ -52,6 +52,7 @@ final class DifferentialRun {
       exit 7\
       """;
   private static final int RESTORE_EXIT_CODE = 7;
+  private static final String PRODUCTION_KEY = "production key";
 
   private final long seed;
   private final boolean adopted;
@@ -119,6 +120,12 @@ final class DifferentialRun {
 
   SeedCoverage run() throws IOException {
     Map<String, String> files = project.firstFiles(registry);
+    if (adopted) {
+      files.put(GeneratedProject.IGNORED_KEY, PRODUCTION_KEY);
+    }
+    if (seed % 4 == 0) {
+      project.addMount(project.any(project.services()), "./conf:/conf:ro");
+    }
     GeneratedProject.PUBLISHED.forEach(
         image -> registry.tag(image, pair.subject().name(), version));
     try {
@@ -142,7 +149,13 @@ final class DifferentialRun {
   private int takeSteps() throws IOException {
     List<Step> steps =
         new ArrayList<>(
-            List.of(this::followMovedTags, this::upFromSecondCheckout, this::pipeToRun));
+            List.of(
+                this::followMovedTags,
+                this::upFromSecondCheckout,
+                this::restartInStaleCheckout,
+                this::strayDockerCompose,
+                this::usePrivateImage,
+                this::pipeToRun));
     steps.addAll(Collections.nCopies(STEPS - steps.size(), this::anyStep));
     Collections.shuffle(steps, random);
     int compared = 0;
@@ -250,12 +263,73 @@ final class DifferentialRun {
   private void upFromSecondCheckout() throws IOException {
     project.changeEnvironment(project.any(project.services()));
     pair.writeComposeFiles();
-    pair.up("from a fresh clone", pair.subject().cloneOnLaptop(), List.of());
+    ProjectSite clone = pair.subject().cloneOnLaptop("clone");
+    if (adopted && project.oneIn(2)) {
+      comparison.note("the clone has its own " + GeneratedProject.IGNORED_KEY);
+      ProjectFiles.write(
+          clone.directory().resolve(GeneratedProject.IGNORED_KEY), "development key");
+    }
+    pair.up("from a fresh clone", clone, List.of());
+    comparison.cover(Situation.IGNORED_FILE_OF_OWN_DIRECTORY, PRODUCTION_KEY);
     comparison.cover(
         adopted
             ? Situation.SECOND_CHECKOUT_OF_ADOPTED_DATA
             : Situation.SECOND_CHECKOUT_OF_COPIED_DATA,
         GeneratedProject.LIVE_DATA);
+  }
+
+  /** The reference restarts in its only directory, which has the edits. */
+  private void restartInStaleCheckout() throws IOException {
+    ProjectSite stale = pair.subject().cloneOnLaptop("stale");
+    String text = "newer than the stale checkout";
+    pair.up(
+        "edit what a clone still has",
+        at ->
+            List.of("conf/site.conf", "code/main.py", "my settings.ini", "password")
+                .forEach(file -> ProjectFiles.write(at.resolve(file), text)));
+    if (!pair.hasEnded()) {
+      pair.compose(stale, List.of("restart", "-t0"));
+      comparison.cover(Situation.RESTART_IN_STALE_CHECKOUT, text);
+    }
+  }
+
+  /** An old script runs on a node that has the project's data. */
+  private void strayDockerCompose() throws IOException {
+    ProjectSite subject = pair.subject();
+    Optional<Host> node =
+        adopted
+            ? Optional.of(subject.client())
+            : subject.containers().stream()
+                .filter(
+                    container ->
+                        project.mounts().contains(container.service() + " named:/named")
+                            || project.mounts().contains(container.service() + " ./data:/data"))
+                .map(Container::host)
+                .findFirst();
+    if (node.isEmpty()) {
+      anyStep();
+      return;
+    }
+    comparison.note("docker compose up -d on " + node.get());
+    List<Container> before = subject.containers();
+    CommandResult result =
+        subject.on(node.get()).under(Program.DOCKER_COMPOSE).compose(List.of("up", "-d"));
+    assertTrue(!result.succeeded() && result.err().contains("use-swarm-compose"), result::toString);
+    assertEquals(before, subject.containers());
+    pair.compare();
+    comparison.cover(Situation.STRAY_DOCKER_COMPOSE, "probed");
+  }
+
+  private void usePrivateImage() throws IOException {
+    List<String> users = project.usersOf(ImageRegistry.PLAIN);
+    if (users.isEmpty()) {
+      anyStep();
+      return;
+    }
+    registry.tag(ImageRegistry.PRIVATE, pair.subject().name(), 0);
+    project.usePrivateImage(project.any(users));
+    pair.up("with a private image");
+    comparison.cover(Situation.PRIVATE_IMAGE, "VERSION=" + ImageRegistry.PRIVATE);
   }
 
   private void pipeToRun() throws IOException {

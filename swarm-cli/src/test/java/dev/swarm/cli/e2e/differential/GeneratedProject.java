@@ -22,6 +22,9 @@ final class GeneratedProject {
   /** The content of a file in {@code ./data} that Git ignores. */
   static final String LIVE_DATA = "live data";
 
+  /** A file beside read-only ones that Git ignores, in an adopted project. */
+  static final String IGNORED_KEY = "conf/local.key";
+
   static final List<String> PUBLISHED = List.of(ImageRegistry.PLAIN, ImageRegistry.WITH_VOLUME);
 
   private static final List<String> NAMES =
@@ -130,11 +133,11 @@ final class GeneratedProject {
         "FROM busybox\nCOPY version /built/\nCOPY version /uploads/\nVOLUME /uploads\n");
     files.put(
         ".env",
-        "FROM_ENV_FILE='a $b # c'\nREGISTRY=%s\nALL=%s\n"
-            .formatted(registry.address(), strings.envFileValue()));
+        "FROM_ENV_FILE='a $b # c'\nREGISTRY=%s\nPRIVATE_REGISTRY=%s\nALL=%s\n"
+            .formatted(registry.address(), registry.privateAddress(), strings.envFileValue()));
     files.put(
         "more.env", "MORE=\"x\\ty\" # comment\nEMPTY=\nALL=%s\n".formatted(strings.envFileValue()));
-    files.put(".gitignore", "/app.db\n/data/*\n!/data/.gitkeep\n");
+    files.put(".gitignore", "*.key\n/app.db\n/data/*\n!/data/.gitkeep\n");
     if (mounts().stream().anyMatch(mount -> mount.contains(" ./data:")) && !oneIn(4)) {
       files.put("data/.gitkeep", "");
       files.put("data/live", LIVE_DATA);
@@ -180,6 +183,11 @@ final class GeneratedProject {
     return services().stream()
         .filter(name -> tagOf(image).equals(service(name).get("image")))
         .toList();
+  }
+
+  void usePrivateImage(String name) {
+    service(name)
+        .put("image", "${PRIVATE_REGISTRY}/" + ImageRegistry.PRIVATE + ":${COMPOSE_PROJECT_NAME}");
   }
 
   private String addService() {
@@ -271,7 +279,7 @@ final class GeneratedProject {
     return addMount(name, any(!hostMounts.isEmpty() && oneIn(6) ? hostMounts : MOUNTS));
   }
 
-  private String addMount(String name, String mount) {
+  String addMount(String name, String mount) {
     List<String> mounts = new ArrayList<>(mounts(name));
     // The engine cannot create a mount point in a read-only mount.
     boolean impossible =

@@ -7,8 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
-/** A registry with several versions of two images. Each project has its own tags, which move. */
+/**
+ * A registry with several versions of two images, and another that needs a login. Each project has
+ * its own tags, which move.
+ */
 record ImageRegistry(Host host) {
   static final String PLAIN = "plain";
 
@@ -18,23 +22,36 @@ record ImageRegistry(Host host) {
   /** Like {@link #WITH_VOLUME}, but each engine has it, and the registry does not. */
   static final String UNPUBLISHED = "unpublished";
 
+  /** Like {@link #PLAIN}, but only in the registry that needs a login. */
+  static final String PRIVATE = "private";
+
+  private static final String USER = "owner";
+  private static final String PASSWORD = "secret";
   private static final int VERSIONS = 4;
   private static final String VOLUME = "COPY file /uploads/from-image\nVOLUME /uploads\n";
   private static final String COPY_MANIFEST =
       """
-      type=$(curl -fsS --noproxy '*' -o "$1" -w '%{content_type}' "$2" \
+      type=$(curl -fsS -u "$4" --noproxy '*' -o "$1" -w '%{content_type}' "$2" \
         -H 'Accept: application/vnd.docker.distribution.manifest.v2+json' \
         -H 'Accept: application/vnd.oci.image.manifest.v1+json')
-      curl -fsS --noproxy '*' -T "$1" -H "Content-Type: $type" "$3"
+      curl -fsS -u "$4" --noproxy '*' -T "$1" -H "Content-Type: $type" "$3"
       """;
 
   String address() {
     return host.address() + ":5000";
   }
 
-  /** Starts the registry, and fills it from the host's engine. */
-  void start() {
-    Path config = host.disk().resolve("registry.yaml");
+  String privateAddress() {
+    return host.address() + ":5001";
+  }
+
+  /** Returns the directory of a {@code docker} configuration with the user's login. */
+  Path login() {
+    return host.disk().resolve("login");
+  }
+
+  private void serve(String name, String address, String more) {
+    Path config = host.disk().resolve(name + ".yaml");
     ProjectFiles.write(
         config,
         """
@@ -43,14 +60,37 @@ record ImageRegistry(Host host) {
         # With files, a read of a manifest fails while another seed tags it.
         storage: {inmemory: {}}
         http: {addr: "%s"}
+        %s
         """
-            .formatted(address()));
-    Path log = host.log("registry");
+            .formatted(address, more));
+    Path log = host.log(name);
     host.start(List.of("docker-registry", "serve", config.toString()), Map.of(), log);
     Poller.await(
         "the registry listens",
         SwarmDriver.LIMIT,
         () -> Files.readString(log).contains("listening"));
+  }
+
+  private void startPrivate() {
+    Path users = host.disk().resolve("htpasswd");
+    ProjectFiles.write(
+        users, USER + ":" + OpenBSDBCrypt.generate(PASSWORD.toCharArray(), new byte[16], 4));
+    serve(
+        "private-registry",
+        privateAddress(),
+        "auth: {htpasswd: {realm: test, path: '%s'}}".formatted(users));
+    String config = "--config=" + login();
+    host.docker(config, "login", "-u", USER, "-p", PASSWORD, privateAddress()).ok();
+    String image = privateAddress() + "/" + PRIVATE + ":0";
+    build(host, PRIVATE, "ENV VERSION=" + PRIVATE);
+    host.docker("tag", address() + "/" + PRIVATE, image).ok();
+    host.docker(config, "push", image).ok();
+  }
+
+  /** Starts the registries, and fills them from the host's engine. */
+  void start() {
+    serve("registry", address(), "");
+    startPrivate();
     for (String image : List.of(PLAIN, WITH_VOLUME)) {
       for (int version = 0; version < VERSIONS; version++) {
         build(
@@ -75,8 +115,19 @@ record ImageRegistry(Host host) {
 
   /** Points a tag to a version, and changes no engine's tags. */
   void tag(String image, String tag, int version) {
-    String manifests = "http://%s/v2/%s/manifests/".formatted(address(), image);
+    String manifests =
+        "http://%s/v2/%s/manifests/"
+            .formatted(image.equals(PRIVATE) ? privateAddress() : address(), image);
     String file = host.disk().resolve(tag + ".manifest").toString();
-    host.run("sh", "-ec", COPY_MANIFEST, "sh", file, manifests + version, manifests + tag).ok();
+    host.run(
+            "sh",
+            "-ec",
+            COPY_MANIFEST,
+            "sh",
+            file,
+            manifests + version,
+            manifests + tag,
+            USER + ":" + PASSWORD)
+        .ok();
   }
 }

@@ -55,13 +55,12 @@ final class ProjectFiles {
   }
 
   /** Commits the project, and returns its directory in a fresh clone. */
-  static Path cloneOf(Path link) throws IOException {
-    shell(link, COMMIT + "git clone -q --template= .. ../../clone/releases");
-    Path release = link.resolveSibling("clone/releases").resolve(link.toRealPath().getFileName());
+  static Path cloneOf(Path link, String name) throws IOException {
+    shell(link, COMMIT + "git clone -q --template= .. ../../%s/releases".formatted(name));
+    Path release = link.resolveSibling(name + "/releases").resolve(link.toRealPath().getFileName());
     // Git omits empty directories, which a read-only mount would show.
     shell(link, "find code conf -type d -exec env -C '%s' mkdir -p {} +".formatted(release));
-    return Files.createSymbolicLink(
-        link.resolveSibling("clone").resolve(link.getFileName()), release);
+    return Files.createSymbolicLink(link.resolveSibling(name).resolve(link.getFileName()), release);
   }
 
   private static void shell(Path directory, String script) {

@@ -24,6 +24,9 @@ final class ProjectPair {
       Pattern.compile(": (\\./[^:]*) changed both here and in volume");
   private static final Pattern VOLUME_MOVE = Pattern.compile("'swarm (volume move [^']+)'");
 
+  private static final String LOGIN_FLAG = "--with-registry-auth";
+  private static final String LOGIN_ADVICE = "to the service's nodes, pass " + LOGIN_FLAG;
+
   private final GeneratedProject project;
   private final Comparison comparison;
   private final ProjectSite reference;
@@ -64,8 +67,13 @@ final class ProjectPair {
   }
 
   void compose(List<String> words) {
+    compose(subject, words);
+  }
+
+  /** Runs the subject's command in one of its checkouts. */
+  void compose(ProjectSite checkout, List<String> words) {
     comparison.note(String.join(" ", words));
-    Concurrently.forEach(sites(), site -> site.compose(words).ok());
+    Concurrently.forEach(List.of(reference, checkout), site -> site.compose(words).ok());
     compare();
   }
 
@@ -115,6 +123,14 @@ final class ProjectPair {
     words.addAll(flags);
     while (true) {
       CommandResult result = checkout.compose(words);
+      if (!result.succeeded()
+          && result.err().contains(LOGIN_ADVICE)
+          && !words.contains(LOGIN_FLAG)) {
+        comparison.note("refused, then stored the login");
+        comparison.assertUnchanged(subject);
+        words.add(LOGIN_FLAG);
+        continue;
+      }
       Matcher conflict = CONFLICT.matcher(result.err());
       if (result.succeeded() || !conflict.find()) {
         return result;

@@ -36,8 +36,13 @@ record ProjectSite(
     return new ProjectSite(lab, client, next, directory, hosts);
   }
 
-  ProjectSite cloneOnLaptop() throws IOException {
-    return new ProjectSite(lab, lab.laptop(), program, ProjectFiles.cloneOf(directory), hosts);
+  ProjectSite on(Host host) {
+    return new ProjectSite(lab, host, program, directory, hosts);
+  }
+
+  ProjectSite cloneOnLaptop(String name) throws IOException {
+    return new ProjectSite(
+        lab, lab.laptop(), program, ProjectFiles.cloneOf(directory, name), hosts);
   }
 
   CommandResult compose(List<String> words) {
@@ -58,7 +63,11 @@ record ProjectSite(
     CommandResult result =
         ExternalCommands.run(
             client.inside(command),
-            Map.of("DOCKER_HOST", client.engine().url()),
+            Map.of(
+                "DOCKER_HOST",
+                client.engine().url(),
+                "DOCKER_CONFIG",
+                lab.registry().login().toString()),
             COMMAND_LIMIT,
             input.toFile());
     client.lab().journal().ran(result);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
-import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
@@ -18,6 +17,7 @@ import dev.swarm.cli.e2e.lab.RealImages;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.cli.e2e.lab.UserShell;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.worker.engine.docker.DockerEngine;
 import java.io.IOException;
@@ -263,9 +263,9 @@ final class ComposeTakeoverIT {
     expect(
         1,
         "cannot finish",
-        shell("docker create --name shop-web-1 busybox true; swarm compose eject --yes"));
+        shell("docker create --name shop-web-1-ejected busybox true; swarm compose eject --yes"));
     expect(0, "suspended", shell("swarm service ls"));
-    shell("docker rm shop-web-1; echo newer >data/rows; swarm compose eject --yes").ok();
+    shell("docker rm shop-web-1-ejected; echo newer >data/rows; swarm compose eject --yes").ok();
     assertEquals("newer", shell("cat data/rows").line());
   }
 
@@ -386,19 +386,7 @@ final class ComposeTakeoverIT {
   }
 
   private CommandResult shell(String script) {
-    CommandResult result =
-        node.run(
-            "env",
-            "-C",
-            project.toString(),
-            "PATH=" + DaemonProcess.program().getParent() + ":" + System.getenv("PATH"),
-            "SWARM_HOST=" + node.daemon().url(),
-            "DOCKER_HOST=" + node.engine().url(),
-            "sh",
-            "-ec",
-            script);
-    lab.journal().ran(result);
-    return result;
+    return new UserShell(node, project).run(script);
   }
 
   private static void expect(int code, String text, CommandResult result) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.Buildx;
 import dev.swarm.cli.e2e.lab.CommandResult;
-import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.ImageStore;
@@ -14,6 +13,7 @@ import dev.swarm.cli.e2e.lab.NeedsDockerCompose;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.cli.e2e.lab.UserShell;
 import dev.swarm.testing.ComposeFixture;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -83,19 +83,6 @@ final class ContainerdStoreIT {
   }
 
   private CommandResult shell(String script) {
-    CommandResult result =
-        node.run(
-            "env",
-            "-C",
-            project.toString(),
-            "HOME=" + node.disk(),
-            "PATH=" + DaemonProcess.program().getParent() + ":" + System.getenv("PATH"),
-            "SWARM_HOST=" + node.daemon().url(),
-            "DOCKER_HOST=" + node.engine().url(),
-            "sh",
-            "-ec",
-            script);
-    lab.journal().ran(result);
-    return result;
+    return new UserShell(node, project).run(script);
   }
 }
