@@ -12,7 +12,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.testing.ComposeFixture;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
@@ -80,6 +83,25 @@ class ProjectStateTest {
     cluster.newest = NEW;
     assertDeploys(
         OLD, ComposeFixture.write(folder, "== compose.yaml\nservices: {renamed: {image: db}}"));
+  }
+
+  @Test
+  void tagKeepsItsDigestWhileNoServiceUsesIt() throws IOException {
+    Path folder = checkout("server", "", "");
+    assertDeploys(OLD, folder);
+    ServiceId id = cluster.managers.service(cluster.deployed.getFirst());
+    cluster.newest = NEW;
+    cluster.upAs(
+        STORED, ComposeFixture.write(folder, "== compose.yaml\nservices: {db: {image: 'db:2'}}"));
+    cluster.managers.accept(
+        ServiceControl.update(
+            ClusterFixture.updateOf(cluster.managers.service(id))
+                .setSpec(
+                    cluster.deployed.getFirst().toBuilder()
+                        .setTask(cluster.deployed.getFirst().getTask().toBuilder().clearNetworks()))
+                .build()));
+
+    assertDeploys(OLD, checkout("server", "", ""));
   }
 
   @Test

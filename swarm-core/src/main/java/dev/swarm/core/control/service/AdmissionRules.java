@@ -37,6 +37,7 @@ final class AdmissionRules {
           HostPathAdmission::check,
           HostPathAdmission::checkBackupLabel,
           JobLogin::inherit,
+          ProjectControl::keepLeftTag,
           VolumeAdmission::check);
 
   private AdmissionRules() {}

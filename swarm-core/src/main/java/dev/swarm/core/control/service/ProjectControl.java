@@ -1,5 +1,6 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
@@ -98,6 +99,31 @@ public final class ProjectControl {
       changes.addAll(store(snapshot, next));
     }
     return changes;
+  }
+
+  /**
+   * Keeps the image of a tag that a service leaves, because a later deploy may return to the tag.
+   */
+  static Optional<Rejection> keepLeftTag(SpecChange change) {
+    ServiceSpec old = change.old().map(Service::spec).orElse(change.spec());
+    Annotations annotations = old.getAnnotations();
+    if (change.state().featureLevel() < FeatureLevel.PROJECT_STATE
+        || !ProjectLabels.isProject(annotations)
+        || tagOf(old).equals(tagOf(change.spec()))) {
+      return Checks.OK;
+    }
+    ProjectState.Builder next =
+        without(
+            find(change.state(), StackLabel.of(annotations)),
+            image -> image.getService().isEmpty() && image.getTag().equals(tagOf(old)));
+    imageOf(old)
+        .filter(
+            image ->
+                !PushedReference.isPushed(image.getImage())
+                    && !annotations.containsLabels(ProjectLabels.PULLED))
+        .ifPresent(image -> next.addImages(image.toBuilder().clearService()));
+    store(change.state(), next).forEach(change::add);
+    return Checks.OK;
   }
 
   public static Decision<UpdateProjectResponse> update(UpdateProjectRequest request) {
