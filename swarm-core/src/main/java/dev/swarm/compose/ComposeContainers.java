@@ -4,6 +4,7 @@ import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.port.Reason;
 import dev.swarm.v1.StackSpec;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -69,7 +70,20 @@ final class ComposeContainers {
 
   /** Waits until the node has removed the stack's networks from its engine. */
   static void awaitRemoval(TakeoverCluster cluster, List<String> names) throws IOException {
-    for (int poll = 0; !networks(cluster, names).isEmpty(); poll++) {
+    // A blocked 'docker compose up' leaves its own bridge networks, which it will use again.
+    List<String> awaited = new ArrayList<>(names);
+    awaited.removeAll(
+        cluster
+            .docker(
+                List.of(
+                    "network",
+                    "ls",
+                    "--format={{.Name}}",
+                    "--filter=driver=bridge",
+                    "--filter=label=" + AdoptedContainer.LABEL + "network"))
+            .lines()
+            .toList());
+    for (int poll = 0; !networks(cluster, awaited).isEmpty(); poll++) {
       if (poll == POLLS_MAX) {
         throw new IOException(
             "the engine still has one of the networks %s; disconnect its containers, and remove it"

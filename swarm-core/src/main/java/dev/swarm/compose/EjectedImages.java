@@ -33,6 +33,7 @@ final class EjectedImages {
   private final Map<String, String> idsByService = new HashMap<>();
   private final Map<String, String> idsByTag = new TreeMap<>();
   private final Set<String> completed = new HashSet<>();
+  private final Map<String, Optional<Inspected>> loaded = new HashMap<>();
   private final List<String> warnings = new ArrayList<>();
 
   /** Finds or pulls the images of the deployed services, and of those that were removed. */
@@ -113,7 +114,7 @@ final class EjectedImages {
     }
   }
 
-  /** Returns empty for a pushed image that has run only on other nodes. */
+  /** Returns empty for a pushed image that this node cannot get. */
   private Optional<Inspected> find(String image, String tag, boolean adopted) throws IOException {
     if (!PushedReference.isPushed(image)) {
       if (Inspected.image(cluster, image).isEmpty()) {
@@ -139,21 +140,13 @@ final class EjectedImages {
             .findFirst()
             .flatMap(local -> Inspected.image(cluster, local))
             .or(() -> adopted ? Inspected.image(cluster, adoptedName(image)) : Optional.empty());
-    if (found.isEmpty() && Inspected.image(cluster, tag).isEmpty()) {
-      Optional<Inspected> loaded = loadAfterPrune(image.substring(image.indexOf('@') + 1), tag);
-      if (loaded.isPresent()) {
-        return loaded;
-      }
-    }
     if (found.isEmpty()) {
-      warnings.add(
-          "This node lacks the pushed image that ran as %s. Docker Compose will use the local tag, which may be another version; pass it --build to build the present sources."
-              .formatted(tag));
-    } else {
-      String digest = PushedImage.publicDigest(found.get().text("Id"));
-      if (image.endsWith("@" + digest)) {
-        completeLayers(digest, tag);
-      }
+      return loaded.computeIfAbsent(
+          image.substring(image.indexOf('@') + 1), digest -> loadMissing(digest, tag));
+    }
+    String digest = PushedImage.publicDigest(found.get().text("Id"));
+    if (image.endsWith("@" + digest)) {
+      completeLayers(digest, tag);
     }
     return found;
   }
@@ -177,15 +170,24 @@ final class EjectedImages {
     }
   }
 
-  /** Docker Compose could not start a service of which the node has no version at all. */
-  private Optional<Inspected> loadAfterPrune(String digest, String tag) {
+  /** Loads an image that was pruned, or that has run only on other nodes. */
+  private Optional<Inspected> loadMissing(String digest, String tag) {
     cluster.report("Loading image " + tag);
+    String cause;
     try {
-      return Inspected.image(cluster, load(digest));
+      Optional<Inspected> image = Inspected.image(cluster, load(digest));
+      String architecture = cluster.docker(List.of("version", "--format={{.Server.Arch}}")).strip();
+      if (image.isPresent() && image.get().text("Architecture").equals(architecture)) {
+        return image;
+      }
+      cause = "it is not for " + architecture;
     } catch (IOException | RuntimeException e) {
-      warnings.add("Cannot load %s from the managers: %s.".formatted(tag, Reason.of(e)));
-      return Optional.empty();
+      cause = Reason.of(e);
     }
+    warnings.add(
+        "This node lacks the pushed image that ran as %s, and cannot load it: %s. Docker Compose will use the local tag, which may be another version; pass it --build to build the present sources."
+            .formatted(tag, cause));
+    return Optional.empty();
   }
 
   /** Loads a pushed image into the client's engine, and returns its ID. */

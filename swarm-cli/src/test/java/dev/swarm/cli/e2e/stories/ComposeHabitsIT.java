@@ -57,6 +57,12 @@ final class ComposeHabitsIT {
       == conf
       one
       """;
+
+  /** A prune also removes the tag, which no registry can restore here. */
+  private static final String PRUNE =
+      "image=$(docker images -q busybox:latest); docker system prune -af; docker tag $image"
+          + " busybox";
+
   private static final String HELD = "docker ps -a --filter status=created --format '{{.Names}}'";
 
   @AutoClose private final TestEnvironment lab = TestEnvironment.open("compose-habits");
@@ -87,8 +93,7 @@ final class ComposeHabitsIT {
         0, "8080->80/tcp healthy", "swarm compose ps --format '{{.Ports}} {{.Health}}' db");
 
     assertBlocked();
-    for (String habit :
-        List.of("docker system prune -af", "docker-compose down --remove-orphans")) {
+    for (String habit : List.of(PRUNE, "docker-compose down --remove-orphans")) {
       server.run(habit).ok();
       assertBlocked();
     }
