@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,10 +40,7 @@ public final class ProjectDeploy {
   private final List<Node> nodes;
   private final ProjectOrigin origin;
   private final ProjectTags tags;
-  private final CheckoutComparison comparison;
-  private final KeptFiles kept;
-  private final Set<String> keptDependencies = new TreeSet<>();
-  private final boolean forJob;
+  private final DeployedCheckout checkout;
   private final WritableFiles files;
   private final AnonymousVolumes anonymous;
   private final ProjectVolumes volumes;
@@ -98,21 +94,8 @@ public final class ProjectDeploy {
     origin =
         new ProjectOrigin(
             file.contents(), stack, listing, nodes, !deployed.isEmpty(), mode, cluster);
-    comparison =
-        new CheckoutComparison(
-            origin.project(), stack, listing.getProject(), deployed.values(), options.send());
-    forJob = mode == ProjectMode.JOB;
-    ServiceSelection selection = origin.project().selection();
-    selection.all().stream()
-        .filter(
-            name ->
-                forJob
-                    && !selection.named().contains(name)
-                    && deployed.containsKey(stack.scope(name)))
-        .filter(comparison::isOutdated)
-        .forEach(keptDependencies::add);
-    project = origin.project().without(keptDependencies);
-    kept = adopts() ? KeptFiles.NONE : comparison.keptInDeploy();
+    checkout = new DeployedCheckout(origin, stack, deployed, options, mode);
+    project = checkout.project();
     tags = new ProjectTags(origin, stack, deployed, lookups, cluster);
     if (adopts() && (options.renew() || when == ResolveImage.ALWAYS)) {
       throw origin.cannotAdopt(
@@ -132,11 +115,12 @@ public final class ProjectDeploy {
             listing.getCopiesList(),
             cluster.random());
     files = new WritableFiles(project, stack, deployed, existing, options);
-    translator = new ProjectTranslator(project, stack, files.readOnly(), existing, kept);
+    translator = new ProjectTranslator(project, stack, files.readOnly(), existing, checkout.kept());
     base = withImages(translator.toSpec(), when);
     replan(ImageInspection.PRESENT_IMAGES);
     if (files.giveUpUnplaced(plan, volume -> nodeFor(volume).isPresent())) {
-      translator = new ProjectTranslator(project, stack, files.readOnly(), existing, kept);
+      translator =
+          new ProjectTranslator(project, stack, files.readOnly(), existing, checkout.kept());
       base = withImages(translator.toSpec(), when);
       replan(ImageInspection.PRESENT_IMAGES);
     }
@@ -145,13 +129,13 @@ public final class ProjectDeploy {
     checkPlan();
     volumes.plan(
         base,
-        comparison.forVolumes(options, binds()),
+        checkout.forVolumes(options, binds()),
         cluster,
         volume ->
             listing.getCopiesList().stream()
                 .filter(copy -> copy.getName().equals(volume))
                 .anyMatch(copy -> receivesFiles(copy.getNodeName())),
-        volume -> volume.compareWith(comparison, !forJob));
+        checkout::compare);
     volumes.created().forEach(this::requireNode);
     restarts.plan(volumes.existing(), this::users, deployed);
     recreated.addAll(restarts.services());
@@ -180,7 +164,7 @@ public final class ProjectDeploy {
    * checkout has deployed them.
    */
   public Set<String> keptDependencies() {
-    return keptDependencies;
+    return checkout.keptDependencies();
   }
 
   ProjectOrigin origin() {
@@ -239,52 +223,15 @@ public final class ProjectDeploy {
   /** Returns how the project will differ from what Docker Compose does. */
   public List<String> warnings() {
     boolean inspected = request.getInspect() == ImageInspection.ALL_IMAGES;
-    CheckoutNotices notices = notices();
     return Stream.of(
             origin.warnings(),
-            undone(notices),
-            notices.warnings(),
-            jobWarnings(),
+            checkout.warnings(plan, translator.binds(), volumes),
             tags.warnings(),
             translator.warnings(),
             files.warnings(),
             volumes.warnings(),
             inspected ? anonymous.warnings() : List.<String>of())
         .flatMap(Collection::stream)
-        .toList();
-  }
-
-  /** A job changes neither its own service nor that service's files. */
-  private CheckoutNotices notices() {
-    StackPlan changing =
-        plan.toBuilder()
-            .clearServices()
-            .addAllServices(
-                plan.getServicesList().stream()
-                    .filter(service -> isDeployed(service.getName()))
-                    .toList())
-            .build();
-    return new CheckoutNotices(comparison, project, stack, kept, changing, translator.binds());
-  }
-
-  private boolean isDeployed(String service) {
-    return !forJob || !project.selection().named().contains(stack.descope(service));
-  }
-
-  private List<String> undone(CheckoutNotices notices) {
-    return Stream.concat(
-            notices.undone().stream(),
-            volumes.existing().stream().flatMap(volume -> volume.undone().stream()))
-        .toList();
-  }
-
-  private List<String> jobWarnings() {
-    return project.selection().named().stream()
-        .filter(name -> forJob && comparison.isOutdated(name))
-        .map(
-            name ->
-                "%s: the job uses this checkout's version, although %s has deployed the service since"
-                    .formatted(name, comparison.describeLater(name)))
         .toList();
   }
 
@@ -359,7 +306,11 @@ public final class ProjectDeploy {
             .setSpec(spec)
             .setInspect(inspection)
             .addAllKeptFiles(
-                kept.running().stream().map(ProjectFile::object).distinct().sorted().toList())
+                checkout.kept().running().stream()
+                    .map(ProjectFile::object)
+                    .distinct()
+                    .sorted()
+                    .toList())
             .build();
     if (changed) {
       plan = cluster.plan(request);
@@ -454,14 +405,7 @@ public final class ProjectDeploy {
     volumes.created().forEach(volumes::requireUnused);
     volumes.requireReplaceable();
     prepareImages();
-    List<String> undone = undone(notices());
-    if (!undone.isEmpty()
-        && !cluster
-            .ask(String.join("\n", undone) + "\nDeploy this checkout's version?")
-            .orElse(true)) {
-      throw new IOException(
-          "cancelled: no service was changed; update this checkout, and deploy again");
-    }
+    checkout.confirm(plan, translator.binds(), volumes, cluster);
     storeDirectory();
     for (SourceVolume volume : volumes.created()) {
       Optional<String> node = requireNode(volume);
@@ -478,26 +422,7 @@ public final class ProjectDeploy {
   }
 
   void recordCheckout() {
-    CheckoutUpdate update = new CheckoutUpdate(comparison);
-    Set<String> recorded = new HashSet<>();
-    for (StackService service : request.getSpec().getServicesList()) {
-      String name = nameOf(service.getSpec());
-      if (isDeployed(service.getSpec().getAnnotations().getName())) {
-        recorded.add(name);
-        update.addService(name, service.getSpec(), kept);
-        if (tags.startsInterval(service)) {
-          update.add(name, PullSchedule.PART, 1);
-        }
-      }
-    }
-    Stream.concat(volumes.created().stream(), volumes.existing().stream())
-        .forEach(update::addVolume);
-    project.inPlace().filter(InPlaceFiles::isHere).ifPresent(update::addInPlace);
-    update.removeOthers(
-        name ->
-            recorded.contains(name)
-                || !(name.equals(CheckoutComparison.SHARED) || project.allServices().has(name)));
-    update.store(origin.listing(), cluster);
+    checkout.update(request.getSpec(), volumes, tags).store(origin.listing(), cluster);
   }
 
   void prepareImages() throws IOException {
