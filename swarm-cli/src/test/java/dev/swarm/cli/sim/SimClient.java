@@ -70,7 +70,8 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
     String[] words = line.name().split(" ");
     return switch (words[Math.min(1, words.length - 1)]) {
       case "service", "task", "rebalance" -> new ServiceCommands(this).run();
-      case "stack", "compose", "repeat-deploy", "abandon-upload" -> new StackCommands(this).run();
+      case "stack", "compose", "repeat-deploy", "record-checkout", "abandon-upload" ->
+          new StackCommands(this).run();
       case "alert" -> new AlertCommands(this).run();
       case "declare" -> new ApplicationCommands(this).run();
       case "node" -> new NodeCommands(this).run();

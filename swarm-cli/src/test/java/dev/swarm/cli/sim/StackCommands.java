@@ -107,6 +107,8 @@ record StackCommands(SimClient client) {
                   .setStack(line.value("project-name").orElse(""))
                   .addPulledTags(line.target() + ":latest")
                   .build());
+      case "client record-checkout" ->
+          client.submit(DeploysGrpc.getUpdateProjectMethod(), checkout(stack));
       case "client repeat-deploy" ->
           client.submit(
               DeploysGrpc.getDeployMethod(),
@@ -121,6 +123,20 @@ record StackCommands(SimClient client) {
       case "client abandon-upload" -> abandonUpload(request(line));
       default -> throw client.unknownCommand();
     };
+  }
+
+  /** Each request comes from a new clone, as in CI. */
+  private UpdateProjectRequest checkout(String stack) {
+    long id = client.simulation().history().operations().count() + 1;
+    UpdateProjectRequest.Builder request = UpdateProjectRequest.newBuilder().setStack(stack);
+    request
+        .getCheckoutBuilder()
+        .setId(id)
+        .addPartsBuilder()
+        .setService("web")
+        .setName("definition")
+        .setFingerprint(id);
+    return request.build();
   }
 
   private DeployRequest request(ScriptLine line) {

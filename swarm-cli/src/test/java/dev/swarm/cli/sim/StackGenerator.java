@@ -39,7 +39,8 @@ final class StackGenerator {
       }
       case 4 ->
           (choose.has(Feature.HOST_PATHS)
-                  ? "swarm compose pull --project-name=" + stack() + " web\n"
+                  ? "swarm compose pull --project-name=%1$s web\nclient record-checkout %1$s\n"
+                      .formatted(stack())
                   : "")
               + deploy("swarm");
       default -> deploy("swarm");

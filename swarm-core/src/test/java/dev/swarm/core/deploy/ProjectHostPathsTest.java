@@ -444,7 +444,7 @@ class ProjectHostPathsTest {
     assertEquals(Set.of(c), held.keySet());
     assertEquals(
         Set.of("shop-web-1", "shop-web-2", "shop_web_1", "shop_web_2", "redis"),
-        held.get(c).getProjectsMap().keySet());
+        held.getOrDefault(c, HeldNames.getDefaultInstance()).getProjectsMap().keySet());
 
     down();
     assertEquals(Map.of(), ComposeNames.byNode(cluster.snapshot()));

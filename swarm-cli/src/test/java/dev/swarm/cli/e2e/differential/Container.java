@@ -35,6 +35,8 @@ record Container(Host host, String id, long pid, String service, int replica, St
       for path; do
         [ -e "$path" ] || continue
         show "$path" 2>&1
+        # With a symbolic link, a read-only directory becomes a layer, which is writable.
+        case $path in /code | /conf) grep -q " $path " /proc/mounts || continue ;; esac
         # The engine gives the tmpfs of a restarted container another mode.
         case $path in /run/secrets | /motd | /scratch) ;; *) [ -w "$path" ] && touch -c "$path" 2>/dev/null && echo "$path is writable" ;; esac
       done
