@@ -9,6 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides which files of a volume a checkout may change without {@code --send}. A file outside
@@ -16,6 +18,9 @@ import java.util.regex.Pattern;
  */
 final class FileOwnership {
   private static final Pattern PLACEHOLDER = Pattern.compile("(.*/)?\\.(gitkeep|keep|gitignore)");
+
+  /** The endings of the files that SQLite, DuckDB and LMDB keep beside a database. */
+  private static final Pattern COMPANION = Pattern.compile("(-(wal|shm|journal|lock)|\\.wal)$");
 
   private final LocalFiles local;
   private final VolumeFiles volume;
@@ -74,18 +79,29 @@ final class FileOwnership {
     foreign.removeAll(
         VolumePaths.parents(volume.sent().keySet().stream().filter(this::isOwnOutput).toList()));
     Set<String> held = new HashSet<>(protectedPaths);
+    Set<String> liveDatabases =
+        Stream.concat(volume.others().stream(), volume.paths().stream().filter(volume::isWritten))
+            .map(FileOwnership::databaseOf)
+            .collect(Collectors.toSet());
     for (String path : edits) {
+      // A change of the written file itself is a conflict, which the node reports.
+      boolean joinsLiveDatabase =
+          !volume.isWritten(path) && liveDatabases.contains(databaseOf(path));
       boolean isNew = !volume.sent(path).hasState();
       String parent = recordedParent(path);
       boolean removesProtected = !isNew && around.contains(path);
       boolean lacksDirectory = isNew && protectedPaths.contains(parent);
       // The new files of one database must not join the old files of another.
       boolean joinsForeignData = isNew && mayBeIgnored(path) && foreign.contains(parent);
-      if (removesProtected || lacksDirectory || joinsForeignData) {
+      if (removesProtected || lacksDirectory || joinsForeignData || joinsLiveDatabase) {
         held.add(path);
       }
     }
     return held;
+  }
+
+  private static String databaseOf(String path) {
+    return COMPANION.matcher(path).replaceFirst("");
   }
 
   private boolean isOwnOutput(String path) {

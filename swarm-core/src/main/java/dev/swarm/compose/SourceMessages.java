@@ -64,7 +64,7 @@ record SourceMessages(String source, String volume, boolean isFile) {
   }
 
   String withheld(Collection<String> paths) {
-    return "%s: held back the changes to %s: files outside git may be live data, and those in volume %s came from another checkout, or from before this one was cleaned. To overwrite or delete a file, or to send build output, pass --send PATH. For a database, %s."
+    return "%s: held back the changes to %s: files outside git may be live data, and those in volume %s came from another checkout, or from before this one was cleaned, or are part of a database that a task has written. To overwrite or delete a file, or to send build output, pass --send PATH. For a database, %s."
         .formatted(source, names(paths), volume, replacement());
   }
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -153,6 +154,22 @@ class ProjectCheckoutsTest {
     up(second, "--send=data/key");
     assertHeld("./data/key", up(first));
     assertVolume("{key=test, main.py=1}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"key, key-wal", "key-wal, key", "key-wal, key-journal"})
+  void noFileOfALocalDatabaseJoinsOneThatATaskHasWritten(String written, String edited)
+      throws IOException {
+    up(first);
+    ComposeFixture.write(volume, "== " + written + "\ntask");
+    Map<String, String> expected = new TreeMap<>(content(volume));
+    expected.put("main.py", "2");
+    write(first, "== main.py\n2\n== " + edited + "\ndevelopment");
+
+    String warnings = up(first).warnings().toString();
+
+    assertTrue(warnings.contains("held back the changes to ./data/" + edited + ":"), warnings);
+    assertEquals(expected, content(volume));
   }
 
   @Test
