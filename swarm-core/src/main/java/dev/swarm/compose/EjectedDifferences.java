@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 final class EjectedDifferences {
   private final List<String> notes = new ArrayList<>();
   private final List<String> losses = new ArrayList<>();
+  private final List<String> onlyInSwarm = new ArrayList<>();
 
   EjectedDifferences(
       ComposeProject project,
@@ -88,10 +89,41 @@ final class EjectedDifferences {
     }
     Set<String> changes =
         CheckoutNotices.withoutStopAndPull(service, ServiceChanges.fields(service));
+    if (compareFiles(name, service, comparison)) {
+      changes.remove("files");
+    }
     changes.removeAll(Set.of("image", "placement", "new tasks", lost.isEmpty() ? "" : "volumes"));
     if (!changes.isEmpty()) {
       add(name, "differs in its " + String.join(", ", changes), false, comparison);
     }
+  }
+
+  /** Names the deployed files that differ here, and returns whether there are any. */
+  private boolean compareFiles(
+      String name, StackPlan.Service service, CheckoutComparison comparison) {
+    List<ProjectFile> local = comparison.filesOf(service.getAfter());
+    Set<String> different = new TreeSet<>();
+    for (ProjectFile file : comparison.running(name)) {
+      if (local.stream()
+          .anyMatch(each -> each.name().equals(file.name()) && each.id().equals(file.id()))) {
+        continue;
+      }
+      String shown = comparison.shown(file.path());
+      different.add(shown);
+      if (comparison.isBehind(name, file.name()) && comparison.isIgnored(file)) {
+        String target = file.target().getName();
+        onlyInSwarm.add(
+            "only the swarm has the deployed version of %1$s, which git ignores; save it with 'swarm compose exec -T %2$s cat %3$s >%1$s', or discard it with 'swarm compose up --send %1$s'"
+                .formatted(
+                    shown,
+                    name,
+                    target.startsWith("/") || !file.secret() ? target : "/run/secrets/" + target));
+      }
+    }
+    if (!different.isEmpty()) {
+      add(name, "differs in " + SourceMessages.abridged(different), false, comparison);
+    }
+    return !different.isEmpty();
   }
 
   /** The local tag of such an image moves to the version that ran. */
@@ -131,6 +163,11 @@ final class EjectedDifferences {
    */
   List<String> losses() {
     return losses;
+  }
+
+  /** Describes the files that the eject would delete with the stack, and how to keep each. */
+  List<String> onlyInSwarm() {
+    return onlyInSwarm;
   }
 
   List<String> notes() {

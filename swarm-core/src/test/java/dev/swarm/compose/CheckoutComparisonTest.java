@@ -242,6 +242,24 @@ class CheckoutComparisonTest {
   }
 
   @Test
+  void ejectDeletesNoIgnoredFileThatOnlyTheSwarmHas() throws IOException {
+    Path server = checkout("server", PRODUCTION + SECRET + "== token\nold\n");
+    cluster.upAs(IN_PLACE, server);
+    up(checkout("laptop", SECRET + "== token\nrotated\n== conf\ntwo\n"), "token");
+
+    assertContains(
+        "exec -T db cat /run/secrets/token >./token",
+        assertThrows(
+            ComposeError.class,
+            () -> new ProjectEjection(TakeoverFixture.read(server), "app", cluster)));
+
+    ComposeFixture.write(server, "== token\nrotated\n");
+    assertContains(
+        "differs in ./conf",
+        new ProjectEjection(TakeoverFixture.read(server), "app", cluster).notes());
+  }
+
+  @Test
   void recordOfTheProjectsOwnDirectoryOutlastsManyClones() throws IOException {
     cluster.upAs(IN_PLACE, checkout("server", PRODUCTION));
     for (int run = 0; run < 14; run++) {
