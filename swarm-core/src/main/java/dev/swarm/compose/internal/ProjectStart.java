@@ -9,6 +9,7 @@ import dev.swarm.core.deploy.StackNamespace;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,9 @@ public final class ProjectStart<W> {
 
     /** Replaces the tasks that have exited. Returns empty if there are none. */
     Optional<W> startExited(Service service) throws IOException;
+
+    /** Identifies a service to wait for, although nothing has changed it. */
+    W unchanged(Service service);
 
     /** Returns whether all changes have succeeded. */
     boolean await(List<W> changes) throws IOException;
@@ -115,7 +119,10 @@ public final class ProjectStart<W> {
     ServiceSpec before = service.getSpec();
     boolean edited = !wanted.equals(before);
     if (!restart && !edited && !ProjectStops.isStopped(before)) {
-      return client.startExited(service);
+      Optional<W> started = client.startExited(service);
+      return started.isEmpty() && isStarting(service)
+          ? Optional.of(client.unchanged(service))
+          : started;
     }
     return Optional.of(
         client.update(
@@ -127,6 +134,16 @@ public final class ProjectStart<W> {
               ProjectStops.start(edited ? spec.clear().mergeFrom(wanted) : spec);
               return true;
             }));
+  }
+
+  /** An earlier start may have left tasks that cannot run. */
+  private boolean isStarting(Service service) throws IOException {
+    return client.tasks(List.of(service)).stream()
+        .filter(task -> task.getServiceId().equals(service.getId()))
+        .anyMatch(
+            task ->
+                task.getDesiredStateValue() <= TaskState.RUNNING_VALUE
+                    && task.getStatus().getState() != TaskState.RUNNING);
   }
 
   private static String nameOf(Service service) {

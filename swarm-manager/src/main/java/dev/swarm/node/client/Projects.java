@@ -178,8 +178,13 @@ public final class Projects {
                   .callService(TaskMovesGrpc::newBlockingStub, stub -> stub.restartService(request))
                   .getMovesCount()
               > 0
-          ? Optional.of(new Rollout(connection, service))
+          ? Optional.of(unchanged(service))
           : Optional.empty();
+    }
+
+    @Override
+    public Rollout unchanged(Service service) {
+      return new Rollout(connection, service);
     }
 
     @Override

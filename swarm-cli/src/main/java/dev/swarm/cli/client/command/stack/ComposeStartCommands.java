@@ -159,20 +159,22 @@ public final class ComposeStartCommands {
       return Optional.of(changed);
     }
 
+    /** Waits for the present spec, even if a rollback has restored it. */
+    @Override
+    public ServiceWaiter.Watched unchanged(Service service) {
+      return new ServiceWaiter.Watched(
+          ComposeInvocation.nameOf(service),
+          ServiceProgressRequest.newBuilder()
+              .setServiceId(service.getId())
+              .setSince(service.getMeta().getVersion().getIndex())
+              .setExpectsRollback(true)
+              .setFailsOnCrashLoop(true)
+              .build());
+    }
+
     @Override
     public boolean await(List<ServiceWaiter.Watched> changes) throws IOException {
       return ServiceWaiter.await(compose.context(), changes, true) == 0;
     }
-  }
-
-  /** Waits for the present spec, even if a rollback has restored it. */
-  private static ServiceWaiter.Watched unchanged(Service service) {
-    return new ServiceWaiter.Watched(
-        ComposeInvocation.nameOf(service),
-        ServiceProgressRequest.newBuilder()
-            .setServiceId(service.getId())
-            .setSince(service.getMeta().getVersion().getIndex())
-            .setExpectsRollback(true)
-            .build());
   }
 }
