@@ -2,6 +2,7 @@ package dev.swarm.compose;
 
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.StackService;
@@ -30,16 +31,8 @@ final class PrivateImages {
    * @throws ComposeError if the image stays unavailable
    */
   void addLogin(StackService.Builder service, String failure) throws IOException {
-    String image = ImageReference.normalized(service.getSpec().getTask().getContainer().getImage());
-    String registry = ImageReference.parse(image).familiar().registry();
-    Optional<ImageLookups> login =
-        cluster.userLogin().filter(unused -> service.getRegistryAuth().isEmpty());
-    String credentials = login.map(user -> user.credentials().apply(image)).orElse("");
-    ImageLookup found =
-        credentials.isEmpty()
-            ? ImageLookup.getDefaultInstance()
-            : login.orElseThrow().lookUp().apply(image);
-    if (found.getDigest().isEmpty()) {
+    Optional<Login> login = find(service);
+    if (login.isEmpty()) {
       throw error(
           service,
           failure
@@ -48,20 +41,61 @@ final class PrivateImages {
                   : "")
               + ". To push the image from this machine, set \"pull_policy: never\"");
     }
+    if (!store(login.get(), service)) {
+      throw error(service, login.get().advice());
+    }
+  }
+
+  /** Like {@link #addLogin}, for an image that a node still has, and so only warns. */
+  void offerLogin(StackService.Builder service) throws IOException {
+    Optional<Login> login = find(service);
+    if (login.isPresent() && !store(login.get(), service)) {
+      cluster.warn(
+          "%s: %s"
+              .formatted(
+                  stack.descope(service.getSpec().getAnnotations().getName()),
+                  login.get().advice()));
+    }
+  }
+
+  /** The user's credentials, with which the registry has answered. */
+  private record Login(String image, String credentials, ImageLookup found) {
+    String registry() {
+      return ImageReference.parse(image).familiar().registry();
+    }
+
+    String advice() {
+      return "the swarm cannot pull %s without your login for %s; to store that login and send it to the service's nodes, pass --with-registry-auth"
+          .formatted(image, registry());
+    }
+  }
+
+  private Optional<Login> find(StackService.Builder service) {
+    String image = ImageReference.normalized(service.getSpec().getTask().getContainer().getImage());
+    ImageLookups user = cluster.userLogin().orElse(null);
+    if (user == null || !service.getRegistryAuth().isEmpty() || PushedReference.isPushed(image)) {
+      return Optional.empty();
+    }
+    return Optional.of(user.credentials().apply(image))
+        .filter(credentials -> !credentials.isEmpty())
+        .map(credentials -> new Login(image, credentials, user.lookUp().apply(image)))
+        .filter(login -> !login.found().getDigest().isEmpty());
+  }
+
+  /** Returns false unless the user agrees. */
+  private boolean store(Login login, StackService.Builder service) throws IOException {
     String question =
         "The swarm cannot pull %s, but your login for %s can. Store that login with the service, in place of any earlier one, and send it to the service's nodes?"
-            .formatted(image, registry);
-    if (!allowedRegistries.contains(registry) && !cluster.ask(question).orElse(false)) {
-      throw error(
-          service,
-          "the swarm cannot pull %s without your login for %s; to store that login and send it to the service's nodes, pass --with-registry-auth"
-              .formatted(image, registry));
+            .formatted(login.image(), login.registry());
+    if (!allowedRegistries.contains(login.registry()) && !cluster.ask(question).orElse(false)) {
+      return false;
     }
-    allowedRegistries.add(registry);
-    service.setRegistryAuth(credentials);
+    allowedRegistries.add(login.registry());
+    service.setRegistryAuth(login.credentials());
     if (service.hasImageLookup() && service.getImageLookup().getDigest().isEmpty()) {
-      service.setImageLookup(found);
+      service.setImageLookup(login.found());
     }
+    return true;
   }
 
   private ComposeError error(StackService.Builder service, String message) {

@@ -2,6 +2,7 @@ package dev.swarm.compose;
 
 import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.image.ImageVolumeQuery;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.ProjectLabels;
@@ -473,8 +474,25 @@ public final class ProjectDeploy {
       }
       base = next.build();
     }
+    StackSpec.Builder next = base.toBuilder();
+    for (StackService.Builder service : next.getServicesBuilderList()) {
+      if (mayLackLogin(service)) {
+        logins.offerLogin(service);
+      }
+    }
+    base = next.build();
     replan(ImageInspection.ALL_IMAGES);
     checkPlan();
+  }
+
+  /** A node may have a private image only until its next prune. */
+  private boolean mayLackLogin(StackService.Builder service) {
+    String name = service.getSpec().getAnnotations().getName();
+    ServiceSpec old = deployed.get(name);
+    boolean firstPull = old == null || PushedReference.isPushed(imageOf(old));
+    return (firstPull && !service.getImageLookup().getError().isEmpty())
+        || inState(ImageVolumes.State.UNAVAILABLE).stream()
+            .anyMatch(each -> each.getName().equals(name));
   }
 
   /** Returns the services whose new image their node cannot pull. */
