@@ -87,7 +87,7 @@ final class ProjectMountPreparer {
   private boolean restarts(Mount mount, Task task, Task local) throws IOException {
     Optional<Path> record = creationRecord(task, mount).filter(Files::isRegularFile);
     return record.isPresent()
-        && List.of(configuration(task), configuration(local))
+        && List.of(configuration(withoutFiles(task)), configuration(task), configuration(local))
             .contains(Files.readString(record.get()));
   }
 
@@ -95,7 +95,7 @@ final class ProjectMountPreparer {
     try {
       Optional<Path> record = creationRecord(task, mount);
       if (record.isPresent()) {
-        Files.writeString(record.get(), configuration(task));
+        Files.writeString(record.get(), configuration(withoutFiles(task)));
       }
     } catch (IOException e) {
       LOG.warn("cannot record that volume {} was filled: {}", mount.getSource(), Reason.of(e));
@@ -108,6 +108,15 @@ final class ProjectMountPreparer {
         .find(mount.getSource())
         .flatMap(VolumeStore.Volume::directory)
         .map(data -> beside(data, "created-" + replica));
+  }
+
+  /**
+   * Docker Compose keeps a container whose mounted files are edited. Version 0.3 recorded them too.
+   */
+  private static Task withoutFiles(Task task) {
+    Task.Builder rest = task.toBuilder();
+    rest.getSpecBuilder().getContainerBuilder().clearConfigs().clearSecrets();
+    return rest.build();
   }
 
   private static String configuration(Task task) {

@@ -108,6 +108,8 @@ class ProjectMountPreparerTest {
     assertFalse(fills());
     task.getSpecBuilder().setForceUpdate(1);
     assertFalse(fills());
+    task.getSpecBuilder().getContainerBuilder().addConfigsBuilder().setConfigId("an edited file");
+    assertFalse(fills());
     task.getServiceAnnotationsBuilder().putLabels(ProjectLabels.RECREATED, "2");
     assertTrue(fills());
     task.getSpecBuilder().getContainerBuilder().addEnv("A=1");
