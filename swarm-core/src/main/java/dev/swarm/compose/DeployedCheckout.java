@@ -105,6 +105,13 @@ final class DeployedCheckout {
                 warnings.add(
                     "%s: the job uses this checkout's version, although %s has deployed the service since"
                         .formatted(name, comparison.describeLater(name))));
+    volumes.existing().stream()
+        .filter(volume -> forJob && volume.isChanged())
+        .forEach(
+            volume ->
+                warnings.add(
+                    "%s: the job needs your local edits, so they are sent to volume %s, where running tasks see them too"
+                        .formatted(volume.shown(), volume.name())));
     return warnings;
   }
 

@@ -1,12 +1,12 @@
 package dev.swarm.compose;
 
-import dev.swarm.compose.internal.HeldNameRelease;
 import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.host.internal.HeldNameRelease;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
@@ -257,7 +257,7 @@ public final class ProjectAdoption {
 
   private void awaitNames() {
     try {
-      HeldNameRelease.await(cluster, cluster::pause);
+      HeldNameRelease.await(cluster::volumes, cluster::pause);
     } catch (IOException e) {
       cluster.warn(Reason.of(e)); // the containers run nevertheless
     }

@@ -1,12 +1,12 @@
 package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
-import dev.swarm.compose.internal.HeldNameRelease;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.text.Printable;
+import dev.swarm.host.internal.HeldNameRelease;
 import dev.swarm.v1.ComposeContainer;
 import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.HostPathUse;
@@ -101,6 +101,9 @@ public final class ProjectEjection {
           String.join("; ", differences.losses())
               + ". Update this checkout, for example with 'git pull', or deploy its version with"
               + " 'swarm compose up' first");
+    }
+    if (!differences.onlyInSwarm().isEmpty()) {
+      throw refusal(String.join("\n", differences.onlyInSwarm()));
     }
     warnings.addAll(differences.notes());
   }
@@ -344,7 +347,7 @@ public final class ProjectEjection {
     cluster.updateProject(update().setForgetImages(true).setForgetPaths(true).build());
     List<String> retired = TakeoverVolumes.retire(cluster, local);
     ComposeContainers.awaitRemoval(cluster, networks(false));
-    HeldNameRelease.await(cluster, cluster::pause);
+    HeldNameRelease.await(cluster::volumes, cluster::pause);
     return retired;
   }
 

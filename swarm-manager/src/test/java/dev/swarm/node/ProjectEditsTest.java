@@ -298,8 +298,8 @@ class ProjectEditsTest {
     } finally {
       System.setProperty("os.name", system);
     }
-    InputStream sent = fromMac.created.get("app_dir-code").newInput();
-    FileSync.parseDelimitedFrom(sent);
+    InputStream sent = Objects.requireNonNull(fromMac.created.get("app_dir-code")).newInput();
+    assertTrue(FileSync.parseDelimitedFrom(sent).getRecord().size() > 0);
     TarArchive.extract(sent, Files.createDirectory(volume), false);
 
     assertEquals("rwxrwxrwx", modeOf(volume));

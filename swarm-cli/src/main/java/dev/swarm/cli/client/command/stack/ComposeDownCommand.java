@@ -10,9 +10,9 @@ import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectCopies;
 import dev.swarm.compose.ProjectOutline;
-import dev.swarm.compose.internal.HeldNameRelease;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.host.internal.HeldNameRelease;
 import dev.swarm.v1.ProjectDirectory;
 import dev.swarm.v1.UpdateProjectRequest;
 import docker.swarmkit.v1.Service;
@@ -103,7 +103,7 @@ public final class ComposeDownCommand {
             file ->
                 ProjectCopies.differences(file, project.stack(), cluster).forEach(cluster::warn));
     if (whole) {
-      HeldNameRelease.await(cluster, new DaemonPoller(context, "the project")::pause);
+      HeldNameRelease.await(cluster::volumes, new DaemonPoller(context, "the project")::pause);
     }
     if (flags.on("forget")) {
       cluster.updateProject(
