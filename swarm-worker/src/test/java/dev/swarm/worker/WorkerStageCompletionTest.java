@@ -113,8 +113,8 @@ final class WorkerStageCompletionTest {
             .map(Method::getName)
             .collect(Collectors.toCollection(TreeSet::new));
     assertEquals(Set.of("start", "registered", "leave", "managers", "seek", "takeBreak"), stages);
-    // No stage of the worker waits for exec, usage or logAvailable: they only serve clients'
-    // requests.
+    // No stage of the worker waits for exec, usage, health or logAvailable: they only serve
+    // clients' requests.
     assertEquals(
         Set.of(
             "describe",
@@ -126,6 +126,7 @@ final class WorkerStageCompletionTest {
             "list",
             "exec",
             "usage",
+            "health",
             "logAvailable"),
         operations());
   }

@@ -275,14 +275,15 @@ public final class DockerEngine implements Engine {
     EngineOffer offer =
         privileges
             .advertise(EngineDescriptionMapper.of(info, plugins, spansNodes))
-            .withConditions(disk.conditions(info))
-            .withConditions(new OtherWriters(api).conditions());
+            .withConditions(disk.conditions(info));
     offer =
         new EngineOffer(
             offer.platform(),
             offer.resources(),
             offer.engine().toBuilder().addAllVolumes(volumeDescriptions.get()).build());
-    return recordSwarmMode(info).isPresent() ? offer.away() : offer;
+    return recordSwarmMode(info).isPresent()
+        ? offer.away()
+        : offer.withConditions(new OtherWriters(api).conditions());
   }
 
   /** Returns why this node must not use the engine, if the engine is the same swarm node. */
