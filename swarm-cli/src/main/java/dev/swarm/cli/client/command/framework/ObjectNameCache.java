@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Resolves node, service and network IDs to names through the daemon, and caches them. Returns the
@@ -29,6 +30,11 @@ public final class ObjectNameCache {
 
   /** Requests the names of the tasks' services and nodes in one round trip. */
   public void prefetch(Iterable<JsonNode> tasks) {
+    prefetch(tasks, List.of());
+  }
+
+  /** Also sends {@code others} in that round trip. */
+  public void prefetch(Iterable<JsonNode> tasks, List<RequestTarget> others) {
     if (!resolve || !commandContext.api().endpoint().isRemote()) {
       return;
     }
@@ -40,7 +46,9 @@ public final class ObjectNameCache {
     }
     targets.remove("");
     try {
-      commandContext.api().prefetch(List.copyOf(targets.values()));
+      commandContext
+          .api()
+          .prefetch(Stream.concat(others.stream(), targets.values().stream()).toList());
     } catch (IOException e) {
       throw new UncheckedIOException(String.valueOf(e.getMessage()), e);
     }

@@ -16,11 +16,13 @@ import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.InvalidValueException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -106,34 +108,46 @@ public final class ComposeServiceCommands {
           .map(service -> ComposeInvocation.shortName(stack, service))
           .forEach(compose.context()::line);
     } else {
-      Map<String, String> health = flags.on("quiet") ? Map.of() : health(api, serviceIds);
+      Optional<RequestTarget> stats =
+          flags.on("quiet") || serviceIds.isEmpty()
+              ? Optional.empty()
+              : Optional.of(healthTarget(serviceIds));
       TaskListPrinter.print(
           compose.context(),
           flags,
           listed,
-          options -> TaskTableFormatter.renderProject(listed, options, services, health));
+          stats.stream().toList(),
+          options ->
+              TaskTableFormatter.renderProject(
+                  listed,
+                  options,
+                  services,
+                  stats.map(target -> health(api, target)).orElse(Map.of())));
     }
     return 0;
   }
 
-  /** Asks the nodes for the health of the services' tasks, by task ID. */
-  private static Map<String, String> health(ApiClient api, Set<String> serviceIds)
-      throws IOException {
-    Map<String, String> health = new HashMap<>();
+  private static RequestTarget healthTarget(Set<String> serviceIds) {
     RequestTarget target =
         RequestTarget.of("swarm", "stats").with("tasks", "1").with("health", "1");
     for (String id : serviceIds) {
       target = target.with("service", id);
     }
+    return target;
+  }
+
+  /** Asks the nodes for the health of the services' tasks, by task ID. */
+  private static Map<String, String> health(ApiClient api, RequestTarget target) {
+    Map<String, String> health = new HashMap<>();
     try {
-      if (!serviceIds.isEmpty()) {
-        api.get(target)
-            .path("Tasks")
-            .forEach(task -> health.put(task.path("ID").asText(), task.path("Health").asText()));
-      }
+      api.get(target)
+          .path("Tasks")
+          .forEach(task -> health.put(task.path("ID").asText(), task.path("Health").asText()));
       return health;
     } catch (DaemonErrorException unknown) {
       return Map.of(); // the list matters more, and a service may just have been removed
+    } catch (IOException e) {
+      throw new UncheckedIOException(String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.client.render.TaskTableFormatter;
+import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
 import java.util.function.Function;
@@ -26,18 +27,27 @@ public final class TaskListPrinter {
 
   public static void print(
       CommandContext commandContext, ParsedFlags parsedFlags, Iterable<JsonNode> tasks) {
-    print(commandContext, parsedFlags, tasks, options -> TaskTableFormatter.render(tasks, options));
+    print(
+        commandContext,
+        parsedFlags,
+        tasks,
+        List.of(),
+        options -> TaskTableFormatter.render(tasks, options));
   }
 
-  /** Like the other {@code print}, with another table. */
+  /**
+   * Like the other {@code print}, with another table, which needs the responses to {@code
+   * requests}.
+   */
   public static void print(
       CommandContext commandContext,
       ParsedFlags parsedFlags,
       Iterable<JsonNode> tasks,
+      List<RequestTarget> requests,
       Function<TaskTableFormatter.Options, String> table) {
     ObjectNameCache objectNameCache =
         new ObjectNameCache(commandContext, !parsedFlags.on("no-resolve"));
-    objectNameCache.prefetch(tasks);
+    objectNameCache.prefetch(tasks, requests);
     TaskTableFormatter.Options options =
         new TaskTableFormatter.Options(
             ListCommandFlags.format(parsedFlags),
