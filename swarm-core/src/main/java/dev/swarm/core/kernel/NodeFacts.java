@@ -140,7 +140,11 @@ public record NodeFacts(
   }
 
   public String namespaceOf(String network) {
-    return namespacePrefix() + start(network, PREFIX_NETWORK_MAX);
+    return namespaceOf(node, network);
+  }
+
+  public static String namespaceOf(NodeId node, String network) {
+    return namespacePrefixOf(node) + start(network, PREFIX_NETWORK_MAX);
   }
 
   private static String start(String id, int length) {

@@ -54,6 +54,20 @@ public final class UpdateReader {
     return Optional.of(new ViewChange(message.getIndex(), news));
   }
 
+  /**
+   * Returns the state that a sequence of messages builds.
+   *
+   * @throws IllegalArgumentException if an update is invalid
+   */
+  public static NetworkView view(List<NetworkUpdate> messages) {
+    UpdateReader reader = new UpdateReader();
+    NetworkView view = NetworkView.EMPTY;
+    for (NetworkUpdate message : messages) {
+      view = reader.take(message).map(view::apply).orElse(view);
+    }
+    return view;
+  }
+
   private void collect(NetworkPiece piece) {
     PartialUpdate into =
         collected.computeIfAbsent(piece.getNetworkId(), key -> new PartialUpdate());

@@ -5,7 +5,6 @@ import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.UpdateReader;
 import dev.swarm.core.network.UpdateWriter;
 import dev.swarm.core.network.ViewChange;
-import dev.swarm.v1.NetworkUpdate;
 import dev.swarm.v1.NetworksRecord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,11 +45,7 @@ final class NetworkStateFile {
     }
     try {
       NetworksRecord record = NetworksRecord.parseFrom(Files.readAllBytes(file));
-      UpdateReader reader = new UpdateReader();
-      NetworkView view = NetworkView.EMPTY;
-      for (NetworkUpdate update : record.getStateList()) {
-        view = reader.take(update).map(view::apply).orElse(view);
-      }
+      NetworkView view = UpdateReader.view(record.getStateList());
       return new SavedState(new NodeId(record.getNodeId()), record.getVxlanPort(), view);
     } catch (IOException | IllegalArgumentException e) {
       LOG.warn(

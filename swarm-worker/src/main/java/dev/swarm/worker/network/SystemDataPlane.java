@@ -197,6 +197,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     }
   }
 
+  public NodeId node() {
+    return now.node();
+  }
+
   public synchronized void vxlanPort(int port) {
     if (now.vxlanPort() != port) {
       now = new NetworkStateFile.SavedState(now.node(), port, now.view());

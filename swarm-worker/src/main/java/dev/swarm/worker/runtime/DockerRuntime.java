@@ -6,6 +6,7 @@ import dev.swarm.core.spec.Privilege;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.docker.ImagePulls;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -22,6 +23,7 @@ public final class DockerRuntime {
   private final Optional<Path> socket;
   private final Optional<Path> pluginDirectory;
   private final Optional<EnginePlugin> inheritedPlugin;
+  private final Optional<List<String>> dnsStandIn;
   private final boolean gossip;
   private final boolean publishIpv6;
   private final Optional<Path> registryConfig;
@@ -34,6 +36,7 @@ public final class DockerRuntime {
     socket = builder.socket;
     pluginDirectory = builder.pluginDirectory;
     inheritedPlugin = builder.inheritedPlugin;
+    dnsStandIn = builder.dnsStandIn;
     gossip = builder.gossip;
     publishIpv6 = builder.publishIpv6;
     registryConfig = builder.registryConfig;
@@ -74,6 +77,10 @@ public final class DockerRuntime {
     return inheritedPlugin;
   }
 
+  Optional<List<String>> dnsStandIn() {
+    return dnsStandIn;
+  }
+
   boolean gossip() {
     return gossip;
   }
@@ -107,6 +114,7 @@ public final class DockerRuntime {
     private final Optional<Path> socket;
     private Optional<Path> pluginDirectory = Optional.empty();
     private Optional<EnginePlugin> inheritedPlugin = Optional.empty();
+    private Optional<List<String>> dnsStandIn = Optional.empty();
     private boolean gossip = true;
     private boolean publishIpv6;
     private Optional<Path> registryConfig = Optional.empty();
@@ -141,6 +149,19 @@ public final class DockerRuntime {
     public Builder inheritedPlugin(EnginePlugin plugin) {
       Arguments.notNull("plugin", plugin);
       inheritedPlugin = Optional.of(plugin);
+      return this;
+    }
+
+    /**
+     * Sets the command that answers the containers' DNS queries from when the node closes until it
+     * opens again.
+     *
+     * @hidden
+     */
+    @PublicApi.Excluded
+    public Builder dnsStandIn(List<String> command) {
+      Arguments.notNull("command", command);
+      dnsStandIn = Optional.of(List.copyOf(command));
       return this;
     }
 

@@ -17,8 +17,7 @@ import dev.swarm.worker.network.SystemDataPlane;
 import dev.swarm.worker.network.SystemKernel;
 import dev.swarm.worker.network.gossip.Gossip;
 import dev.swarm.worker.network.names.ConfiguredServers;
-import dev.swarm.worker.network.names.InnerResolvers;
-import dev.swarm.worker.network.names.Resolver;
+import dev.swarm.worker.network.names.internal.NodeDns;
 import dev.swarm.worker.network.plugin.NetworkPlugin;
 import docker.swarmkit.v1.EncryptionKey;
 import java.nio.file.Path;
@@ -26,6 +25,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
@@ -42,8 +42,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class OverlayNetworking implements FormerIdentities.Overlays, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OverlayNetworking.class);
-  private static final Path NAMESPACES = Path.of("/run/netns");
-  private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
   private static final int LEFT_SECONDS_MAX = 10;
 
   private static final String MISSES_GOSSIP =
@@ -58,27 +56,25 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   private final ExecutorService workers = NodeThreads.executor("swarm-network");
   private final NetworkPlugin plugin;
   private final NodeNamespaces namespaces;
-  private final Resolver resolver;
-  private final Latecomers latecomers;
+  private final NodeDns dns;
+  private final Optional<List<String>> dnsStandIn;
   private final SystemDataPlane plane;
   private final Gossip gossip;
   private final boolean gossips;
   private volatile boolean missesGossip;
 
   private OverlayNetworking(Path dataDir, DockerRuntime options, NetworkPlugin plugin) {
-    resolver =
-        new Resolver(
+    KernelPrograms programs = new KernelPrograms(List.of(), workers);
+    dns =
+        new NodeDns(
+            dataDir.resolve("dns-handover"),
             namesLoop,
             workers,
-            NAMESPACES,
-            RESOLV_CONF,
-            ConfiguredServers.from(plugin::nameservers, plugin::namespace),
-            new SecureRandom());
-    KernelPrograms programs = new KernelPrograms(List.of(), workers);
+            programs,
+            ConfiguredServers.from(plugin::nameservers, plugin::namespace));
+    dnsStandIn = options.dnsStandIn();
     this.plugin = plugin;
     namespaces = new NodeNamespaces(programs);
-    latecomers =
-        new InnerResolvers(namesLoop, workers, programs, resolver::names, new SecureRandom());
     gossips = options.gossip();
     gossip =
         new Gossip(
@@ -91,13 +87,13 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
             new SystemDataPlane.Watcher() {
               @Override
               public void coming(NetworkView view) {
-                resolver.expect(view);
+                dns.resolver().expect(view);
               }
 
               @Override
               public void inPlace(NetworkView view) {
                 NodeFacts facts = plane.facts();
-                resolver.update(view, facts);
+                dns.resolver().update(view, facts);
                 if (gossips) {
                   gossip.networks(view, facts.node());
                 }
@@ -108,6 +104,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
                 return gossips && gossip.problem().isEmpty();
               }
             });
+    dns.resume(plane.wanted(), plane.node());
     if (options.publishIpv6()) {
       plane.acceptIpv6Clients(programs);
     }
@@ -146,7 +143,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   }
 
   Latecomers latecomers() {
-    return latecomers;
+    return dns.latecomers();
   }
 
   public SystemDataPlane plane() {
@@ -191,7 +188,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     if (missesGossip) {
       warnings.add(MISSES_GOSSIP);
     }
-    warnings.addAll(resolver.blocked());
+    warnings.addAll(dns.resolver().blocked());
     return warnings;
   }
 
@@ -223,7 +220,8 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   @Override
   public void close() {
     plane.close();
-    resolver.close();
+    dnsStandIn.ifPresent(command -> dns.handOver(command, plane.wanted(), plane.node()));
+    dns.resolver().close();
     gossip.close();
     kernelLoop.close();
     namesLoop.close();

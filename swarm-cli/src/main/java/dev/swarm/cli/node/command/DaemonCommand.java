@@ -10,6 +10,7 @@ import dev.swarm.cli.config.DaemonSettings;
 import dev.swarm.cli.config.ServerCommand;
 import dev.swarm.cli.node.daemon.ConfigReloader;
 import dev.swarm.cli.node.daemon.Daemon;
+import dev.swarm.cli.node.daemon.DnsStandInCommand;
 import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.cli.node.log.JavaLoggingBridge;
 import dev.swarm.cli.node.log.ProgramLog;
@@ -53,6 +54,9 @@ public final class DaemonCommand {
   /** Runs {@code swarm daemon} and returns the exit code. Called by reflection. */
   public static int run(String[] arguments) {
     NodeThreads.useVirtual();
+    if (DnsStandInCommand.matches(arguments)) {
+      return DnsStandInCommand.run(arguments);
+    }
     Optional<EnginePlugin> handedIn = SystemdPluginSocketServer.serve();
     Map<String, String> environment = ArgumentAndEnvDecoder.SELF.environment(System.getenv());
     var command =

@@ -44,6 +44,7 @@ final class SwarmNodeBuilderFactory {
             .publishIpv6(options.publishesIpv6())
             .preferLocalImages("1".equals(System.getenv(DockerEngine.PREFER_OFFLINE_IMAGE)));
     inherited.ifPresent(docker::inheritedPlugin);
+    DnsStandInCommand.commandLine().ifPresent(docker::dnsStandIn);
     options.enginePlugins().ifPresent(docker::overlayNetworks);
     options.registryConfig().ifPresent(docker::registryConfig);
     options.metrics().ifPresent(served -> docker.imagePulls(served.nodeMetrics().pulls()));

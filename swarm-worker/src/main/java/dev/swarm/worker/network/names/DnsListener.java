@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
@@ -20,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The DNS server's UDP and TCP sockets on one overlay network. Connections and forwarded queries
@@ -53,7 +55,8 @@ final class DnsListener implements AutoCloseable {
   }
 
   /**
-   * Binds the sockets in the calling thread's network namespace.
+   * Binds the sockets in the calling thread's network namespace. During a restart, they share their
+   * address with those of another process.
    *
    * @param workers runs each blocking task on its own virtual thread
    */
@@ -63,10 +66,10 @@ final class DnsListener implements AutoCloseable {
     SocketAddress address = new InetSocketAddress(own.toString(), PORT);
     DatagramChannel datagrams = DatagramChannel.open(StandardProtocolFamily.INET);
     try {
-      datagrams.bind(address);
+      datagrams.setOption(StandardSocketOptions.SO_REUSEPORT, true).bind(address);
       ServerSocketChannel streams = ServerSocketChannel.open(StandardProtocolFamily.INET);
       try {
-        streams.bind(address);
+        streams.setOption(StandardSocketOptions.SO_REUSEPORT, true).bind(address);
         return new DnsListener(network, datagrams, streams, dnsQueryHandler, workers);
       } catch (IOException e) {
         streams.close();
@@ -194,6 +197,16 @@ final class DnsListener implements AutoCloseable {
     } catch (Exception e) {
       return; // The channel is unusable either way.
     }
+  }
+
+  /** Closes the sockets when no forwarded query awaits its response, or after {@code limit}. */
+  void closeWhenIdle(Duration limit) {
+    try {
+      var unused = asking.tryAcquire(ASKING_MAX, limit.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    close();
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
+import dev.swarm.v1.DnsHandover;
 import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.KernelPrograms;
 import dev.swarm.worker.network.Latecomers;
@@ -110,6 +111,30 @@ public final class InnerResolvers implements Latecomers {
   public void isGone(String attachment) {
     loop.execute(
         () -> Optional.ofNullable(attachments.remove(attachment)).ifPresent(this::release));
+  }
+
+  /** Returns the containers that this serves, for {@link #resume} in another process. */
+  public List<DnsHandover.LateContainer> save() {
+    return attachments.entrySet().stream()
+        .map(
+            entry ->
+                DnsHandover.LateContainer.newBuilder()
+                    .setAttachmentId(entry.getKey())
+                    .setPid(entry.getValue().pid())
+                    .setNetworkId(entry.getValue().network())
+                    .setAddress(entry.getValue().address().toString())
+                    .build())
+        .toList();
+  }
+
+  public void resume(List<DnsHandover.LateContainer> saved) {
+    saved.forEach(
+        one ->
+            runs(
+                one.getAttachmentId(),
+                one.getPid(),
+                one.getNetworkId(),
+                Ipv4.of(one.getAddress())));
   }
 
   private Stream<ContainerAttachment> attachmentsOf(long pid) {

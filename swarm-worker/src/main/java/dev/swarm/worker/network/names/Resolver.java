@@ -7,6 +7,7 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.host.SystemClock;
 import dev.swarm.worker.network.NamespaceSockets;
@@ -44,6 +45,8 @@ public final class Resolver implements AutoCloseable {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CHECK_EVERY = Duration.ofSeconds(15);
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final Duration HANDOVER_MAX = Duration.ofSeconds(1);
 
   private record DesiredListener(Path namespace, Ipv4 address) {}
 
@@ -166,26 +169,7 @@ public final class Resolver implements AutoCloseable {
    * been applied to the kernel.
    */
   public synchronized void update(NetworkView view, NodeFacts facts) {
-    Names before = names;
-    names =
-        (before.isOf(facts.node()) ? before : Names.none(facts.node())).after(ahead.orElse(view));
-    proxies.follow(ahead.orElse(view));
-    proxies.find(view, facts.node());
-    ahead = ahead.filter(later -> later != view);
-    Map<String, DesiredListener> next = new HashMap<>();
-    view.networks()
-        .forEach(
-            (id, state) ->
-                state
-                    .nodes()
-                    .find(facts.node())
-                    .flatMap(NetworkNode::address)
-                    .ifPresent(
-                        own -> {
-                          Path namespace = namespaces.resolve(facts.namespaceOf(id));
-                          next.put(id, new DesiredListener(namespace, own));
-                        }));
-    wanted = Map.copyOf(next);
+    serve(view, facts.node());
     // Normally, all nodes are on the ingress network.
     around =
         view.networks().values().stream()
@@ -198,6 +182,39 @@ public final class Resolver implements AutoCloseable {
             .filter(state -> state.shape().encrypted() && !state.shape().ingress())
             .max(Comparator.comparingInt(state -> state.nodes().size()))
             .map(state -> new OverlayConnectivityChecker.CheckedNetwork(state, facts));
+  }
+
+  /** Answers from an earlier daemon's network state, unless a reboot has removed its networks. */
+  public synchronized void resume(NetworkView saved, NodeId node) {
+    if (saved.networks().keySet().stream()
+        .allMatch(
+            id ->
+                NamespaceSockets.isNamespace(
+                    namespaces.resolve(NodeFacts.namespaceOf(node, id))))) {
+      serve(saved, node);
+    }
+  }
+
+  private void serve(NetworkView view, NodeId node) {
+    Names before = names;
+    names = (before.isOf(node) ? before : Names.none(node)).after(ahead.orElse(view));
+    proxies.follow(ahead.orElse(view));
+    proxies.find(view, node);
+    ahead = ahead.filter(later -> later != view);
+    Map<String, DesiredListener> next = new HashMap<>();
+    view.networks()
+        .forEach(
+            (id, state) ->
+                state
+                    .nodes()
+                    .find(node)
+                    .flatMap(NetworkNode::address)
+                    .ifPresent(
+                        own -> {
+                          Path namespace = namespaces.resolve(NodeFacts.namespaceOf(node, id));
+                          next.put(id, new DesiredListener(namespace, own));
+                        }));
+    wanted = Map.copyOf(next);
     loop.execute(this::reconcileListeners);
   }
 
@@ -264,6 +281,22 @@ public final class Resolver implements AutoCloseable {
         LOG.warn("cannot serve DNS on network {}, retrying: {}", network, e.toString());
       }
     }
+  }
+
+  /**
+   * Closes the sockets after the queries that are being forwarded, because another process serves.
+   */
+  public void handOver() {
+    List<OpenListener> listeners;
+    synchronized (this) {
+      closed = true;
+      listeners = List.copyOf(open.values());
+    }
+    Clock clock = new SystemClock();
+    long deadline = clock.nanoTime() + HANDOVER_MAX.toNanos();
+    listeners.forEach(
+        one -> one.listener().closeWhenIdle(Duration.ofNanos(deadline - clock.nanoTime())));
+    close();
   }
 
   @Override
