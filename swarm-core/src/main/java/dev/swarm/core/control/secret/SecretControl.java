@@ -10,8 +10,10 @@ import dev.swarm.core.model.Secret;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.CreateSecretResponse;
@@ -24,6 +26,7 @@ import docker.swarmkit.v1.RemoveSecretResponse;
 import docker.swarmkit.v1.SecretSpec;
 import docker.swarmkit.v1.UpdateSecretRequest;
 import docker.swarmkit.v1.UpdateSecretResponse;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -63,7 +66,34 @@ public final class SecretControl {
   }
 
   public static Decision<RemoveSecretResponse> remove(RemoveSecretRequest request) {
-    return CONTROL.remove(request.getSecretId(), RemoveSecretResponse.getDefaultInstance());
+    return (draft, context) ->
+        CONTROL
+            .remove(
+                request.getSecretId(),
+                RemoveSecretResponse.newBuilder()
+                    .addAllWarnings(certificateWarnings(draft, request.getSecretId()))
+                    .build())
+            .decide(draft, context);
+  }
+
+  private static List<String> certificateWarnings(Snapshot state, String id) {
+    return state.secrets().find(id).stream()
+        .map(Secret::name)
+        .flatMap(
+            name ->
+                state.table(StoredKinds.PROXY).stream()
+                    .map(stored -> stored.data().getDomain())
+                    .filter(domain -> !DomainWildcards.isWildcard(domain.getOrigin()))
+                    .filter(
+                        domain ->
+                            name.equalsIgnoreCase(domain.getCertificateSecret())
+                                || name.equalsIgnoreCase(domain.getKeySecret()))
+                    .map(
+                        domain ->
+                            "secret %s supplied the certificate of %s, which the proxy serves until it expires: create the secret again, or run \"swarm proxy renew '%2$s'\""
+                                .formatted(name, domain.getName())))
+        .sorted()
+        .toList();
   }
 
   public static Verdict<GetSecretResponse> get(Snapshot snapshot, GetSecretRequest request) {

@@ -20,7 +20,7 @@ public final class SecretOrConfigRmCommand {
             commandContext.forEach(
                 operands,
                 reference -> {
-                  commandContext.api().delete(kind.one(reference));
+                  commandContext.warn(commandContext.api().delete(kind.one(reference)));
                   commandContext.line(reference);
                 }));
   }

@@ -105,7 +105,8 @@ public record ConfigOperations(LeaderGrpcClient swarm)
   }
 
   @Override
-  public void remove(String id) {
+  public List<String> remove(String id) {
     swarm.control().removeConfig(RemoveConfigRequest.newBuilder().setConfigId(id).build());
+    return List.of();
   }
 }

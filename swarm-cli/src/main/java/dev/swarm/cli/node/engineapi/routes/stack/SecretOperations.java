@@ -109,8 +109,11 @@ public record SecretOperations(LeaderGrpcClient swarm)
   }
 
   @Override
-  public void remove(String id) {
-    swarm.control().removeSecret(RemoveSecretRequest.newBuilder().setSecretId(id).build());
+  public List<String> remove(String id) {
+    return swarm
+        .control()
+        .removeSecret(RemoveSecretRequest.newBuilder().setSecretId(id).build())
+        .getWarningsList();
   }
 
   /** Clears the secret's data as defence in depth; managers already omit it. */

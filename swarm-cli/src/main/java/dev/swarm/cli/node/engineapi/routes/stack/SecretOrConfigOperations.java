@@ -35,5 +35,6 @@ public interface SecretOrConfigOperations<T extends Message, S extends Message> 
 
   void update(String id, Version version, S spec, boolean dockerClient);
 
-  void remove(String id);
+  /** Returns warnings. */
+  List<String> remove(String id);
 }

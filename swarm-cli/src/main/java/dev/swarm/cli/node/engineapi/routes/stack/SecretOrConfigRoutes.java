@@ -1,11 +1,14 @@
 package dev.swarm.cli.node.engineapi.routes.stack;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
+import dev.swarm.cli.http.Json;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import docker.swarmkit.v1.Version;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * Lists, inspects, creates, updates and removes objects under {@code /secrets} or {@code /configs}.
@@ -43,8 +46,14 @@ public final class SecretOrConfigRoutes<T extends Message, S extends Message> {
   }
 
   public void remove(ApiExchange apiExchange) throws IOException {
-    payloads.remove(payloads.id(found(apiExchange)));
-    apiExchange.reply(204);
+    List<String> warnings = payloads.remove(payloads.id(found(apiExchange)));
+    if (warnings.isEmpty() || apiExchange.isFromDockerClient()) {
+      apiExchange.reply(204);
+    } else {
+      ObjectNode answer = Json.object();
+      warnings.forEach(answer.putArray("Warnings")::add);
+      apiExchange.reply(200, answer);
+    }
   }
 
   private T found(ApiExchange apiExchange) {
