@@ -18,6 +18,7 @@ public final class AlertJsonMappings {
           .always("Summary", "summary")
           .always("Remedy", "remedy")
           .field("CausedBy", "caused_by")
+          .field("StartUnknown", "start_unknown")
           .build();
 
   public static final ProtobufJsonMapping SPEC =

@@ -29,11 +29,16 @@ final class RouteOptionCommands {
             "allow=192.0.2.0/24",
             "allow=office",
             "compress=true",
+            "cors-preflight=true",
+            "forward-auth=" + site + ":9091/verify",
+            "forward-auth=missing",
+            "sticky=true",
             "header.X-Frame-Options=DENY",
             "protocol=h2c",
             "redirect=other.test",
             "strip-prefix=true");
-    return "swarm service update --detach --label-add=%s%s %s\n"
-        .formatted(RouteOption.PREFIX, option, site);
+    // With new tasks, the update waits for the proxy.
+    return "swarm service update --detach --label-add=%s%s%s %s\n"
+        .formatted(RouteOption.PREFIX, option, choose.of("", " --image=web:2"), site);
   }
 }

@@ -9,8 +9,10 @@ import dev.swarm.manager.proxy.ProxyHost;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.ProxyPlan;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -38,7 +40,8 @@ record SimProxyHost(EventLoop events, Clock clock) implements ProxyHost {
   }
 
   @Override
-  public CompletionStage<SiteCertificate> order(ProxyPlan plan, String domain) {
+  public CompletionStage<SiteCertificate> order(
+      ProxyPlan plan, String domain, Optional<X509Certificate> replaced) {
     CompletableFuture<SiteCertificate> result = new CompletableFuture<>();
     Instant now = clock.now();
     events.schedule(
@@ -53,6 +56,12 @@ record SimProxyHost(EventLoop events, Clock clock) implements ProxyHost {
           }
         });
     return result;
+  }
+
+  @Override
+  public CompletionStage<Optional<RenewalWindow>> renewalWindow(
+      ProxyPlan plan, X509Certificate certificate) {
+    return CompletableFuture.completedStage(Optional.empty());
   }
 
   @Override

@@ -11,6 +11,9 @@ final class PendingTaskHealthRules {
   /** The scheduler normally places a task, or gives a reason, within this time. */
   private static final Duration PLACED_WITHIN = Duration.ofSeconds(10);
 
+  /** The proxy normally has new routes on every node within this time. */
+  private static final Duration ROUTED_WITHIN = Duration.ofMinutes(2);
+
   private PendingTaskHealthRules() {}
 
   static void check(PendingTasks tasks, Instant now, ProblemList problems) {
@@ -25,6 +28,16 @@ final class PendingTaskHealthRules {
                 tasks.count(),
                 tasks.count() == 1 ? " is" : "s are",
                 tasks.reason().isEmpty() ? TaskPhrase.NOT_SCHEDULED.text() : tasks.reason());
+    if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_PROXY) {
+      if (tasks.since().plus(ROUTED_WITHIN).isBefore(now)) {
+        problems.add(
+            ProblemKind.TASKS_PENDING,
+            tasks.service(),
+            pending,
+            "for the reason, run 'swarm service ps swarm-proxy'");
+      }
+      return;
+    }
     if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_VOLUME) {
       VolumeRemedy.Split parts =
           VolumeRemedy.split(pending)

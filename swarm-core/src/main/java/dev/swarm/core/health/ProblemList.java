@@ -1,7 +1,6 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.Problem;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +30,7 @@ final class ProblemList {
             .setSummary(summary)
             .setRemedy(remedy)
             .setCausedBy(origins.cause(kind, name));
-    problems.add(
-        problem.setSince(Durations.toWire(origins.since(problem.build(), kind, name))).build());
+    problems.add(origins.withStart(problem.build(), kind, name));
   }
 
   /** Returns the node's name or, if several nodes have that name, its ID. */

@@ -5,6 +5,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.orchestrator.NodeWaits;
+import dev.swarm.core.proxy.ProxyReport;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -83,14 +84,19 @@ final class ProblemOrigins {
         .isPresent();
   }
 
-  Instant since(Problem problem, ProblemKind kind, String name) {
+  /** Sets when the problem began or, if the state does not show that, when it was first seen. */
+  Problem withStart(Problem problem, ProblemKind kind, String name) {
     Problem earlier = known.get(ProblemKind.key(problem));
-    return (earlier == null
-            ? recordedStarts(kind, name)
-            : Stream.of(Durations.toJava(earlier.getSince())))
-        .filter(time -> time.isAfter(Instant.EPOCH) && time.isBefore(facts.at()))
-        .min(Comparator.naturalOrder())
-        .orElse(facts.at());
+    Optional<Instant> start =
+        (earlier == null
+                ? recordedStarts(kind, name)
+                : Stream.of(Durations.toJava(earlier.getSince())))
+            .filter(time -> time.isAfter(Instant.EPOCH) && !time.isAfter(facts.at()))
+            .min(Comparator.naturalOrder());
+    return problem.toBuilder()
+        .setSince(Durations.toWire(start.orElse(facts.at())))
+        .setStartUnknown(earlier == null ? start.isEmpty() : earlier.getStartUnknown())
+        .build();
   }
 
   private Stream<Instant> recordedStarts(ProblemKind kind, String name) {
@@ -117,6 +123,7 @@ final class ProblemOrigins {
                       Durations.toJava(run.hasEndedAt() ? run.getEndedAt() : run.getScheduledAt()));
       case UPDATE_PAUSED ->
           state.serviceNamed(name).stream().map(service -> service.meta().updatedAt());
+      case DOMAIN_FAILED -> ProxyReport.failingSince(state, name).stream();
       case BACKUP_OLD -> LastBackup.overdueAt(state).stream();
       default -> Stream.empty();
     };

@@ -5,6 +5,7 @@ import dev.swarm.core.proxy.DomainRollouts;
 import dev.swarm.core.proxy.ProxyCatalog;
 import dev.swarm.core.proxy.ProxyDeployment;
 import dev.swarm.core.proxy.ProxyReport;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DomainStatus;
@@ -21,6 +22,7 @@ final class ProxyHealthRules {
 
   static void check(Snapshot state, Instant now, ProblemList problems) {
     if (!ProxyCatalog.plan(state).getEnabled()) {
+      checkDisabled(state, problems);
       return;
     }
     ProxyStatus proxy = ProxyReport.status(state, now);
@@ -44,6 +46,17 @@ final class ProxyHealthRules {
           "for the reason, run 'swarm service ps swarm-proxy'");
     }
     proxy.getDomainsList().forEach(domain -> check(state, domain, now, problems));
+  }
+
+  private static void checkDisabled(Snapshot state, ProblemList problems) {
+    for (String domain : ProxyReport.domains(state)) {
+      problems.add(
+          ProblemKind.DOMAIN_FAILED,
+          domain,
+          "https://%s is not served: the proxy is disabled".formatted(domain),
+          "; ",
+          "run 'swarm proxy enable', or remove the domain from its services");
+    }
   }
 
   private static void check(
@@ -76,10 +89,7 @@ final class ProxyHealthRules {
                   : "https://%s is not served: ".formatted(domain.getName()))
               + domain.getError(),
           "; ",
-          supplied
-              ? "remove the cause, or " + rotate
-              : "remove the cause; to retry now, run 'swarm proxy renew %s'"
-                  .formatted(domain.getName()));
+          supplied ? "remove the cause, or " + rotate : orderRemedy(domain));
     } else if (supplied && end.isBefore(now.plus(NOTICE))) {
       problems.add(
           ProblemKind.DOMAIN_CERTIFICATE_EXPIRING,
@@ -87,5 +97,11 @@ final class ProxyHealthRules {
           "the certificate of %s expires at %s".formatted(domain.getName(), end),
           rotate);
     }
+  }
+
+  private static String orderRemedy(DomainStatus domain) {
+    return DomainWildcards.isWildcard(domain.getName())
+        ? "supply the certificate, or remove the route"
+        : "remove the cause; to retry now, run 'swarm proxy renew %s'".formatted(domain.getName());
   }
 }

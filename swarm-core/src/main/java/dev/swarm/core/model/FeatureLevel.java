@@ -128,6 +128,9 @@ public final class FeatureLevel {
   /** The format version that adds what each checkout of a Compose project last deployed. */
   public static final int CHECKOUTS = 11;
 
+  /** The format version that adds changes of routes, wildcard routes and single sign-on. */
+  public static final int ROUTE_CHANGES = 11;
+
   private static final int KNOWN = RESUBMISSIONS;
 
   private FeatureLevel() {}

@@ -2,7 +2,9 @@ package dev.swarm.core.model;
 
 import dev.swarm.v1.ProxyData;
 
-/** The proxy's settings with the ACME account's key, or one domain's record. */
+/**
+ * The proxy's settings with the ACME account's key, one domain's record, or one change of routes.
+ */
 public record ProxyObject(Meta meta, ProxyData data) {
   /** No domain has this name, because it lacks a dot. */
   public static final String PLAN_ID = "plan";
@@ -11,7 +13,15 @@ public record ProxyObject(Meta meta, ProxyData data) {
   public static final String SERVICE = "swarm-proxy";
 
   public String id() {
-    return data.hasDomain() ? data.getDomain().getName() : PLAN_ID;
+    return switch (data.getKindCase()) {
+      case DOMAIN -> data.getDomain().getName();
+      case ROUTE_CHANGE -> idOfRouteChange(data.getRouteChange().getServiceId());
+      case PLAN, KIND_NOT_SET -> PLAN_ID;
+    };
+  }
+
+  public static String idOfRouteChange(String serviceId) {
+    return "service " + serviceId;
   }
 
   public ProxyObject withMeta(Meta changed) {

@@ -19,6 +19,7 @@ public enum TaskPhrase {
   // Written by managers.
   NO_SUITABLE_NODE("no suitable node{text}"),
   AWAITS_VOLUME(TaskReason.AWAITS_VOLUME_PREFIX + "{text}"),
+  AWAITS_PROXY(TaskReason.AWAITS_PROXY_ERROR),
   AWAITS_TASK(TaskReason.AwaitsTask.BEFORE + "{text}"),
   PREVIOUS_NOT_STOPPED(
       "node {word} could not stop the previous task {word}: remove its container, then restart the"

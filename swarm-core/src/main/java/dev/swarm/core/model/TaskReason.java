@@ -23,12 +23,17 @@ public sealed interface TaskReason {
   /** The error for {@link Plain#UNCONFIRMED}. */
   String UNCONFIRMED_ERROR = "the node has returned and has not yet reported the task";
 
+  /** The error for {@link Plain#AWAITS_PROXY}. */
+  String AWAITS_PROXY_ERROR = "waiting for service swarm-proxy to apply the new routes";
+
   /** The reasons without details. */
   enum Plain implements TaskReason {
     /** The task has no error. */
     NONE,
     /** The task waits for the node that has its volume. */
     AWAITS_VOLUME,
+    /** The task waits until every proxy task has its ports and access rules. */
+    AWAITS_PROXY,
     /** One of the task's networks has no free address. */
     NO_ADDRESS,
     /** The task counts as running, but its new container is not healthy yet. */
@@ -81,6 +86,9 @@ public sealed interface TaskReason {
     }
     if (error.startsWith(AWAITS_VOLUME_PREFIX)) {
       return Plain.AWAITS_VOLUME;
+    }
+    if (error.equals(AWAITS_PROXY_ERROR)) {
+      return Plain.AWAITS_PROXY;
     }
     if (error.startsWith(AwaitsTask.BEFORE)) {
       int end = error.indexOf(AwaitsTask.AFTER, AwaitsTask.BEFORE.length());

@@ -8,11 +8,14 @@ import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkService;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.route.internal.RouteVersions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +38,9 @@ public final class BackendNames {
    */
   private static final Ipv4 NO_TASK = Ipv4.of("255.255.255.255");
 
-  private static final Pattern NAME = Pattern.compile("(?:([\\d.]+)\\.serves\\.)?([\\d.]+)\\.vip");
+  private static final Pattern NAME =
+      Pattern.compile(
+          "(?<share>share\\.)?(?:(?<values>[\\d.]+)\\.(?<filter>serves|only|except)\\.)?(?<vip>[\\d.]+)\\.vip");
 
   private BackendNames() {}
 
@@ -49,34 +54,79 @@ public final class BackendNames {
     return task + ".serves." + tasks(virtualIp);
   }
 
-  /** Resolves a name on the networks of the task {@code proxy}. */
-  public static Answer answer(NetworkView view, TaskId proxy, Question question) {
+  /** Returns a name for the tasks that have one of these {@linkplain RouteVersions versions}. */
+  public static String tasksOf(SortedSet<Long> versions, String virtualIp) {
+    return joined(versions) + ".only." + tasks(virtualIp);
+  }
+
+  public static String tasksExcept(SortedSet<Long> versions, String virtualIp) {
+    return joined(versions) + ".except." + tasks(virtualIp);
+  }
+
+  private static String joined(SortedSet<Long> versions) {
+    return versions.stream().map(String::valueOf).collect(Collectors.joining("."));
+  }
+
+  /**
+   * Returns a name that resolves like {@code tasks}, but only in as many lookups as their share of
+   * the service's tasks.
+   */
+  public static String shareOf(String tasks) {
+    return "share." + tasks;
+  }
+
+  /**
+   * Resolves a name on the networks of the task {@code proxy}.
+   *
+   * @param turn a random number
+   */
+  public static Answer answer(NetworkView view, TaskId proxy, Question question, int turn) {
     Matcher name = NAME.matcher(question.name());
     if (question.kind() != Question.Kind.ADDRESS || !name.matches()) {
       return new Answer.NoRecords();
     }
-    Optional<Ipv4> virtualIp = Ipv4.parse(name.group(2));
-    List<Ipv4> addresses =
+    Optional<Ipv4> virtualIp = Ipv4.parse(name.group("vip"));
+    List<NetworkEndpoint> serving =
         view.networks().values().stream()
             .filter(network -> !network.shape().ingress() && network.endpoints().contains(proxy))
             .flatMap(network -> virtualIp.stream().flatMap(ip -> serving(network, ip)))
+            .toList();
+    List<Ipv4> addresses =
+        serving.stream()
+            .filter(task -> isSelected(task, name))
+            .map(NetworkEndpoint::address)
             .sorted()
             .toList();
-    if (name.group(1) != null) {
-      boolean serves = Ipv4.parse(name.group(1)).filter(addresses::contains).isPresent();
-      return serves
-          ? new Answer.Addresses(List.of(virtualIp.orElseThrow()))
-          : new Answer.NoRecords();
+    if ("serves".equals(name.group("filter"))) {
+      return addresses.isEmpty()
+          ? new Answer.NoRecords()
+          : new Answer.Addresses(List.of(virtualIp.orElseThrow()));
     }
-    return new Answer.Addresses(addresses.isEmpty() ? List.of(NO_TASK) : addresses);
+    boolean none =
+        addresses.isEmpty()
+            || (name.group("share") != null
+                && Math.floorMod(turn, serving.size()) >= addresses.size());
+    return new Answer.Addresses(none ? List.of(NO_TASK) : addresses);
   }
 
-  private static Stream<Ipv4> serving(NetworkState network, Ipv4 virtualIp) {
+  private static boolean isSelected(NetworkEndpoint task, Matcher name) {
+    String filter = name.group("filter");
+    if (filter == null) {
+      return true;
+    }
+    String values = name.group("values");
+    if (filter.equals("serves")) {
+      return values.equals(task.address().toString());
+    }
+    return List.of(values.split("\\.")).contains(RouteVersions.inEndpointNames(task.names()))
+        == filter.equals("only");
+  }
+
+  private static Stream<NetworkEndpoint> serving(NetworkState network, Ipv4 virtualIp) {
     return network.services().stream()
         .filter(service -> service.virtualIp().equals(Optional.of(virtualIp)))
         .flatMap(service -> endpoints(network, service))
-        .filter(NetworkEndpoint::serves)
-        .map(NetworkEndpoint::address);
+        .filter(NetworkEndpoint::serves);
   }
 
   /** Returns the proxy's tasks that run on a node, by their endpoints on the ingress network. */

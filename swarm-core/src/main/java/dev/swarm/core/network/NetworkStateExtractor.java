@@ -11,6 +11,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.network.PublishedPort.Transport;
+import dev.swarm.core.route.internal.RouteVersions;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
@@ -193,7 +194,10 @@ final class NetworkStateExtractor {
         .getStatusBuilder()
         .getContainerBuilder()
         .setContainerId(task.status().run().containerId());
-    return TaskDnsNames.of(message.build(), node.description());
+    return Stream.concat(
+            TaskDnsNames.of(message.build(), node.description()).stream(),
+            RouteVersions.endpointName(task.template()).stream())
+        .toList();
   }
 
   private static List<String> aliases(Snapshot snapshot, String network, Task task) {

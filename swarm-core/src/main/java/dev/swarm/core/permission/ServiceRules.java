@@ -4,9 +4,11 @@ import dev.swarm.core.access.Grant;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.VersionNames;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.StackLabel;
@@ -179,7 +181,7 @@ record ServiceRules(Scope scope) {
   }
 
   /** A service keeps the domains that an administrator gave it. */
-  private static Stream<Setting> domains(Optional<ServiceSpec> before, ServiceSpec spec) {
+  private Stream<Setting> domains(Optional<ServiceSpec> before, ServiceSpec spec) {
     List<String> kept =
         before.stream()
             .flatMap(old -> DomainRoute.of(old).stream())
@@ -188,7 +190,26 @@ record ServiceRules(Scope scope) {
     return DomainRoute.of(spec).stream()
         .map(DomainRoute::domain)
         .filter(domain -> !kept.contains(domain))
-        .map(domain -> Setting.of("domains", DomainRoute.LABEL, domain));
+        .map(this::domain);
+  }
+
+  /** A grant for all domains does not cover names that a wildcard shares with another stack. */
+  private Setting domain(String name) {
+    boolean overlaps =
+        scope.state().services().stream()
+            .map(Service::spec)
+            .filter(other -> !scope.ownership().ownsService(other.getAnnotations()))
+            .flatMap(other -> DomainRoute.of(other).stream())
+            .anyMatch(route -> DomainWildcards.overlap(name, route.domain()));
+    String grant = "domains=" + name;
+    return overlaps && !scope.user().granted(Grant.SETTING).contains(grant)
+        ? Setting.neverGranted(
+            "domains",
+            DomainRoute.LABEL,
+            name,
+            "it shares names with another stack's route; an administrator can grant it with \"swarm user update %s --setting-add '%s'\""
+                .formatted(scope.user().name(), grant))
+        : Setting.of("domains", DomainRoute.LABEL, name);
   }
 
   /** These rules also constrain and move the services that they name. */

@@ -125,7 +125,7 @@ final class VisibleFields {
             volume_moves volume_errors;
           DrainedTask: task_id service_id name state done forced destination message;
           ListProblemsResponse: problems advice;
-          Problem: kind object severity since summary remedy caused_by;
+          Problem: kind object severity since summary remedy caused_by start_unknown;
           MaintenanceStatus: state started_at options nodes current message warnings;
           MaintenanceStatus.Entry: id name phase;
           MaintenanceOptions: reboot allow_quorum_loss allow_pending drain_deadline timeout monitor;
@@ -160,7 +160,7 @@ final class VisibleFields {
           ProxyStatus: settings service_id updating error domains reset_settings;
           ProxySettings: acme_directory image trusted_proxies proxy_protocol health_path;
           DomainStatus: name backends state error expires_at next_order_at certificate_secret current;
-          DomainBackend: path service port;
+          DomainBackend: path service port password allow forward_auth redirect redirect_pending stopped;
           GetCallerResponse: user engine_api grpc; UserSpec: name role stacks networks secrets configs volumes settings;
           """);
 

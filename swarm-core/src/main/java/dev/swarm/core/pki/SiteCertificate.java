@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -54,6 +55,17 @@ public record SiteCertificate(byte[] pem, String fingerprint, Instant notBefore,
         fingerprint(leaf),
         leaf.getNotBefore().toInstant(),
         leaf.getNotAfter().toInstant());
+  }
+
+  /** Returns the first certificate of a {@link #pem}; empty if that is malformed. */
+  public static Optional<X509Certificate> leafOf(byte[] pem) {
+    String text = new String(pem, StandardCharsets.US_ASCII);
+    try {
+      String chain = text.replaceFirst("(?s)-----BEGIN [A-Z ]*PRIVATE KEY.*", "");
+      return Optional.of(CertificateChain.parse(chain.getBytes(StandardCharsets.US_ASCII)).leaf());
+    } catch (CredentialException e) {
+      return Optional.empty();
+    }
   }
 
   /** Each file of a concatenated chain can start with one. */

@@ -28,7 +28,10 @@ public final class DomainProgress {
     if (!proxy.getError().isEmpty() && !domain.getCurrent()) {
       return Progresses.failed("cannot update the proxy: " + proxy.getError());
     }
-    boolean ordering = !domain.hasNextOrderAt() && domain.getCertificateSecret().isEmpty();
+    boolean ordering =
+        !domain.hasNextOrderAt()
+            && domain.getCertificateSecret().isEmpty()
+            && !DomainWildcards.isWildcard(domain.getName());
     if (ordering && (renewal || domain.getState() != DomainStatus.State.SERVING)) {
       return Progresses.waiting("ordering a certificate");
     }

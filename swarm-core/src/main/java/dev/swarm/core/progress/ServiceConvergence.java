@@ -6,9 +6,11 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.rollout.Rollouts;
+import dev.swarm.core.route.internal.RouteChanges;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RestartPolicy;
@@ -94,7 +96,8 @@ public final class ServiceConvergence {
         .out
         .setRollout(new Rollouts(snapshot, service, now).find(awaited))
         .setReplaced(isReplaced(service, awaited));
-    ServiceProgress progress = withMoves(snapshot, service, convergence.progress());
+    ServiceProgress progress =
+        withMoves(snapshot, service, withRoutes(snapshot, service, convergence.progress()));
     Progress.State state = progress.getProgress().getState();
     // Until a restore is finished, a task that the backup lists as running may be gone.
     boolean reliesOnTasks = state == Progress.State.DONE && progress.getDone() > 0;
@@ -133,6 +136,21 @@ public final class ServiceConvergence {
       case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> true;
       case UNKNOWN, UPDATING, PAUSED, COMPLETED, UNRECOGNIZED -> false;
     };
+  }
+
+  /** A change of ports or access rules ends only when it applies on every node. */
+  private static ServiceProgress withRoutes(
+      Snapshot snapshot, Service service, ServiceProgress progress) {
+    if (progress.getProgress().getState() == Progress.State.FAILED
+        || !RouteChanges.isPending(snapshot, service.id())) {
+      return progress;
+    }
+    return progress.toBuilder()
+        .setBlocked(true)
+        .clearStableIn()
+        .clearHealthy()
+        .setProgress(Progresses.waiting(TaskReason.AWAITS_PROXY_ERROR))
+        .build();
   }
 
   /** An update with {@code --move-volumes} ends only when the data has moved. */

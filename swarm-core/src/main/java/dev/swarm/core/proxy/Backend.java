@@ -1,18 +1,17 @@
 package dev.swarm.core.proxy;
 
 import dev.swarm.core.control.service.DomainAdmission;
-import dev.swarm.core.control.service.RouteOptionAdmission;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.spec.BackendProtocol;
 import dev.swarm.core.spec.DomainRoute;
-import dev.swarm.core.spec.RouteOptionException;
 import dev.swarm.core.spec.RouteOptions;
+import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Snapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -24,7 +23,9 @@ import java.util.stream.Stream;
  * A route, and how the proxy reaches its service.
  *
  * @param address the service's virtual IP, which no other stack can claim as it could a name
+ * @param options those of the newest labels
  * @param optionError if present, the route must not be served, because its access rules are unknown
+ * @param redirect absent while the redirect of {@code options} waits for a certificate
  */
 record Backend(
     DomainRoute route,
@@ -32,18 +33,30 @@ record Backend(
     Network network,
     String address,
     RouteOptions options,
-    Optional<String> optionError) {
+    Optional<String> optionError,
+    Optional<String> redirect,
+    AccessRules access,
+    Targets targets) {
   /**
    * Returns each domain's backends, the longest path first. If services claim the same, as during a
    * deploy or after a rollback, the oldest wins.
    */
   static SortedMap<String, List<Backend>> byDomain(Snapshot state) {
+    Set<String> declared = domains(state);
+    List<ServiceBackends> services =
+        withDomains(state)
+            .sorted(
+                Comparator.comparingLong((Service service) -> service.meta().createdAtMillis())
+                    .thenComparing(Service::name))
+            .flatMap(service -> ServiceBackends.of(state, service, declared).stream())
+            .toList();
     SortedMap<String, List<Backend>> domains = new TreeMap<>();
-    withDomains(state)
-        .sorted(
-            Comparator.comparingLong((Service service) -> service.meta().createdAtMillis())
-                .thenComparing(Service::name))
-        .flatMap(service -> of(state, service))
+    services.stream()
+        .flatMap(ServiceBackends::declared)
+        .forEach(backend -> backend.addUnlessClaimed(domains));
+    services.stream()
+        .flatMap(ServiceBackends::inherited)
+        .filter(backend -> backend.isReceivedByItsService(domains))
         .forEach(backend -> backend.addUnlessClaimed(domains));
     return domains;
   }
@@ -75,45 +88,34 @@ record Backend(
         && !other.route.path().equals(route.path());
   }
 
+  private boolean isReceivedByItsService(SortedMap<String, List<Backend>> domains) {
+    return domains.getOrDefault(route.domain(), List.of()).stream()
+        .filter(other -> other.route.coversPath(route.path()))
+        .findFirst()
+        .filter(receiver -> receiver.service.id().equals(service.id()))
+        .isPresent();
+  }
+
   private static boolean isReachable(Snapshot state, Service service) {
     return DomainAdmission.network(state, service.spec())
         .flatMap(network -> virtualIp(service, network))
         .isPresent();
   }
 
-  private static Optional<String> virtualIp(Service service, Network network) {
+  static Optional<String> virtualIp(Service service, Network network) {
     return service.endpoint().getVirtualIpsList().stream()
         .filter(ip -> ip.getNetworkId().equals(network.id()))
         .map(ip -> ip.getAddr().replaceFirst("/.*", ""))
         .findFirst();
   }
 
-  private static Stream<Backend> of(Snapshot state, Service service) {
-    Optional<Network> network = DomainAdmission.network(state, service.spec());
-    if (network.isEmpty()) {
-      return Stream.empty();
-    }
-    return virtualIp(service, network.get()).stream()
-        .flatMap(address -> of(state, service, network.get(), address));
+  /** Returns the networks that the proxy must join for this route. */
+  Stream<Network> networks() {
+    return Stream.concat(Stream.of(network), access.auths().stream().map(AuthService::network));
   }
 
-  private static Stream<Backend> of(
-      Snapshot state, Service service, Network network, String address) {
-    try {
-      Optional<String> noError = Optional.empty();
-      return RouteOptionAdmission.options(state, service.spec()).entrySet().stream()
-          .map(
-              route ->
-                  new Backend(
-                      route.getKey(), service, network, address, route.getValue(), noError));
-    } catch (RouteOptionException e) {
-      Optional<String> error = Optional.of("service " + service.name() + ": " + e.getMessage());
-      return DomainRoute.of(service.spec()).stream()
-          .map(route -> new Backend(route, service, network, address, RouteOptions.NONE, error));
-    }
-  }
-
-  BackendProtocol protocol() {
-    return options.protocol();
+  /** Whether an operator has scaled the service to zero. */
+  boolean isStopped() {
+    return service.mode() instanceof ServiceMode.Replicated(int count) && count == 0;
   }
 }

@@ -16,11 +16,12 @@ final class CaddyAccessLog {
       define(root.withObject("/logging/logs"));
     }
     // The domain's other routes get the logger without a name, which no log includes.
-    root.withObject("/apps/http/servers/https/logs")
-        .put("skip_unmapped_hosts", true)
-        .withObject("/logger_names")
-        .putArray(backend.route().domain())
-        .add("");
+    ObjectNode hosts =
+        root.withObject("/apps/http/servers/https/logs")
+            .put("skip_unmapped_hosts", true)
+            .withObject("/logger_names");
+    hosts.putArray(backend.route().domain()).add("");
+    hosts.putArray(backend.route().domain() + ".").add("");
     CaddyHandlers.add(handlers, "vars")
         .putArray("access_logger_names")
         .add(AccessLogLine.NAME + "." + backend.service().id().value());

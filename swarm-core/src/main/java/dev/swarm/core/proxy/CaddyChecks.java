@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.Sha256;
 import dev.swarm.core.spec.BackendProtocol;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.v1.AcmeAccount;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * Writes the routes with which the leader checks a backend through the proxy. They skip a site's
@@ -21,15 +23,30 @@ final class CaddyChecks {
 
   private CaddyChecks() {}
 
-  /** Returns the HTTP request that checks a backend. */
-  static String request(Backend backend, AcmeAccount account) {
+  /** A port that the leader may check. */
+  record Port(String virtualIp, int number, BackendProtocol protocol) {
+    static Port of(Backend backend, Target target) {
+      return new Port(backend.address(), target.port(), target.protocol());
+    }
+
+    static Port of(AuthService auth) {
+      return new Port(auth.address(), auth.port(), BackendProtocol.HTTP);
+    }
+
+    String address() {
+      return virtualIp + ":" + number;
+    }
+  }
+
+  /** Returns the HTTP request that checks a port. */
+  static String request(String domain, Port port, AcmeAccount account) {
     return String.join(
         "\r\n",
         "HEAD " + PATH + " HTTP/1.1",
-        "Host: " + backend.route().domain(),
+        "Host: " + DomainWildcards.hostOf(domain),
         TOKEN_HEADER + ": " + token(account),
-        BACKEND_HEADER + ": " + address(backend),
-        PROTOCOL_HEADER + ": " + backend.protocol().name(),
+        BACKEND_HEADER + ": " + port.address(),
+        PROTOCOL_HEADER + ": " + port.protocol().name(),
         "Connection: close",
         "\r\n");
   }
@@ -38,8 +55,10 @@ final class CaddyChecks {
     return Sha256.hex(TOKEN_HEADER + account.getPrivateKey().toStringUtf8());
   }
 
-  private static String address(Backend backend) {
-    return backend.address() + ":" + backend.route().port();
+  private static Stream<Port> ports(Backend backend) {
+    return Stream.concat(
+        backend.targets().all().stream().map(target -> Port.of(backend, target)),
+        backend.access().auths().stream().map(Port::of));
   }
 
   static void addRoutes(
@@ -57,8 +76,9 @@ final class CaddyChecks {
       List<String> addresses =
           domains.values().stream()
               .flatMap(List::stream)
-              .filter(backend -> backend.protocol() == protocol)
-              .map(CaddyChecks::address)
+              .flatMap(CaddyChecks::ports)
+              .filter(port -> port.protocol() == protocol)
+              .map(Port::address)
               .distinct()
               .toList();
       if (!addresses.isEmpty()) {
@@ -73,8 +93,8 @@ final class CaddyChecks {
     ObjectNode match = route.putArray("match").addObject();
     match.putObject("header").putArray(PROTOCOL_HEADER).add(protocol.name());
     addresses.forEach(match.putObject("vars").putArray(BACKEND)::add);
-    ObjectNode proxy = CaddyUpstreams.attempt(protocol);
-    proxy.putArray("upstreams").addObject().put("dial", BACKEND);
+    ObjectNode proxy =
+        CaddyReverseProxy.dial(new CaddyReverseProxy(protocol, false).onNewConnection(), BACKEND);
     proxy.putObject("rewrite").put("method", "HEAD").put("uri", PATH + "?");
     proxy.withArray("/headers/request/delete").add("Swarm-*");
     respond(proxy.putArray("handle_response").addObject(), DomainCheck.BACKEND_RESPONDED);

@@ -6,12 +6,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.ProxyPlan;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -25,7 +27,7 @@ final class CaddyConfig {
   private CaddyConfig() {}
 
   static String certificateFile(String domain) {
-    return "/run/secrets/" + domain;
+    return "/run/secrets/" + domain.replace('*', '_');
   }
 
   /** {@code domains} must all have certificates. */
@@ -61,7 +63,11 @@ final class CaddyConfig {
     ArrayNode secure = server(servers, "https", ":443");
     ArrayNode policies = servers.withObject("/https").putArray("tls_connection_policies");
     // Caddy would otherwise choose among all certificates that cover the name.
-    for (String domain : domains.keySet()) {
+    List<String> exactFirst =
+        domains.keySet().stream()
+            .sorted(Comparator.comparing(DomainWildcards::isWildcard))
+            .toList();
+    for (String domain : exactFirst) {
       ObjectNode policy = policies.addObject();
       policy.putObject("match").putArray("sni").add(domain);
       policy.putObject("certificate_selection").putArray("any_tag").add(domain);
@@ -69,8 +75,9 @@ final class CaddyConfig {
     CaddyChallenges.addFallbackCertificate(root, policies.addObject());
     CaddyChecks.addRoutes(secure, domains, account);
     List<String> backendSubnets =
-        subnets(domains.values().stream().flatMap(List::stream).map(Backend::network));
+        subnets(domains.values().stream().flatMap(List::stream).flatMap(Backend::networks));
     for (ArrayNode routes : List.of(plain, secure)) {
+      removeTrailingDot(routes.insertObject(0));
       CaddyClients.rejectBackends(routes, backendSubnets, plan.getSettings());
     }
     CaddyClients.restoreAddress(secure, state);
@@ -84,12 +91,16 @@ final class CaddyConfig {
           .putArray("Location")
           .add("https://{http.request.host}{http.request.uri}");
     }
-    CaddyOptions options = new CaddyOptions(root, state, domains);
-    domains.values().stream()
-        .flatMap(List::stream)
-        .forEach(backend -> forward(secure.addObject(), backend, options));
-    CaddyUpstreams.define(
-        servers.withObject("/https"), domains.values().stream().flatMap(List::stream));
+    NamedRoutes shared = new NamedRoutes(servers.withObject("/https"));
+    CaddyOptions options = new CaddyOptions(root, shared, state, domains);
+    for (String domain : exactFirst) {
+      if (DomainWildcards.isWildcard(domain)) {
+        excludeExactNames(secure, domain, state);
+      }
+      domains
+          .getOrDefault(domain, List.of())
+          .forEach(backend -> forward(secure.addObject(), backend, options, shared));
+    }
     // A CDN's next request for a new site should reach a new task.
     respond(plain.addObject(), 404).put("close", true);
     respond(secure.addObject(), 404).put("close", true);
@@ -101,6 +112,28 @@ final class CaddyConfig {
     // logged.
     root.withArray("/logging/logs/default/exclude").add("http.handlers.reverse_proxy");
     return root.toString();
+  }
+
+  /** The routes, and the backends, get {@code shop.example.com.} as {@code shop.example.com}. */
+  private static void removeTrailingDot(ObjectNode route) {
+    match(route).withArray("/header/Host").add("*.").add("*.:*");
+    CaddyHandlers.set(route, "headers")
+        .withObject("/request/replace/Host/0")
+        .put("search_regexp", "[.](:|$)")
+        .put("replace", "$1");
+  }
+
+  /** A wildcard gets no request for another route's domain, even if that route is left out. */
+  private static void excludeExactNames(ArrayNode routes, String wildcard, Snapshot state) {
+    List<String> names =
+        Backend.domains(state).stream()
+            .filter(name -> DomainWildcards.overlap(wildcard, name))
+            .toList();
+    if (!names.isEmpty()) {
+      ObjectNode route = routes.addObject();
+      names.forEach(match(route).putArray("host")::add);
+      respond(route, 404);
+    }
   }
 
   private static List<String> subnets(Stream<Network> networks) {
@@ -128,7 +161,8 @@ final class CaddyConfig {
     return CaddyHandlers.respond(route.put("terminal", true), status);
   }
 
-  private static void forward(ObjectNode route, Backend backend, CaddyOptions options) {
+  private static void forward(
+      ObjectNode route, Backend backend, CaddyOptions options, NamedRoutes shared) {
     ObjectNode match = match(route);
     match.putArray("host").add(backend.route().domain());
     String path = backend.route().path();
@@ -137,6 +171,8 @@ final class CaddyConfig {
     }
     ArrayNode handlers = route.put("terminal", true).putArray("handle");
     options.add(handlers, backend);
-    CaddyUpstreams.forward(handlers, backend);
+    if (backend.redirect().isEmpty()) {
+      CaddyUpstreams.forward(handlers, backend, shared);
+    }
   }
 }

@@ -31,4 +31,28 @@ final class CaddyHandlers {
   static ObjectNode addSubroute(ArrayNode handlers) {
     return add(handlers, "subroute").putArray("routes").addObject();
   }
+
+  /** Adds a route with one handler, and returns that route. */
+  static ObjectNode addRoute(ArrayNode routes, ObjectNode handler) {
+    ObjectNode route = routes.addObject();
+    route.putArray("handle").add(handler);
+    return route;
+  }
+
+  /** Adds a route for the errors that match {@code pattern}, and returns that route. */
+  static ObjectNode onError(ArrayNode routes, String pattern, ObjectNode handler) {
+    ObjectNode route = addRoute(routes, handler);
+    matchError(route.withObject("/match/0"), pattern);
+    return route;
+  }
+
+  static void matchError(ObjectNode match, String pattern) {
+    match.withObject("/vars_regexp/{http.error.message}").put("pattern", pattern);
+  }
+
+  /** Adds a route that raises the error again. Caddy would otherwise call the next handler. */
+  static ObjectNode addFailure(ArrayNode routes) {
+    return addRoute(
+        routes, create("error").put("status_code", 502).put("error", "{http.error.message}"));
+  }
 }

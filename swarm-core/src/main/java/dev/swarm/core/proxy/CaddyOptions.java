@@ -27,13 +27,19 @@ final class CaddyOptions {
   private final ObjectNode root;
   private final SortedMap<String, List<Backend>> served;
   private final CaddyPasswords passwords;
+  private final NamedRoutes shared;
 
   /** For a served route, the longer paths that the proxy leaves out. */
   private final Map<DomainRoute, Set<String>> leftOut = new HashMap<>();
 
   /** {@code served} lists each domain's longest path first. */
-  CaddyOptions(ObjectNode root, Snapshot state, SortedMap<String, List<Backend>> served) {
+  CaddyOptions(
+      ObjectNode root,
+      NamedRoutes shared,
+      Snapshot state,
+      SortedMap<String, List<Backend>> served) {
     this.root = root;
+    this.shared = shared;
     this.served = served;
     passwords = new CaddyPasswords(served.values().stream().flatMap(List::stream).toList());
     state.services().stream().forEach(this::findLeftOut);
@@ -44,7 +50,7 @@ final class CaddyOptions {
       served.getOrDefault(route.domain(), List.of()).stream()
           .filter(backend -> DomainAdmission.haveOneOwner(backend.service().spec(), service.spec()))
           .map(Backend::route)
-          .filter(receiver -> (route.path() + "/").startsWith(receiver.path() + "/"))
+          .filter(receiver -> receiver.coversPath(route.path()))
           .findFirst()
           .filter(receiver -> !receiver.path().equals(route.path()))
           .ifPresent(
@@ -56,40 +62,49 @@ final class CaddyOptions {
   /** Adds the backend's handlers, and the shared definitions that they need. */
   void add(ArrayNode handlers, Backend backend) {
     RouteOptions options = backend.options();
+    AccessRules access = backend.access();
     if (options.accessLog()) {
       CaddyAccessLog.add(root, handlers, backend);
     }
     if (!options.headers().isEmpty()) {
       // Deferred changes replace the backend's headers.
       setHeaders(handlers, options.headers()).put("deferred", true);
-      if (options.passwords().isPresent()) {
+      if (!access.passwords().isEmpty()) {
         // Caddy skips deferred changes when it rejects a password.
         var unused = setHeaders(handlers, options.headers());
       }
     }
     protectOtherPaths(handlers, backend.route());
-    if (!options.allowed().isEmpty()) {
-      ArrayNode ranges = reject(handlers, 403).withArray("/not/0/client_ip/ranges");
-      options.allowed().forEach(ranges::add);
+    for (List<String> subnets : access.allowed()) {
+      subnets.forEach(reject(handlers, 403).withArray("/not/0/client_ip/ranges")::add);
     }
-    if (options.redirect().isPresent()) {
-      CaddyHandlers.add(handlers, "static_response")
-          .put("status_code", 308)
-          .withArray("/headers/Location")
-          .add("https://" + options.redirect().get() + "{http.request.uri}");
-      return;
+    backend
+        .redirect()
+        .ifPresent(
+            domain ->
+                CaddyHandlers.add(handlers, "static_response")
+                    .put("status_code", 308)
+                    .withArray("/headers/Location")
+                    .add("https://" + domain + "{http.request.uri}"));
+    if (access.trustsIdentity()) {
+      CaddyForwardAuth.dropIdentity(handlers, shared);
     }
-    options.passwords().ifPresent(file -> passwords.require(handlers, file));
-    if (options.stripPrefix()) {
-      stripPrefix(handlers, backend.route().path());
+    if (access.needsCredentials()) {
+      ArrayNode checks = access.exemptsPreflights() ? unlessPreflight(handlers) : handlers;
+      access.passwords().forEach(file -> passwords.require(checks, file));
+      access.auths().forEach(auth -> CaddyForwardAuth.require(checks, auth, shared));
     }
-    if (options.compress()) {
-      ObjectNode encode = CaddyHandlers.add(handlers, "encode");
-      for (String encoding : List.of("zstd", "gzip")) {
-        encode.withObject("/encodings").putObject(encoding);
-        encode.withArray("/prefer").add(encoding);
-      }
-    }
+  }
+
+  /** Returns the handlers for all other requests. A browser's preflight has no body. */
+  private static ArrayNode unlessPreflight(ArrayNode handlers) {
+    ObjectNode route = CaddyHandlers.addSubroute(handlers);
+    ObjectNode preflight = route.withObject("/match/0/not/0");
+    preflight.putArray("method").add("OPTIONS");
+    preflight.withArray("/header/Origin").add("*");
+    preflight.withArray("/header/Access-Control-Request-Method").add("*");
+    preflight.withArray("/vars/{http.request.header.Content-Length}").add("").add("0");
+    return route.putArray("handle");
   }
 
   /** Keeps a request from avoiding the access rules of one path through the route of another. */
@@ -101,12 +116,17 @@ final class CaddyOptions {
     }
     if (!closed.isEmpty()
         || served.getOrDefault(route.domain(), List.of()).stream()
-            .anyMatch(other -> other.options().restrictsAccess() && !other.route().equals(route))) {
-      ObjectNode check = root.withObject("/apps/http/servers/https/named_routes/" + PATH_CHECK);
-      reject(check.putArray("handle"), 400)
-          .withObject("/vars_regexp/{http.request.uri.path}")
-          .put("pattern", AMBIGUOUS_PATH);
-      CaddyHandlers.add(handlers, "invoke").put("name", PATH_CHECK);
+            .anyMatch(
+                other ->
+                    (other.access().isRestricted() || !other.targets().excluded().isEmpty())
+                        && !other.route().equals(route))) {
+      handlers.add(
+          shared.invoke(
+              PATH_CHECK,
+              check ->
+                  reject(check, 400)
+                      .withObject("/vars_regexp/{http.request.uri.path}")
+                      .put("pattern", AMBIGUOUS_PATH)));
     }
   }
 
@@ -121,16 +141,6 @@ final class CaddyOptions {
           }
         });
     return response;
-  }
-
-  private static void stripPrefix(ArrayNode handlers, String prefix) {
-    // The rest of /api%2Fx would lack its leading slash.
-    CaddyHandlers.add(handlers, "rewrite")
-        .put("strip_path_prefix", prefix)
-        .withObject("/path_regexp/0")
-        .put("find", "^/?")
-        .put("replace", "/");
-    CaddyHandlers.add(handlers, "headers").withArray("/request/set/X-Forwarded-Prefix").add(prefix);
   }
 
   /** Returns the matcher of the requests that get {@code status}. */

@@ -28,7 +28,7 @@ final class CaddyPasswords {
 
   CaddyPasswords(List<Backend> backends) {
     backends.stream()
-        .flatMap(backend -> backend.options().passwords().stream())
+        .flatMap(backend -> backend.access().passwords().stream())
         .flatMap(file -> file.hashes().values().stream())
         .forEach(hash -> variablesByHash.putIfAbsent(hash, variable(hash)));
   }

@@ -15,11 +15,13 @@ import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.DomainRecord;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -68,6 +70,9 @@ public final class CertificateOrders {
     boolean canOrder = proxy.isRunning() && !Drill.isOn(state);
     for (String name : Backend.domains(state)) {
       DomainRecord domain = ProxyCatalog.domain(state, name);
+      if (DomainWildcards.isWildcard(name)) {
+        continue;
+      }
       if (SuppliedCertificates.isOutdated(state, domain)) {
         imports.add(name);
       } else if (canOrder && !ProxyCatalog.isSupplied(domain)) {
@@ -83,6 +88,21 @@ public final class CertificateOrders {
       }
     }
     return new Work(orders, imports, probes, next);
+  }
+
+  /** Returns the domains whose certificates the present CA can give renewal advice for. */
+  public static List<DomainRecord> advisable(Snapshot state) {
+    return RenewalAdvice.wanted(state);
+  }
+
+  /** Returns the certificate that a domain has from the present CA. */
+  public static Optional<X509Certificate> ordered(Snapshot state, String name) {
+    return RenewalAdvice.certificate(state, name);
+  }
+
+  /** Records the window in which the CA wants the certificate of {@code domain} renewed. */
+  public static Decision<Snapshot> advised(DomainRecord domain, Instant start, Instant end) {
+    return RenewalAdvice.received(domain.getName(), domain.getFingerprint(), start, end);
   }
 
   /** An order that a former leader left unfinished is due immediately. */
@@ -104,6 +124,9 @@ public final class CertificateOrders {
   }
 
   static Instant renewal(DomainRecord domain) {
+    if (domain.hasRenewAt()) {
+      return Durations.toJava(domain.getRenewAt());
+    }
     Instant end = Durations.toJava(domain.getNotAfter());
     return end.minus(Duration.between(Durations.toJava(domain.getNotBefore()), end).dividedBy(3));
   }
@@ -118,7 +141,7 @@ public final class CertificateOrders {
     return times.stream().filter(time -> Durations.toJava(time).plus(window).isAfter(now)).toList();
   }
 
-  private static boolean hasRoom(DomainRecord domain, Instant now) {
+  static boolean hasRoom(DomainRecord domain, Instant now) {
     return within(domain.getIssuedList(), WEEK, now).size() < PER_WINDOW_MAX
         && within(domain.getAttemptsList(), HOUR, now).size() < PER_WINDOW_MAX;
   }
@@ -142,6 +165,13 @@ public final class CertificateOrders {
       DomainRecord before = ProxyCatalog.domain(draft, name);
       DomainRecord.Builder domain = before.toBuilder();
       List<Change> changes = new ArrayList<>(step.changes(draft, context, domain));
+      if (domain.getError().isEmpty() && domain.getHandshakeError().isEmpty()) {
+        domain.clearFailingSince();
+      } else if (before.getError().isEmpty()
+          && before.getHandshakeError().isEmpty()
+          && draft.featureLevel() >= FeatureLevel.ROUTE_CHANGES) {
+        domain.setFailingSince(Durations.toWire(context.now()));
+      }
       if (!domain.build().equals(before)) {
         changes.add(ProxyCatalog.put(domain));
       }
@@ -247,6 +277,7 @@ public final class CertificateOrders {
         .setFingerprint(certificate.fingerprint())
         .setNotBefore(Durations.toWire(certificate.notBefore()))
         .setNotAfter(Durations.toWire(certificate.notAfter()))
+        .clearRenewAt()
         .clearOrdering()
         .clearFailures()
         .clearAwaitsProbe()

@@ -5,17 +5,21 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.route.internal.RouteVersions;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DomainRecord;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Derives the check of each domain that the proxy should serve. */
 public final class DomainChecks {
@@ -27,11 +31,13 @@ public final class DomainChecks {
     ALL_CURRENT
   }
 
+  private record Probe(Service service, CaddyChecks.Port port) {}
+
   private final Snapshot state;
   private final ProxyDeployment proxy;
   private final DomainRollouts rollouts;
   private final List<String> hosts;
-  private final Map<ServiceId, Tasks> tasks = new HashMap<>();
+  private final Map<ServiceId, List<Task>> tasks = new HashMap<>();
 
   DomainChecks(Snapshot state, ProxyDeployment proxy) {
     this.state = state;
@@ -63,55 +69,91 @@ public final class DomainChecks {
   private DomainCheck of(String name, List<Backend> backends) {
     DomainRecord domain = ProxyCatalog.domain(state, name);
     Optional<String> rolloutError = rollouts.error(domain);
-    List<Backend> forwarded =
-        backends.stream().filter(backend -> backend.options().redirect().isEmpty()).toList();
+    List<Probe> probes = checked(backends).stream().flatMap(this::probes).toList();
     return new DomainCheck(
         name,
         domain.getFingerprint(),
         Sha256.hex(
             domain.getSecretId()
                 + rolloutError.isEmpty()
-                + forwarded.stream().map(this::revision).toList()),
+                + probes.stream().map(this::revision).toList()),
         rolloutError,
         hosts,
-        forwarded.stream().map(this::request).distinct().toList());
+        probes.stream().map(probe -> request(name, probe)).distinct().toList());
+  }
+
+  /** A service that is scaled to zero fails its domain only if no other serves a path of it. */
+  private static List<Backend> checked(List<Backend> backends) {
+    List<Backend> forwarded = backends.stream().filter(one -> one.redirect().isEmpty()).toList();
+    List<Backend> started = forwarded.stream().filter(one -> !one.isStopped()).toList();
+    return started.isEmpty() ? forwarded : started;
+  }
+
+  private Stream<Probe> probes(Backend backend) {
+    return Stream.concat(
+        Stream.of(
+            new Probe(backend.service(), CaddyChecks.Port.of(backend, commonestTarget(backend)))),
+        backend.access().auths().stream()
+            .map(auth -> new Probe(auth.service(), CaddyChecks.Port.of(auth))));
+  }
+
+  /**
+   * The check uses the virtual IP, which leads to all versions. An outdated version is preferred,
+   * because a new task that keeps crashing also runs for moments.
+   */
+  private Target commonestTarget(Backend backend) {
+    Targets targets = backend.targets();
+    if (targets.isUniform()) {
+      return targets.newest();
+    }
+    List<Target> running =
+        running(backend.service()).stream()
+            .flatMap(task -> targets.of(RouteVersions.of(task.template())).stream())
+            .toList();
+    return running.stream()
+        .distinct()
+        .max(
+            Comparator.comparingInt((Target target) -> Collections.frequency(running, target))
+                .thenComparing(target -> !target.equals(targets.newest())))
+        .orElse(targets.newest());
   }
 
   /** A change of labels keeps the spec's version. */
-  private String revision(Backend backend) {
-    Service service = backend.service();
+  private String revision(Probe probe) {
+    Service service = probe.service();
     return "%s %d %s %d %s"
         .formatted(
             service.id().value(),
             service.specVersion(),
             tasks(service),
-            backend.route().port(),
-            backend.protocol());
+            probe.port().number(),
+            probe.port().protocol());
   }
 
-  private DomainCheck.Request request(Backend backend) {
+  private DomainCheck.Request request(String domain, Probe probe) {
     return new DomainCheck.Request(
-        CaddyChecks.request(backend, ProxyCatalog.plan(state).getAccount()),
+        CaddyChecks.request(domain, probe.port(), ProxyCatalog.plan(state).getAccount()),
         "the proxy gets no response from service %s on port %d%s"
             .formatted(
-                backend.service().name(),
-                backend.route().port(),
-                tasks(backend.service()) == Tasks.NONE_RUNNING ? ": no task is running" : ""));
+                probe.service().name(),
+                probe.port().number(),
+                tasks(probe.service()) == Tasks.NONE_RUNNING ? ": no task is running" : ""));
   }
 
   /** An old task's response says nothing about a new image. */
   private Tasks tasks(Service service) {
+    List<Task> running = running(service);
+    if (running.isEmpty()) {
+      return Tasks.NONE_RUNNING;
+    }
+    return running.stream().allMatch(service.template()::isCurrent)
+        ? Tasks.ALL_CURRENT
+        : Tasks.SOME_OUTDATED;
+  }
+
+  private List<Task> running(Service service) {
     return tasks.computeIfAbsent(
-        service.id(),
-        id -> {
-          List<Task> running = ProxyCatalog.tasks(state, service).filter(proxy::serves).toList();
-          if (running.isEmpty()) {
-            return Tasks.NONE_RUNNING;
-          }
-          return running.stream().allMatch(service.template()::isCurrent)
-              ? Tasks.ALL_CURRENT
-              : Tasks.SOME_OUTDATED;
-        });
+        service.id(), id -> ProxyCatalog.tasks(state, service).filter(proxy::serves).toList());
   }
 
   /** Whether a change concerns a backend's tasks. */

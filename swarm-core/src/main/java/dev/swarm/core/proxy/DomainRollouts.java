@@ -77,15 +77,25 @@ public final class DomainRollouts {
   }
 
   private Running running(Snapshot state, TaskSpec spec, NodeId node) {
-    ByteString config =
-        TaskFiles.configs(spec).stream()
-            .flatMap(reference -> state.configs().find(reference.getConfigId()).stream())
-            .map(Config::data)
-            .findFirst()
-            .orElse(ByteString.EMPTY);
+    ByteString config = config(state, spec);
     Map<String, String> secrets = new HashMap<>();
     TaskFiles.secrets(spec).forEach(one -> secrets.put(one.getFile().getName(), one.getSecretId()));
     return new Running(state.nodeName(node), config, config.equals(desired), secrets);
+  }
+
+  private static ByteString config(Snapshot state, TaskSpec spec) {
+    return TaskFiles.configs(spec).stream()
+        .flatMap(reference -> state.configs().find(reference.getConfigId()).stream())
+        .map(Config::data)
+        .findFirst()
+        .orElse(ByteString.EMPTY);
+  }
+
+  /** Whether proxy tasks with this spec are known to have the latest routes of these domains. */
+  boolean hasRoutes(Snapshot state, TaskSpec spec, List<String> domains) {
+    ByteString config = config(state, spec);
+    return !config.isEmpty()
+        && domains.stream().allMatch(name -> routes(config, name).equals(routes(desired, name)));
   }
 
   /** Returns why some visitors do not get the domain's latest routes and certificate. */

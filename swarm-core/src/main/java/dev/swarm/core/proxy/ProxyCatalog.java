@@ -63,6 +63,10 @@ public final class ProxyCatalog {
     return state.secrets().find(domain.getSecretId());
   }
 
+  static boolean hasCertificate(Snapshot state, String domain) {
+    return certificate(state, domain(state, domain)).isPresent();
+  }
+
   static boolean isSupplied(DomainRecord domain) {
     return !domain.getCertificateSecret().isEmpty();
   }

@@ -65,10 +65,7 @@ public final class ProxyDeployment {
     plan = ProxyCatalog.plan(state);
     service = ProxyCatalog.service(state);
     served = plan.getEnabled() ? Backend.byDomain(state) : new TreeMap<>();
-    served
-        .keySet()
-        .removeIf(
-            name -> ProxyCatalog.certificate(state, ProxyCatalog.domain(state, name)).isEmpty());
+    served.keySet().removeIf(name -> !ProxyCatalog.hasCertificate(state, name));
     networks = new ProxyNetworks(state, now.minus(ROLLOUT_MAX));
     served.values().forEach(backends -> backends.removeIf(one -> obstacle(one).isPresent()));
     served.values().removeIf(List::isEmpty);
@@ -77,7 +74,14 @@ public final class ProxyDeployment {
 
   /** Returns why the proxy leaves out a backend. */
   Optional<String> obstacle(Backend backend) {
-    return backend.optionError().or(() -> networks.obstacle(backend.network()));
+    return backend
+        .optionError()
+        .or(
+            () ->
+                backend
+                    .networks()
+                    .flatMap(network -> networks.obstacle(network).stream())
+                    .findFirst());
   }
 
   SortedMap<String, List<Backend>> served() {
@@ -97,6 +101,7 @@ public final class ProxyDeployment {
       try {
         ProxyDeployment proxy = new ProxyDeployment(draft, context.now());
         changes.addAll(proxy.retireOnPausedNodes());
+        changes.addAll(new RouteRollouts(draft, proxy, context.now()).finish());
         changes.addAll(proxy.changes(context));
       } catch (RejectedException e) {
         error = e.rejection().message();
@@ -291,6 +296,11 @@ public final class ProxyDeployment {
         && (!isCurrent() || !isRunning() || (outdated().findAny().isPresent() && !isOverdue(now)));
   }
 
+  /** Returns when {@link #update} can finish a change of routes without any other event. */
+  public static Instant routesApplyAt(Snapshot state, Instant now) {
+    return RouteRollouts.nextCheck(state, now);
+  }
+
   /** Returns the nodes that keep serving old certificates or routes. */
   public static List<NodeId> outdatedNodes(Snapshot state, Instant now) {
     ProxyDeployment proxy = new ProxyDeployment(state, now);
@@ -309,7 +319,8 @@ public final class ProxyDeployment {
             .anyMatch(attachment -> attachment.getTarget().equals(id))
         && Backend.byDomain(state).values().stream()
             .flatMap(List::stream)
-            .noneMatch(backend -> backend.network().id().equals(id));
+            .flatMap(Backend::networks)
+            .noneMatch(network -> network.id().equals(id));
   }
 
   /** Whether a change can affect the proxy's configuration, or what its tasks serve. */
@@ -318,6 +329,8 @@ public final class ProxyDeployment {
     return !delta.of(StoredKinds.PROXY).isEmpty()
         || !delta.of(StoredKinds.SECRETS).isEmpty()
         || !delta.clusters().isEmpty()
+        // A forward-auth label can name any service.
+        || delta.services().stream().anyMatch(ProxyDeployment::changesEndpoint)
         || delta.services().stream()
             .flatMap(changed -> Stream.concat(changed.before().stream(), changed.after().stream()))
             .map(service -> service.spec().getAnnotations())
@@ -327,5 +340,9 @@ public final class ProxyDeployment {
         || delta.tasks().stream().anyMatch(changed -> changed.latest().serviceId().equals(proxy))
         || delta.tasks().stream().anyMatch(changed -> DrainLimits.awaitsAddress(changed.latest()))
         || delta.nodes().stream().anyMatch(Delta::concernsTasks);
+  }
+
+  private static boolean changesEndpoint(Delta.Changed<Service> changed) {
+    return !changed.before().map(Service::endpoint).equals(changed.after().map(Service::endpoint));
   }
 }

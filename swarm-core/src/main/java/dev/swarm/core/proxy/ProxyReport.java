@@ -1,8 +1,12 @@
 package dev.swarm.core.proxy;
 
+import dev.swarm.core.model.ProxyObject;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.DomainBackend;
 import dev.swarm.v1.DomainRecord;
 import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.ProxyPlan;
@@ -11,11 +15,18 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
 import java.util.stream.Stream;
 
 /** Describes the proxy and its domains to clients and to the health check. */
 public final class ProxyReport {
   private ProxyReport() {}
+
+  /** Returns the domains that services declare. */
+  public static SortedSet<String> domains(Snapshot state) {
+    return Backend.domains(state);
+  }
 
   public static ProxyStatus status(Snapshot state, Instant now) {
     ProxyPlan plan = ProxyCatalog.plan(state);
@@ -31,13 +42,7 @@ public final class ProxyReport {
       String name = entry.getKey();
       List<Backend> backends = entry.getValue();
       DomainStatus.Builder domain = status.addDomainsBuilder().setName(name);
-      for (Backend backend : backends.reversed()) {
-        domain
-            .addBackendsBuilder()
-            .setPath(backend.route().path())
-            .setService(backend.service().name())
-            .setPort(backend.route().port());
-      }
+      backends.reversed().forEach(backend -> domain.addBackends(describe(backend)));
       if (plan.getEnabled()) {
         DomainRecord stored = ProxyCatalog.domain(state, name);
         DomainCheck check = checks.get(name);
@@ -52,6 +57,35 @@ public final class ProxyReport {
     return status.build();
   }
 
+  private static DomainBackend describe(Backend backend) {
+    AccessRules access = backend.access();
+    return DomainBackend.newBuilder()
+        .setPath(backend.route().path())
+        .setService(backend.service().name())
+        .setPort(backend.route().port())
+        .setPassword(!access.passwords().isEmpty())
+        .addAllAllow(access.allowed().stream().map(subnets -> String.join(",", subnets)).toList())
+        .addAllForwardAuth(access.auths().stream().map(auth -> auth.service().name()).toList())
+        .setRedirect(backend.options().redirect().orElse(""))
+        .setRedirectPending(!backend.redirect().equals(backend.options().redirect()))
+        .setStopped(backend.isStopped())
+        .build();
+  }
+
+  /** Returns when a domain's present problem began, if the state shows that. */
+  public static Optional<Instant> failingSince(Snapshot state, String name) {
+    DomainRecord stored = ProxyCatalog.domain(state, name);
+    if (stored.hasFailingSince() && !(stored.getError() + stored.getHandshakeError()).isEmpty()) {
+      return Optional.of(Durations.toJava(stored.getFailingSince()));
+    }
+    return state
+        .table(StoredKinds.PROXY)
+        .find(ProxyObject.PLAN_ID)
+        .filter(
+            plan -> !plan.data().getPlan().getEnabled() && ProxyCatalog.hasCertificate(state, name))
+        .map(plan -> plan.meta().updatedAt());
+  }
+
   /** Whether the domain's error is from its check, so that another certificate would not help. */
   public static boolean hasCheckError(Snapshot state, DomainStatus domain) {
     return !domain.getError().isEmpty()
@@ -63,6 +97,14 @@ public final class ProxyReport {
   private static void describe(
       Snapshot state, DomainRecord stored, Instant now, DomainStatus.Builder domain) {
     boolean has = ProxyCatalog.certificate(state, stored).isPresent();
+    if (!has && DomainWildcards.isWildcard(stored.getName())) {
+      domain
+          .setState(DomainStatus.State.FAILED)
+          .setError(
+              "the proxy cannot order a wildcard certificate: supply one with \"swarm proxy certificate '%s' CERTIFICATE_SECRET KEY_SECRET\""
+                  .formatted(stored.getName()));
+      return;
+    }
     boolean valid = has && Durations.toJava(stored.getNotAfter()).isAfter(now);
     if (has) {
       domain.setExpiresAt(stored.getNotAfter());

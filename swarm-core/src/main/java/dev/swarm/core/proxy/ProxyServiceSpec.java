@@ -2,6 +2,7 @@ package dev.swarm.core.proxy;
 
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.DefaultImage;
@@ -67,7 +68,8 @@ final class ProxyServiceSpec {
     }
     served.values().stream()
         .flatMap(List::stream)
-        .map(backend -> backend.network().id())
+        .flatMap(Backend::networks)
+        .map(Network::id)
         .distinct()
         .sorted()
         .forEach(network -> spec.getTaskBuilder().addNetworksBuilder().setTarget(network));

@@ -79,6 +79,12 @@ final class WildcardCertificates {
               "no certificate was supplied for %s, and the proxy cannot order a wildcard certificate"
                   .formatted(name)));
     }
+    if (Backend.domains(state).contains(name)) {
+      throw new RejectedException(
+          Refuse.precondition(
+              "the route %s needs its certificate, and the proxy cannot order a wildcard certificate: rotate its secrets, or remove the route first"
+                  .formatted(name)));
+    }
     List<Change> changes = new ArrayList<>();
     changes.add(new Change.Remove(StoredKinds.PROXY, name));
     ProxyCatalog.domains(state)

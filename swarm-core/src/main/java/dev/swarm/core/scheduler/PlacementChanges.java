@@ -8,6 +8,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.PlacementRuleChanges;
+import dev.swarm.core.route.internal.RouteChanges;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.NodeLoad;
@@ -64,6 +65,7 @@ public final class PlacementChanges {
     PlacementRuleChanges.changedNodes(now, delta).forEach(this::addNode);
     boolean all =
         AddressReleaseDetector.anyIn(delta)
+            || RouteChanges.anyIn(delta)
             || EncryptionSupport.isExtendedBy(delta)
             || PlacementRuleChanges.affectsAllNodes(now, delta);
     if (!all && !volumesMayMove && changedNodes.isEmpty()) {

@@ -10,6 +10,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.TaskTemplate;
@@ -19,6 +20,7 @@ import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.placement.Room;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.route.internal.RouteChanges;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.TaskPolicy;
@@ -83,6 +85,10 @@ public final class Scheduler {
       if (++checked > TASKS_PER_PASS) {
         truncated = true;
         break;
+      }
+      if (RouteChanges.holdsBack(snapshot, task)) {
+        explain(task, TaskReason.AWAITS_PROXY_ERROR, now, plan);
+        continue;
       }
       (task.node().isNone() ? anywhere : preset).add(task);
       if (task.isHeld()) {

@@ -1,9 +1,12 @@
 package dev.swarm.core.spec;
 
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -11,6 +14,7 @@ import java.util.stream.Stream;
 /**
  * One entry of a service's {@link #LABEL}: the requests that the HTTPS proxy sends to it.
  *
+ * @param domain a name, or a wildcard such as {@code *.example.com}
  * @param path a prefix such as {@code /api}; empty for all paths
  */
 public record DomainRoute(String domain, String path, int port) {
@@ -24,11 +28,18 @@ public record DomainRoute(String domain, String path, int port) {
           "(?=.{1,253}$)(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\\.)+[a-z](?:[a-z0-9-]{0,61}[a-z0-9])");
   private static final Pattern ENTRY =
       Pattern.compile(
-          "([A-Za-z0-9.-]+)((?:/(?!\\.\\.?(?:[/:]|$))[\\w.~-]+)*)/?(?::([1-9]\\d{0,4}))?");
+          "((?:\\*\\.)?[A-Za-z0-9.-]+)((?:/(?!\\.\\.?(?:[/:]|$))[\\w.~-]+)*)/?(?::([1-9]\\d{0,4}))?");
 
   /** Whether a label's key is {@link #LABEL} or that of a route option. */
   public static boolean isRouteLabel(String key) {
     return key.equals(LABEL) || key.startsWith(LABEL + ".");
+  }
+
+  /** Returns the labels that define a service's routes and their options. */
+  public static SortedMap<String, String> labels(Annotations service) {
+    SortedMap<String, String> labels = new TreeMap<>(service.getLabelsMap());
+    labels.keySet().removeIf(key -> !isRouteLabel(key));
+    return labels;
   }
 
   public static boolean isDomain(String name) {
@@ -47,7 +58,21 @@ public record DomainRoute(String domain, String path, int port) {
                 parts.group(1).toLowerCase(Locale.ROOT),
                 parts.group(2).toLowerCase(Locale.ROOT),
                 port))
-        .filter(route -> isDomain(route.domain) && port <= 65_535);
+        .filter(route -> (isDomain(route.domain) || route.isWildcard()) && port <= 65_535);
+  }
+
+  public boolean isWildcard() {
+    return DomainWildcards.isWildcard(domain);
+  }
+
+  /** Returns {@code DOMAIN[/PATH]}. */
+  public String address() {
+    return domain + path;
+  }
+
+  /** Whether {@code other} is this route's path, or is below it. */
+  public boolean coversPath(String other) {
+    return (other + "/").startsWith(path + "/");
   }
 
   public static List<String> entries(ServiceSpec spec) {

@@ -11,4 +11,14 @@ public final class DomainWildcards {
   public static String covering(String domain) {
     return "*" + domain.substring(domain.indexOf('.'));
   }
+
+  /** Whether one of two different names is a wildcard that covers the other. */
+  public static boolean overlap(String one, String other) {
+    return !one.equals(other) && (covering(one).equals(other) || covering(other).equals(one));
+  }
+
+  /** Returns a host name that a domain or a wildcard matches. */
+  public static String hostOf(String domain) {
+    return domain.replace("*", "swarm-check");
+  }
 }

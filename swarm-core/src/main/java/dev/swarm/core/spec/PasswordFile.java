@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The users of an htpasswd file with bcrypt hashes. */
 public final class PasswordFile {
@@ -75,5 +76,15 @@ public final class PasswordFile {
   /** Returns each user's hash, which must stay out of configs and logs. */
   public SortedMap<String, String> hashes() {
     return Collections.unmodifiableSortedMap(hashes);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof PasswordFile file && hashes.equals(file.hashes);
+  }
+
+  @Override
+  public int hashCode() {
+    return hashes.hashCode();
   }
 }

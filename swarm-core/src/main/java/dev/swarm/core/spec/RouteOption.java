@@ -18,9 +18,13 @@ public enum RouteOption {
       "basic-auth",
       "the name of a secret that the service has (under \"secrets:\", or with --secret), or false"),
   COMPRESS("compress", "true or false"),
+  CORS_PREFLIGHT("cors-preflight", "true or false"),
+  FORWARD_AUTH(
+      "forward-auth", "SERVICE:PORT/PATH such as authelia:9091/api/authz/forward-auth, or false"),
   HEADER("header", "one line of ASCII text without braces, or nothing to remove the header"),
   PROTOCOL("protocol", "http, h2c or https"),
   REDIRECT("redirect", "another domain such as shop.example.com, without a path, or false"),
+  STICKY("sticky", "true or false"),
   STRIP_PREFIX("strip-prefix", "true or false");
 
   public static final String PREFIX = DomainRoute.LABEL + ".";
@@ -35,6 +39,15 @@ public enum RouteOption {
 
   public String label() {
     return PREFIX + key;
+  }
+
+  /** Whether the option decides which requests reach a task, or in which form. */
+  public boolean concernsTasks() {
+    return switch (this) {
+      case ALLOW, BASIC_AUTH, CORS_PREFLIGHT, FORWARD_AUTH, PROTOCOL, REDIRECT, STRIP_PREFIX ->
+          true;
+      case ACCESS_LOG, COMPRESS, HEADER, STICKY -> false;
+    };
   }
 
   String syntax() {

@@ -13,10 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +33,10 @@ public final class RouteOptionParser {
   private static final Set<String> FRAMING_HEADERS =
       Set.of("connection", "content-encoding", "content-length", "transfer-encoding", "upgrade");
 
+  private static final Pattern FORWARD_AUTH =
+      Pattern.compile(
+          "(?:http://)?([A-Za-z0-9][\\w-]{0,62})(?::([1-9]\\d{0,4}))?(/[\\w.~/%?=&:@,+-]{0,400})?");
+
   private final ServiceSpec spec;
   private final Function<String, Optional<ByteString>> secrets;
   private final Map<DomainRoute, RouteOptions> routes = new LinkedHashMap<>();
@@ -37,7 +44,12 @@ public final class RouteOptionParser {
   /** {@code name} is the key without its route. {@code scope} is empty for all routes. */
   private record Label(RouteOption option, String key, String name, String scope, String value) {
     boolean covers(DomainRoute route) {
-      return scope.isEmpty() || (address(route) + "/").startsWith(scope + "/");
+      return scope.isEmpty() || (route.address() + "/").startsWith(scope + "/");
+    }
+
+    /** Returns the path that the label names, or else the route's. */
+    String pathFor(DomainRoute route) {
+      return scope.contains("/") ? scope.substring(scope.indexOf('/')) : route.path();
     }
 
     boolean isFalse() {
@@ -122,18 +134,14 @@ public final class RouteOptionParser {
 
   private String scope(String key, String text) throws RouteOptionException {
     return DomainRoute.parse(text)
-        .map(RouteOptionParser::address)
-        .filter(scope -> routes.keySet().stream().anyMatch(route -> address(route).equals(scope)))
+        .map(DomainRoute::address)
+        .filter(scope -> routes.keySet().stream().anyMatch(route -> route.address().equals(scope)))
         .orElseThrow(
             () ->
                 invalid(
                     key,
                     "the DOMAIN[/PATH] after @ is not a route of the service; add the route to %s, or remove the option"
                         .formatted(DomainRoute.LABEL)));
-  }
-
-  private static String address(DomainRoute route) {
-    return route.domain() + route.path();
   }
 
   private BiConsumer<DomainRoute, RouteOptions> setter(Label label) throws RouteOptionException {
@@ -155,6 +163,15 @@ public final class RouteOptionParser {
         boolean on = isOn(label);
         yield (route, options) -> options.compress = on;
       }
+      case CORS_PREFLIGHT -> {
+        boolean on = isOn(label);
+        yield (route, options) -> options.corsPreflight = on;
+      }
+      case FORWARD_AUTH -> {
+        Optional<RouteOptions.ForwardAuth> endpoint =
+            label.isFalse() ? Optional.empty() : Optional.of(forwardAuth(label));
+        yield (route, options) -> options.forwardAuth = endpoint;
+      }
       case HEADER -> {
         String name = headerName(label);
         if (!label.value.matches("[ -~&&[^{}]]*")) {
@@ -171,9 +188,13 @@ public final class RouteOptionParser {
         yield (route, options) ->
             options.redirect = target.filter(domain -> !domain.equals(route.domain()));
       }
+      case STICKY -> {
+        boolean on = isOn(label);
+        yield (route, options) -> options.sticky = on;
+      }
       case STRIP_PREFIX -> {
         boolean on = isOn(label);
-        yield (route, options) -> options.stripPrefix = on && !route.path().isEmpty();
+        yield (route, options) -> options.strippedPrefix = on ? label.pathFor(route) : "";
       }
     };
   }
@@ -183,6 +204,19 @@ public final class RouteOptionParser {
       throw label.invalidValue();
     }
     return !label.isFalse();
+  }
+
+  private static RouteOptions.ForwardAuth forwardAuth(Label label) throws RouteOptionException {
+    Matcher parts = FORWARD_AUTH.matcher(label.value);
+    if (!parts.matches() || label.value.equalsIgnoreCase("true")) {
+      throw label.invalidValue();
+    }
+    int port = parts.group(2) == null ? 80 : Integer.parseInt(parts.group(2));
+    if (port > 65_535) {
+      throw label.invalidValue();
+    }
+    return new RouteOptions.ForwardAuth(
+        parts.group(1), port, Objects.requireNonNullElse(parts.group(3), "/"));
   }
 
   /** Normalizes the subnets, because Caddy fails to start with some notations that Java reads. */

@@ -15,14 +15,28 @@ public final class RouteOptions {
   /** The JSON around an option's values is shorter than this. */
   private static final int OPTION_BYTES = 400;
 
+  /** Sticky sessions need handlers of their own. */
+  private static final int STICKY_BYTES = 2000;
+
+  /**
+   * The endpoint that admits or denies each request.
+   *
+   * @param service as the label names it
+   * @param uri a path, and perhaps a query
+   */
+  public record ForwardAuth(String service, int port, String uri) {}
+
   boolean accessLog;
   List<String> allowed = List.of();
   Optional<PasswordFile> passwords = Optional.empty();
   boolean compress;
+  boolean corsPreflight;
+  Optional<ForwardAuth> forwardAuth = Optional.empty();
   final SortedMap<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   BackendProtocol protocol = BackendProtocol.HTTP;
   Optional<String> redirect = Optional.empty();
-  boolean stripPrefix;
+  boolean sticky;
+  String strippedPrefix = "";
 
   RouteOptions() {}
 
@@ -43,6 +57,15 @@ public final class RouteOptions {
     return compress;
   }
 
+  /** Whether CORS preflights need no credentials. */
+  public boolean corsPreflight() {
+    return corsPreflight;
+  }
+
+  public Optional<ForwardAuth> forwardAuth() {
+    return forwardAuth;
+  }
+
   /** Returns the response headers to set. An empty value removes the header. */
   public SortedMap<String, String> headers() {
     return Collections.unmodifiableSortedMap(headers);
@@ -57,12 +80,21 @@ public final class RouteOptions {
     return redirect;
   }
 
-  public boolean stripPrefix() {
-    return stripPrefix;
+  public boolean sticky() {
+    return sticky;
+  }
+
+  /** Returns the start of the path that the backend does not get; may be empty. */
+  public String strippedPrefix() {
+    return strippedPrefix;
+  }
+
+  public boolean needsCredentials() {
+    return passwords.isPresent() || forwardAuth.isPresent();
   }
 
   public boolean restrictsAccess() {
-    return !allowed.isEmpty() || passwords.isPresent();
+    return !allowed.isEmpty() || needsCredentials();
   }
 
   /** Returns an upper limit of what the options add to the proxy's config, or to its secret. */
@@ -73,7 +105,10 @@ public final class RouteOptions {
         + (compress ? OPTION_BYTES : 0)
         + bytes(headers.entrySet().stream().map(String::valueOf).toList(), 2, 8)
         + bytes(redirect.stream().toList(), 1, 0)
-        + (stripPrefix ? OPTION_BYTES + 2 * route.path().length() : 0);
+        + (corsPreflight ? OPTION_BYTES : 0)
+        + bytes(forwardAuth.stream().map(ForwardAuth::uri).toList(), 1, 2 * OPTION_BYTES)
+        + (sticky ? STICKY_BYTES : 0)
+        + (strippedPrefix.isEmpty() ? 0 : OPTION_BYTES + 2 * strippedPrefix.length());
   }
 
   private static int bytes(Collection<String> values, int expansion, int perValue) {

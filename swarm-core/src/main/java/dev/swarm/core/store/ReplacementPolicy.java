@@ -125,6 +125,7 @@ public final class ReplacementPolicy {
             && !paused
             && !(node != null && hasOutdatedError(replacement, node))
             && reason != TaskReason.Plain.NONE
+            && reason != TaskReason.Plain.AWAITS_PROXY
             && reason != TaskReason.Plain.AWAITS_VOLUME);
   }
 

@@ -20,8 +20,11 @@ import dev.swarm.core.store.Table;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -293,10 +296,25 @@ class DnsResolutionTest {
     }
   }
 
+  @Test
+  void proxyFindsTasksByTheirRouteVersion() {
+    twoServices();
+    String proxy = "shop_store.1.c";
+    SortedSet<Long> untagged = new TreeSet<>(Set.of(0L, 7L));
+
+    assertEquals(
+        addresses("10.0.1.5", "10.0.1.6"),
+        askAsProxy(proxy, BackendNames.shareOf(BackendNames.tasksOf(untagged, "10.0.1.100"))));
+    assertEquals(
+        addresses("255.255.255.255"),
+        askAsProxy(proxy, BackendNames.tasksExcept(untagged, "10.0.1.100")));
+  }
+
   private Answer askAsProxy(String task, String name) {
     return BackendNames.answer(
         new NetworkView(1, networks),
         new TaskId(task),
-        new Question(name.substring(0, name.length() - 1), Kind.ADDRESS));
+        new Question(name.substring(0, name.length() - 1), Kind.ADDRESS),
+        0);
   }
 }

@@ -2,16 +2,30 @@ package dev.swarm.core.permission;
 
 import static dev.swarm.core.permission.DeployerFixture.service;
 import static dev.swarm.core.permission.DeployerFixture.web;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.access.Grant;
+import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.RouteOption;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.SubscribeLogsMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RouteOptionPermissionTest {
   private final DeployerFixture shop = new DeployerFixture();
@@ -35,6 +49,43 @@ class RouteOptionPermissionTest {
                 spec ->
                     spec.getAnnotationsBuilder()
                         .putLabels(RouteOption.HEADER.label() + ".X", "1"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"*.a.test, www.a.test", "www.a.test, *.a.test"})
+  void grantForAllDomainsCapturesNoNameOfAnotherStack(String foreign, String own) {
+    shop.api.create(service("bank", "bank_web", spec -> {}));
+    Service bank = shop.api.service("bank_web");
+    ServiceSpec.Builder routed = bank.spec().toBuilder();
+    routed.getAnnotationsBuilder().putLabels(DomainRoute.LABEL, foreign);
+    Snapshot state =
+        shop.api
+            .snapshot
+            .apply(
+                shop.api.snapshot.index() + 1,
+                shop.api.snapshot.at(),
+                List.of(
+                    new Change.PutService(
+                        bank.withSpec(routed.build(), bank.endpoint(), 1, Optional.empty()))))
+            .snapshot();
+    ServiceSpec spec = web(web -> web.getAnnotationsBuilder().putLabels(DomainRoute.LABEL, own));
+
+    RejectedException denial =
+        assertThrows(
+            RejectedException.class,
+            () -> rules("domains", state).requirePut(Optional.empty(), spec));
+    assertTrue(denial.rejection().message().contains("shares names with another stack"));
+    assertDoesNotThrow(() -> rules("domains=" + own, state).requirePut(Optional.empty(), spec));
+  }
+
+  private static ServiceRules rules(String grant, Snapshot state) {
+    return new ServiceRules(
+        new Scope(
+            new Principal(
+                "ci",
+                Role.DEPLOYER,
+                Map.of(Grant.STACK, List.of("shop"), Grant.SETTING, List.of(grant))),
+            state));
   }
 
   @Test

@@ -48,6 +48,23 @@ class CaddyOptionsTest {
          "body": "{http.request.scheme} {http.request.proto} {http.request.uri} {http.request.header.X-Forwarded-Prefix}"}]}]}
       """;
 
+  /** Admits the cookie "session", and otherwise says what it was asked. */
+  private static final String AUTH =
+      """
+      {"listen": [":9091"], "automatic_https": {"disable": true}, "routes": [
+        {"match": [{"header": {"Cookie": ["session"]}}],
+         "handle": [{"handler": "static_response", "headers": {"Remote-User": ["ann"]}}]},
+        {"handle": [{"handler": "static_response", "status_code": 401, "body":
+          "{http.request.method} {http.request.uri} {http.request.header.X-Forwarded-Method} {http.request.header.X-Forwarded-Host} {http.request.header.X-Forwarded-Uri}"}]}]}
+      """;
+
+  /** Says who the user is. */
+  private static final String APP =
+      """
+      {"listen": [":8001"], "automatic_https": {"disable": true}, "routes": [{"handle": [{"handler": "static_response",
+        "body": "{http.request.host} user={http.request.header.Remote-User}{http.request.header.Remote_user}{http.request.header.X-Authentik-Groups} {http.request.body}"}]}]}
+      """;
+
   private final RouteOptionFixture shop = new RouteOptionFixture();
   private final Path directory;
   private Optional<Process> caddy = Optional.empty();
@@ -224,6 +241,119 @@ class CaddyOptionsTest {
     assertEquals("http HTTP/1.1 /up", get("a.test/up"));
   }
 
+  @Test
+  void forwardAuthAdmitsOnlyWhatItsServiceAdmitsAndNamesTheUser() throws IOException {
+    shop.serve("auth", "b.test:9091");
+    shop.serve(
+        "web",
+        "a.test:8001,a.test/public:8001,a.test/down:8001",
+        "forward-auth=auth:9091/verify",
+        "forward-auth@a.test/public=false",
+        "forward-auth@a.test/down=auth:9092");
+    start();
+
+    assertEquals(
+        "GET /verify POST a.test /x?y=1",
+        get("a.test/x?y=1", "-dbody", "-HX-Forwarded-Host: b.test"));
+    String[] forged = {
+      "-HRemote-User: eve",
+      "-HRemote_User: eve",
+      "-HX-Authentik-Groups: admins",
+      "-HCookie: session",
+      "-dbody"
+    };
+    assertEquals("a.test user=ann body", get("a.test/", forged));
+    assertEquals("a.test user= body", get("a.test/public", forged));
+    assertEquals("502", status("/down", forged));
+  }
+
+  @Test
+  void onlyPreflightsPassWithoutAPassword() throws IOException {
+    shop.serve(
+        "web", "a.test:8000,a.test/api:8000", "basic-auth=users", "cors-preflight@a.test/api=true");
+    start();
+
+    String[] preflight = {
+      "-XOPTIONS", "-HOrigin: https://b.test", "-HAccess-Control-Request-Method: PUT"
+    };
+    assertEquals("200", status("/api", preflight));
+    assertEquals("401", status("/", preflight));
+    assertEquals("401", status("/api", "-XOPTIONS"));
+    assertEquals("401", status("/api", preflight[1], preflight[2]));
+    assertEquals("200", status("/api", "-uann:secret"));
+  }
+
+  @Test
+  void exactNameWinsOverAWildcardAlsoWithATrailingDot() throws IOException {
+    shop.serve("tenants", "*.a.test:8001");
+    shop.serve("web", "www.a.test/app:8000", "basic-auth=users");
+    start();
+
+    assertEquals("ann.a.test user=", get("ann.a.test/"));
+    assertEquals("ann.a.test user=", get("ann.a.test/", "-HHost: ann.a.test.:443"));
+    for (String host : List.of("www.a.test", "www.a.test.")) {
+      assertEquals("401", get(host + "/app", "-w%{http_code}"), host);
+      assertEquals("404", get(host + "/", "-w%{http_code}"), host);
+    }
+  }
+
+  @Test
+  void scopedStripPrefixStripsThePathThatItsLabelNames() throws IOException {
+    shop.serve(
+        "web",
+        "a.test/api:8000,a.test/api/admin:8000",
+        "strip-prefix@a.test/api=true",
+        "basic-auth@a.test/api/admin=users");
+    start();
+
+    assertEquals("http HTTP/1.1 /admin/x /api", get("a.test/api/admin/x", "-uann:secret"));
+  }
+
+  /** No daemon answers here, so each request takes the fallback. */
+  @Test
+  void virtualIpReachesAnOutdatedVersionInItsOwnWay() throws IOException {
+    shop.serve(
+        shop.version(
+            1, false, "a.test/api:8000", "basic-auth=users", "strip-prefix=true", "protocol=h2c"));
+    shop.serve(shop.version(2, true, "a.test/api:9000", "sticky=true", "compress=true"));
+    start();
+
+    assertEquals("401", status("/api/x"));
+    assertEquals("http HTTP/2.0 /x /api", get("a.test/api/x", "-uann:secret", "-dbody"));
+  }
+
+  @Test
+  void compressionKeepsEventStreamsAndValidatorsWorking() throws IOException {
+    shop.serve("web", "a.test:8002", "compress=true");
+    start();
+    String script =
+        """
+        import http.client, http.server, ssl, threading
+        class Site(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.send_response(304 if self.headers["If-None-Match"] == '"1"' else 200)
+                self.send_header("Content-Type", "text/" + self.path[1:])
+                self.send_header("ETag", '"1"')
+                self.end_headers()
+                if self.path == "/event-stream":
+                    threading.Event().wait()
+                self.wfile.write(b"x" * 2000)
+            def log_message(self, *unused):
+                pass
+        threading.Thread(target=http.server.ThreadingHTTPServer(("", 8002), Site).serve_forever, daemon=True).start()
+        def get(path, tag=""):
+            proxy = http.client.HTTPSConnection("127.0.0.1", timeout=30, context=ssl._create_unverified_context())
+            proxy.request("GET", path, headers={"Host": "a.test", "Accept-Encoding": "gzip", "If-None-Match": tag})
+            return proxy.getresponse()
+        page = get("/plain")
+        print(page.headers["Content-Encoding"], get("/plain", page.headers["ETag"]).status, get("/event-stream").status)
+        """;
+
+    assertEquals(
+        "gzip 304 200",
+        run(List.of("nsenter", "-n", "-t" + caddy.orElseThrow().pid(), "python3", "-c", script)));
+  }
+
   private String officeStatusWithProxyHeader(String from, String client) throws IOException {
     String script =
         """
@@ -252,6 +382,8 @@ class CaddyOptionsTest {
     config.withObject("/storage").put("root", directory.toString());
     ObjectNode servers = config.withObject("/apps/http/servers");
     servers.set("plain", json.readTree(BACKEND));
+    servers.set("auth", json.readTree(AUTH));
+    servers.set("app", json.readTree(APP));
     servers.set("secure", json.readTree(BACKEND.replace("8000", "8443")));
     servers.withArray("/secure/tls_connection_policies").addObject();
     Files.writeString(directory.resolve("config.json"), config.toString());
@@ -259,7 +391,7 @@ class CaddyOptionsTest {
     String script =
         """
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test \\
-          -addext subjectAltName=DNS:a.test,DNS:www.a.test,DNS:b.test -keyout key -out chain
+          -addext subjectAltName=DNS:a.test,DNS:www.a.test,DNS:b.test,DNS:*.a.test -keyout key -out chain
         cat chain key >site.pem
         ip link set lo up
         ip route add local 10.0.0.0/8 dev lo

@@ -154,7 +154,8 @@ class ProxyTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "*.example.com",
+        "*.*.example.com",
+        "a*.example.com",
         "localhost",
         "192.0.2.1",
         "a..com",

@@ -6,6 +6,7 @@ import dev.swarm.core.control.secret.SecretControl;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.pki.SiteCertificate;
+import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.StackLabel;
@@ -90,7 +91,10 @@ final class RouteOptionFixture {
 
   /** Deploys a site with its certificates, and returns the warnings. */
   String serve(String name, String routes, String... options) {
-    ServiceSpec spec = site(name, routes, options);
+    return serve(site(name, routes, options));
+  }
+
+  String serve(ServiceSpec spec) {
     String warnings = cluster.submit(spec);
     Instant now = cluster.now();
     for (String domain :
@@ -104,6 +108,16 @@ final class RouteOptionFixture {
     }
     settle();
     return warnings;
+  }
+
+  /** Returns a site with another image. With {@code canary}, the old tasks keep running. */
+  ServiceSpec version(int number, boolean canary, String routes, String... options) {
+    ServiceSpec.Builder spec = site("web", routes, options).toBuilder();
+    spec.getTaskBuilder().getContainerBuilder().setImage("web:" + number);
+    if (canary) {
+      spec.getAnnotationsBuilder().putLabels(CanaryPolicy.COUNT_LABEL, "1");
+    }
+    return spec.build();
   }
 
   /** Stores options without validating them, as an older leader does. */
@@ -128,8 +142,8 @@ final class RouteOptionFixture {
     settle();
   }
 
-  private void settle() {
-    for (int i = 0; i < 3; i++) {
+  void settle() {
+    for (int i = 0; i < 4; i++) {
       cluster.run();
       cluster.accept(ProxyDeployment.update());
     }

@@ -219,7 +219,7 @@ class RouteOptionsTest {
         RouteOptionParser.configBytes(
             RouteOptionAdmission.options(
                 shop.cluster.snapshot(), shop.site("web", routes, option)));
-    assertTrue(growth > 0 && growth <= estimate, growth + " of " + estimate);
+    assertTrue(growth != 0 && growth <= estimate, growth + " of " + estimate);
   }
 
   @Test

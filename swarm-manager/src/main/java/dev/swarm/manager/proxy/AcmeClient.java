@@ -30,6 +30,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.shredzone.acme4j.AccountBuilder;
@@ -37,11 +39,14 @@ import org.shredzone.acme4j.Authorization;
 import org.shredzone.acme4j.Login;
 import org.shredzone.acme4j.Order;
 import org.shredzone.acme4j.Problem;
+import org.shredzone.acme4j.RenewalInfo;
 import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.Status;
 import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeNotSupportedException;
+import org.shredzone.acme4j.exception.AcmeProtocolException;
 import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.shredzone.acme4j.exception.AcmeServerException;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
@@ -53,6 +58,9 @@ import org.slf4j.LoggerFactory;
 final class AcmeClient {
   private static final Logger LOG = LoggerFactory.getLogger(AcmeClient.class);
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
+
+  /** Concurrent first logins would each register the account, which a CA may reject. */
+  private static final Lock LOGIN = new ReentrantLock();
 
   private AcmeClient() {}
 
@@ -69,24 +77,16 @@ final class AcmeClient {
   }
 
   static SiteCertificate order(
-      ProxyPlan plan, String domain, HttpEnvironment environment, SecureRandom random, Clock clock)
+      ProxyPlan plan,
+      String domain,
+      Optional<X509Certificate> replaced,
+      HttpEnvironment environment,
+      SecureRandom random,
+      Clock clock)
       throws IOException {
     HttpClient http = client(plan.getSettings(), environment);
     try {
-      Session session =
-          new Session(
-              URI.create(plan.getSettings().getAcmeDirectory()),
-              new GenericAcmeProvider() {
-                @Override
-                public HttpClient createHttpClient(NetworkSettings settings) {
-                  return http;
-                }
-              });
-      Order order =
-          login(session, keyOf(plan.getAccount()), plan.getSettings().getEmail())
-              .newOrder()
-              .domain(domain)
-              .create();
+      Order order = newOrder(loginAlone(session(plan, http), plan), domain, replaced);
       for (Authorization authorization : order.getAuthorizations()) {
         authorize(authorization);
       }
@@ -119,6 +119,68 @@ final class AcmeClient {
       throw new InterruptedIOException("the manager is stopping");
     } finally {
       http.shutdownNow();
+    }
+  }
+
+  static Optional<ProxyHost.RenewalWindow> renewalWindow(
+      ProxyPlan plan, X509Certificate certificate, HttpEnvironment environment) throws IOException {
+    HttpClient http = client(plan.getSettings(), environment);
+    try {
+      Session session = session(plan, http);
+      // The request is not signed, so it needs no account URL.
+      RenewalInfo info =
+          new Login(session.getServerUri().toURL(), keyOf(plan.getAccount()), session)
+              .bindRenewalInfo(certificate);
+      Optional<Instant> askAgain = info.fetch();
+      return Optional.of(
+          new ProxyHost.RenewalWindow(
+              info.getSuggestedWindowStart(), info.getSuggestedWindowEnd(), askAgain));
+    } catch (AcmeNotSupportedException e) {
+      return Optional.empty();
+    } catch (AcmeException
+        | AcmeProtocolException
+        | CredentialException
+        | GeneralSecurityException e) {
+      throw new IOException(Reason.of(e), e);
+    } finally {
+      http.shutdownNow();
+    }
+  }
+
+  private static Session session(ProxyPlan plan, HttpClient http) {
+    return new Session(
+        URI.create(plan.getSettings().getAcmeDirectory()),
+        new GenericAcmeProvider() {
+          @Override
+          public HttpClient createHttpClient(NetworkSettings settings) {
+            return http;
+          }
+        });
+  }
+
+  /** A CA exempts a replacement from its rate limits, but accepts only one for a certificate. */
+  private static Order newOrder(Login login, String domain, Optional<X509Certificate> replaced)
+      throws AcmeException {
+    if (replaced.isPresent()) {
+      try {
+        return login.newOrder().domain(domain).replaces(replaced.get()).create();
+      } catch (AcmeServerException | AcmeProtocolException e) {
+        LOG.debug(
+            "cannot order a replacement for {}, so ordering a new certificate: {}",
+            domain,
+            Printable.of(Reason.of(e)));
+      }
+    }
+    return login.newOrder().domain(domain).create();
+  }
+
+  private static Login loginAlone(Session session, ProxyPlan plan)
+      throws AcmeException, GeneralSecurityException, CredentialException, InterruptedException {
+    LOGIN.lockInterruptibly();
+    try {
+      return login(session, keyOf(plan.getAccount()), plan.getSettings().getEmail());
+    } finally {
+      LOGIN.unlock();
     }
   }
 

@@ -4,6 +4,7 @@ import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.pki.TlsContexts;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.proxy.DomainCheck;
+import dev.swarm.core.spec.DomainWildcards;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +68,7 @@ final class DomainCheckClient {
     SSLSocket socket = (SSLSocket) TlsContexts.unverified().getSocketFactory().createSocket();
     try {
       SSLParameters parameters = socket.getSSLParameters();
-      parameters.setServerNames(List.of(new SNIHostName(check.domain())));
+      parameters.setServerNames(List.of(new SNIHostName(DomainWildcards.hostOf(check.domain()))));
       socket.setSSLParameters(parameters);
       socket.setSoTimeout(CONNECT_MILLIS);
       socket.connect(new InetSocketAddress(host, 443), CONNECT_MILLIS);

@@ -8,6 +8,8 @@ import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.ProxyPlan;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -55,9 +57,17 @@ public record NetworkProxyHost(
   }
 
   @Override
-  public CompletionStage<SiteCertificate> order(ProxyPlan plan, String domain) {
+  public CompletionStage<SiteCertificate> order(
+      ProxyPlan plan, String domain, Optional<X509Certificate> replaced) {
     return start(
-        () -> withAcme4j(() -> AcmeClient.order(plan, domain, ENVIRONMENT, random, clock)));
+        () ->
+            withAcme4j(() -> AcmeClient.order(plan, domain, replaced, ENVIRONMENT, random, clock)));
+  }
+
+  @Override
+  public CompletionStage<Optional<RenewalWindow>> renewalWindow(
+      ProxyPlan plan, X509Certificate certificate) {
+    return start(() -> withAcme4j(() -> AcmeClient.renewalWindow(plan, certificate, ENVIRONMENT)));
   }
 
   @Override

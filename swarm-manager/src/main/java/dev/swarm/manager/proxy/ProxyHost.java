@@ -5,7 +5,9 @@ import dev.swarm.core.proxy.DomainCheck;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.ProxyPlan;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The network calls that the proxy needs from its leader. No method blocks. */
@@ -31,10 +33,23 @@ public interface ProxyHost {
     }
   }
 
+  /**
+   * When a CA wants a certificate renewed.
+   *
+   * @param askAgain the time that the CA suggests for the next request
+   */
+  record RenewalWindow(Instant start, Instant end, Optional<Instant> askAgain) {}
+
   /** Creates a key. The CA learns of it with the first order. */
   AcmeAccount newAccount() throws IOException;
 
-  CompletionStage<SiteCertificate> order(ProxyPlan plan, String domain);
+  /** {@code replaced} is the certificate that the order renews, if any. */
+  CompletionStage<SiteCertificate> order(
+      ProxyPlan plan, String domain, Optional<X509Certificate> replaced);
+
+  /** Returns empty if the CA does not say when to renew certificates. */
+  CompletionStage<Optional<RenewalWindow>> renewalWindow(
+      ProxyPlan plan, X509Certificate certificate);
 
   /** Returns whether the domain's challenge URL leads to this swarm's proxy. Does not fail. */
   CompletionStage<Boolean> probe(ProxyPlan plan, String domain);

@@ -57,6 +57,7 @@ public final class ProxyRunner implements CommitListener {
   // On the event loop.
   private final Map<String, Instant> orders = new HashMap<>();
   private final DomainChecker checker;
+  private final RenewalChecker renewals;
   private final CallQueue probeCalls;
   private final Set<String> probing = new HashSet<>();
 
@@ -73,6 +74,7 @@ public final class ProxyRunner implements CommitListener {
     this.events = events;
     this.clock = clock;
     checker = new DomainChecker(requests, host, events, clock);
+    renewals = new RenewalChecker(requests, host, events, clock);
     probeCalls = new CallQueue(events);
   }
 
@@ -122,10 +124,17 @@ public final class ProxyRunner implements CommitListener {
       }
     }
     checker.update(DomainChecks.due(state, now));
+    renewals.check(state, now);
     Instant probeAgain = probe(work.probes(), ProxyCatalog.plan(state), now);
     Instant rollOutAgain = rollOut(state, now);
     Instant next =
-        Collections.min(List.of(work.next(), now.plus(INTERVAL), probeAgain, rollOutAgain));
+        Collections.min(
+            List.of(
+                work.next(),
+                now.plus(INTERVAL),
+                probeAgain,
+                rollOutAgain,
+                ProxyDeployment.routesApplyAt(state, now)));
     timer = events.schedule(Duration.between(now, next), this::wake);
   }
 
@@ -195,7 +204,7 @@ public final class ProxyRunner implements CommitListener {
 
   private CompletionStage<Decision<Snapshot>> askCa(
       ProxyPlan plan, String domain, boolean probeWorks) {
-    return host.order(plan, domain)
+    return host.order(plan, domain, CertificateOrders.ordered(requests.snapshot(), domain))
         .handle(
             (certificate, failure) ->
                 failure == null

@@ -112,7 +112,9 @@ public final class HealthReportFormatter {
         text(problem, "Kind"),
         text(problem, "Object"),
         text(problem, "Severity"),
-        ago(problem.path("Since"), now));
+        (problem.path("StartUnknown").asBoolean()
+            ? "first seen " + ago(problem.path("Since"), now).toLowerCase(Locale.ROOT)
+            : ago(problem.path("Since"), now)));
   }
 
   private static String ago(JsonNode time, Instant now) {

@@ -5,6 +5,8 @@ import dev.swarm.v1.DomainBackend;
 import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.ProxyStatus;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Formats the proxy's domains. */
 public final class ProxyFormatter {
@@ -12,7 +14,8 @@ public final class ProxyFormatter {
 
   public static String table(ProxyStatus status) {
     TerminalTextBuilder text =
-        new TerminalTextBuilder().line("DOMAIN\tSERVICE\tSTATUS\tEXPIRES\tNEXT ORDER\tERROR");
+        new TerminalTextBuilder()
+            .line("DOMAIN\tSERVICE\tSTATUS\tEXPIRES\tNEXT ORDER\tERROR\tRULES");
     for (DomainStatus domain : status.getDomainsList()) {
       String state =
           switch (domain.getState()) {
@@ -26,13 +29,32 @@ public final class ProxyFormatter {
                 "\t",
                 domain.getName() + backend.getPath(),
                 backend.getService() + ":" + backend.getPort(),
-                state,
+                backend.getStopped() && domain.getState() == DomainStatus.State.SERVING
+                    ? "Stopped"
+                    : state,
                 time(domain.getExpiresAt()),
                 time(domain.getNextOrderAt()),
-                domain.getError().replace('\t', ' ')));
+                domain.getError().replace('\t', ' '),
+                rules(backend)));
       }
     }
     return ColumnAligner.align(text.toString());
+  }
+
+  private static String rules(DomainBackend backend) {
+    List<String> rules = new ArrayList<>();
+    backend.getAllowList().forEach(subnets -> rules.add("allow " + subnets));
+    if (backend.getPassword()) {
+      rules.add("basic-auth");
+    }
+    backend.getForwardAuthList().forEach(service -> rules.add("forward-auth " + service));
+    if (!backend.getRedirect().isEmpty()) {
+      rules.add(
+          "redirect "
+              + backend.getRedirect()
+              + (backend.getRedirectPending() ? " (waits for its certificate)" : ""));
+    }
+    return String.join("; ", rules);
   }
 
   private static String time(Timestamp time) {

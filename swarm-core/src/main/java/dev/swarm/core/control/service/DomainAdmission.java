@@ -3,15 +3,16 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Network;
-import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.route.internal.MainNetwork;
+import dev.swarm.core.route.internal.RouteChanges;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.StoredKinds;
 import docker.swarmkit.v1.EndpointSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;
@@ -32,6 +33,7 @@ public final class DomainAdmission {
   private DomainAdmission() {}
 
   static Optional<Rejection> check(SpecChange change) {
+    WiderAccess.warn(change);
     return routes(change).or(() -> RouteOptionAdmission.check(change));
   }
 
@@ -44,12 +46,7 @@ public final class DomainAdmission {
     }
     Snapshot state = change.state();
     boolean same = old.map(DomainRoute::entries).equals(Optional.of(entries));
-    if (!same
-        && state
-            .table(StoredKinds.PROXY)
-            .find(ProxyObject.PLAN_ID)
-            .filter(plan -> plan.data().getPlan().getEnabled())
-            .isEmpty()) {
+    if (!same && !RouteChanges.isProxyEnabled(state)) {
       change.warn(
           "service %s has a domain, but the proxy is disabled; an administrator can run 'swarm proxy enable'"
               .formatted(spec.getAnnotations().getName()));
@@ -59,7 +56,7 @@ public final class DomainAdmission {
             !wasUnreachable && !isReachable(state, spec),
             "a service with a domain needs an overlay network and the endpoint mode vip: add one"
                 + " with --network")
-        .or(() -> same ? Checks.OK : syntax(entries))
+        .or(() -> same ? Checks.OK : syntax(entries).or(() -> wildcards(state, spec)))
         .or(() -> same && haveOneOwner(old.orElseThrow(), spec) ? Checks.OK : conflict(change));
   }
 
@@ -74,11 +71,19 @@ public final class DomainAdmission {
                     entry ->
                         Checks.refuseIf(
                             DomainRoute.parse(entry).isEmpty(),
-                            "invalid entry '%s' in the label %s: write %s, without wildcards"
+                            "invalid entry '%s' in the label %s: write %s"
                                 .formatted(
                                     HostPort.excerpt(entry),
                                     DomainRoute.LABEL,
                                     DomainRoute.SYNTAX))));
+  }
+
+  private static Optional<Rejection> wildcards(Snapshot state, ServiceSpec spec) {
+    return Checks.refuseIf(
+        state.featureLevel() < FeatureLevel.ROUTE_CHANGES
+            && DomainRoute.of(spec).stream().anyMatch(DomainRoute::isWildcard),
+        "a wildcard route needs feature level %d, but the swarm is at level %d: upgrade all managers"
+            .formatted(FeatureLevel.ROUTE_CHANGES, state.featureLevel()));
   }
 
   private static boolean isReachable(Snapshot state, ServiceSpec spec) {
@@ -86,16 +91,20 @@ public final class DomainAdmission {
         && network(state, spec).isPresent();
   }
 
-  /** Returns the network that the proxy joins for the service; one of its stack if possible. */
+  /** Returns the network that the proxy joins for the service. */
   public static Optional<Network> network(Snapshot state, ServiceSpec spec) {
-    String stack = StackLabel.of(spec.getAnnotations());
+    return networks(state, spec).stream().findFirst();
+  }
+
+  /** Returns the networks on which the proxy could reach the service, the best first. */
+  public static List<Network> networks(Snapshot state, ServiceSpec spec) {
     return spec.getTask().getNetworksList().stream()
         .flatMap(attachment -> Networks.find(attachment.getTarget(), state).stream())
         .filter(network -> network.spansNodes() && !network.isIngress())
-        .min(
+        .sorted(
             Comparator.comparing(
-                network ->
-                    !StackLabel.of(network.object().getSpec().getAnnotations()).equals(stack)));
+                network -> network.object().getSpec(), MainNetwork.order(spec.getAnnotations())))
+        .toList();
   }
 
   /** Whether two services may share a domain. */
@@ -107,8 +116,7 @@ public final class DomainAdmission {
   private static Optional<Rejection> conflict(SpecChange change) {
     ServiceSpec spec = change.spec();
     List<DomainRoute> wanted = DomainRoute.of(spec);
-    if (wanted.stream().map(route -> route.domain() + route.path()).distinct().count()
-        < wanted.size()) {
+    if (wanted.stream().map(DomainRoute::address).distinct().count() < wanted.size()) {
       return Optional.of(
           Refuse.invalid("the label " + DomainRoute.LABEL + " names a domain and path twice"));
     }

@@ -3,6 +3,7 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.net.HostPort;
@@ -15,7 +16,10 @@ import dev.swarm.core.spec.RouteOptions;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,12 +39,79 @@ public final class RouteOptionAdmission {
   public static Map<DomainRoute, RouteOptions> options(Snapshot state, ServiceSpec spec)
       throws RouteOptionException {
     // An older manager could become the leader, and would serve the route without its options.
-    if (state.featureLevel() < FeatureLevel.PROJECT_STATE && RouteOption.anyIn(spec)) {
-      throw new RouteOptionException(
-          "route options need feature level %d, but the swarm is at level %d: upgrade all managers"
-              .formatted(FeatureLevel.PROJECT_STATE, state.featureLevel()));
+    for (String key : RouteOption.labels(spec).keySet()) {
+      int level = RouteOption.of(key).map(RouteOptionAdmission::featureLevel).orElse(0);
+      if (state.featureLevel() < level) {
+        throw new RouteOptionException(
+            "route options need feature level %d, but the swarm is at level %d: upgrade all managers"
+                .formatted(level, state.featureLevel()));
+      }
     }
     return RouteOptionParser.parse(spec, id -> state.secrets().find(id).map(Secret::data));
+  }
+
+  private static int featureLevel(RouteOption option) {
+    return switch (option) {
+      case CORS_PREFLIGHT, FORWARD_AUTH, STICKY -> FeatureLevel.ROUTE_CHANGES;
+      case ACCESS_LOG, ALLOW, BASIC_AUTH, COMPRESS, HEADER, PROTOCOL, REDIRECT, STRIP_PREFIX ->
+          FeatureLevel.PROJECT_STATE;
+    };
+  }
+
+  /**
+   * Returns the service that a {@code forward-auth} label names. It must be one that the protected
+   * service can reach anyway, or the proxy would open other stacks to a deployer.
+   */
+  public static Service authService(
+      Snapshot state, ServiceSpec spec, RouteOptions.ForwardAuth endpoint)
+      throws RouteOptionException {
+    Service service =
+        named(state, spec, endpoint)
+            .orElseThrow(
+                () ->
+                    new RouteOptionException(
+                        "its forward-auth service %s does not exist"
+                            .formatted(endpoint.service())));
+    List<Network> own = DomainAdmission.networks(state, spec);
+    boolean inOneStack =
+        !StackLabel.of(spec.getAnnotations()).isEmpty()
+            && DomainAdmission.haveOneOwner(spec, service.spec());
+    if (!inOneStack
+        && DomainAdmission.networks(state, service.spec()).stream().noneMatch(own::contains)) {
+      throw new RouteOptionException(
+          "the forward-auth service %s is not in the same stack: attach both services to one overlay network"
+              .formatted(endpoint.service()));
+    }
+    return service;
+  }
+
+  private static Optional<Service> named(
+      Snapshot state, ServiceSpec spec, RouteOptions.ForwardAuth endpoint) {
+    return state
+        .serviceNamed(StackLabel.of(spec.getAnnotations()) + "_" + endpoint.service())
+        .or(() -> state.serviceNamed(endpoint.service()));
+  }
+
+  /** Returns the warnings that hold for as long as the service keeps its spec. */
+  static List<String> warnings(Snapshot state, ServiceSpec spec) {
+    Map<DomainRoute, RouteOptions> routes = served(state, spec);
+    List<String> warnings = new ArrayList<>();
+    for (PortConfig port : spec.getEndpoint().getPortsList()) {
+      routes.keySet().stream()
+          .filter(route -> routes.get(route).restrictsAccess())
+          .filter(
+              route ->
+                  port.getProtocol() == PortConfig.Protocol.TCP
+                      && port.getTargetPort() == route.port())
+          .findFirst()
+          .ifPresent(
+              route ->
+                  warnings.add(
+                      "access to %s is restricted, but service %s also publishes its port %d without that restriction: remove the published port"
+                          .formatted(
+                              route.address(), spec.getAnnotations().getName(), route.port())));
+    }
+    return warnings;
   }
 
   static Optional<Rejection> check(SpecChange change) {
@@ -84,6 +155,7 @@ public final class RouteOptionAdmission {
     Map<DomainRoute, RouteOptions> routes;
     try {
       routes = options(state, change.spec());
+      checkAuthServices(change, routes.values());
     } catch (RouteOptionException e) {
       return Optional.of(Refuse.invalid(String.valueOf(e.getMessage())));
     }
@@ -102,11 +174,24 @@ public final class RouteOptionAdmission {
             .formatted(ALL_KIB_MAX));
   }
 
+  /** The same deploy may yet create the service. Until then, the proxy denies all requests. */
+  private static void checkAuthServices(SpecChange change, Collection<RouteOptions> routes)
+      throws RouteOptionException {
+    for (RouteOptions options : routes) {
+      Optional<RouteOptions.ForwardAuth> endpoint = options.forwardAuth();
+      if (endpoint.isPresent()
+          && change.origin() == SpecChange.Origin.REQUEST
+          && named(change.state(), change.spec(), endpoint.get()).isPresent()) {
+        var unused = authService(change.state(), change.spec(), endpoint.get());
+      }
+    }
+  }
+
   private static int bytes(Snapshot state, ServiceSpec spec) {
     return RouteOptionParser.configBytes(served(state, spec));
   }
 
-  private static Map<DomainRoute, RouteOptions> served(Snapshot state, ServiceSpec spec) {
+  static Map<DomainRoute, RouteOptions> served(Snapshot state, ServiceSpec spec) {
     try {
       return options(state, spec);
     } catch (RouteOptionException e) {
@@ -144,7 +229,7 @@ public final class RouteOptionAdmission {
       Map<DomainRoute, RouteOptions> routes, Predicate<RouteOptions> filter) {
     return routes.entrySet().stream()
         .filter(route -> filter.test(route.getValue()))
-        .map(route -> route.getKey().domain() + route.getKey().path());
+        .map(route -> route.getKey().address());
   }
 
   /** A rule for shop.example.com/admin does not protect www.example.com/admin. */

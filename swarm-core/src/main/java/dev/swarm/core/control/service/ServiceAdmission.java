@@ -9,6 +9,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.rollout.Rollouts;
+import dev.swarm.core.route.internal.RouteChanges;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.EmbeddedService;
@@ -128,6 +129,7 @@ public final class ServiceAdmission {
     Endpoint endpoint = EndpointAllocator.allocate(change);
     Service made =
         change.old().isPresent() ? update(change.old().get(), endpoint) : create(endpoint);
+    change.old().flatMap(old -> RouteChanges.record(state, old, made)).ifPresent(change::add);
     List<Change> changes =
         Stream.concat(Stream.of(new Change.PutService(made)), change.changes().stream()).toList();
     if (change.origin() != Origin.ADOPTION) {
@@ -265,7 +267,9 @@ public final class ServiceAdmission {
 
   private Optional<UpdateStatus> status(Service old, boolean sameTasks) {
     if (change.origin().isRollback()) {
-      UpdateStatus.Builder started = UpdateRules.startingRollback(state, old, rollbackReason, now);
+      UpdateStatus.Builder started =
+          UpdateRules.startingRollback(
+              state, old, WiderAccess.inStatus(change) + rollbackReason, now);
       return Optional.of(
           started
               .setCanaryFailure(canaryFailure)

@@ -35,6 +35,7 @@ public final class ServiceWarnings {
                     .ifPresent(found -> networks.put(target, ToWire.network(found))));
     List<String> warnings = new ArrayList<>(AttachmentWarnings.of(spec, networks));
     warnings.addAll(LabelScope.warnings(spec));
+    warnings.addAll(RouteOptionAdmission.warnings(state, spec));
     LocalVolumeWarning.of(spec, nodes, () -> rescheduleDefault(state)).ifPresent(warnings::add);
     MountWarnings.ofStartFirst(spec).ifPresent(warnings::add);
     HostAddressWarning.of(ToWire.service(service), nodes).ifPresent(warnings::add);

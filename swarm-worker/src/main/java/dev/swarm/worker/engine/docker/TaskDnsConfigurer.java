@@ -1,6 +1,8 @@
 package dev.swarm.worker.engine.docker;
 
 import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.route.internal.MainNetwork;
+import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.worker.network.Places;
 import dev.swarm.worker.network.names.DnsDefaults;
 import dev.swarm.worker.network.names.HostsFile;
@@ -17,6 +19,8 @@ import java.util.Optional;
  * look as in Docker's swarm mode. Thread-safe.
  */
 final class TaskDnsConfigurer {
+  private static final int SHORT_ID = 12;
+
   private final EngineApi api;
   private final DnsDefaults defaults;
 
@@ -64,6 +68,7 @@ final class TaskDnsConfigurer {
   List<ContainerNetwork> withHostsFileOptions(
       Task task, String containerId, List<ContainerNetwork> networks) {
     List<ContainerNetwork> result = new ArrayList<>();
+    boolean hasChoice = networks.stream().filter(network -> !isIngress(task, network)).count() > 1;
     for (ContainerNetwork network : ingressLast(task, networks)) {
       Map<String, String> options = new HashMap<>(network.driverOptions());
       if (!network.address().isEmpty()) {
@@ -74,10 +79,40 @@ final class TaskDnsConfigurer {
         } else if (HostsFile.hasMappedAddresses(api.settings().version())) {
           options.put(HostsFile.UNMAP_OPTION, path);
         }
+        Optional<String> main = mainAddress(task).filter(unused -> hasChoice);
+        if (main.isPresent() && (main.get().equals(network.address()) || !result.isEmpty())) {
+          options.put(HostsFile.REORDER_OPTION, path);
+          options.put(
+              HostsFile.FIRST_OPTION,
+              (main.get() + " " + routedHostName(task, containerId)).strip());
+        }
       }
       result.add(network.withOptions(options));
     }
     return result;
+  }
+
+  /** Returns empty if the task has no domain, or its host name is not known yet. */
+  private static String routedHostName(Task task, String containerId) {
+    if (!task.getServiceAnnotations().containsLabels(DomainRoute.LABEL)
+        || containerId.equals(HostsFile.ANY_CONTAINER)) {
+      return "";
+    }
+    String configured = task.getSpec().getContainer().getHostname();
+    return configured.isEmpty()
+        ? containerId.substring(0, Math.min(SHORT_ID, containerId.length()))
+        : configured;
+  }
+
+  private static Optional<String> mainAddress(Task task) {
+    return Places.of(task).stream()
+        .filter(attachment -> !attachment.getNetwork().getSpec().getIngress())
+        .min(
+            Comparator.comparing(
+                attachment -> attachment.getNetwork().getSpec(),
+                MainNetwork.order(task.getServiceAnnotations())))
+        .flatMap(Places::address)
+        .map(Ipv4::toString);
   }
 
   private static boolean isIngress(Task task, ContainerNetwork network) {

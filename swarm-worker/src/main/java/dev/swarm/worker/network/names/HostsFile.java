@@ -36,6 +36,12 @@ public final class HostsFile {
    */
   public static final String UNMAP_OPTION = "dev.swarm.unmap-in-hosts";
 
+  /** The driver option that names the hosts file for {@link #putFirst}. */
+  public static final String REORDER_OPTION = "dev.swarm.reorder-hosts";
+
+  /** The driver option with the entry for {@link #putFirst}. */
+  public static final String FIRST_OPTION = "dev.swarm.first-in-hosts";
+
   /** Stands for the container's ID in a {@link #path}, until {@link #unmap} finds the container. */
   public static final String ANY_CONTAINER = "*";
 
@@ -43,6 +49,8 @@ public final class HostsFile {
   private static final int BYTES_MAX = 1 << 20;
   private static final Pattern PATH = Pattern.compile("/[^\\x00]*/containers/[0-9a-f]{64}/hosts");
   private static final Pattern ANY_PATH = Pattern.compile("(/[^\\x00]*/containers)/\\*/hosts");
+
+  private static final Pattern ENTRY = Pattern.compile("([\\d.]+)(?: ([\\w.-]+))?");
 
   private HostsFile() {}
 
@@ -62,9 +70,41 @@ public final class HostsFile {
    * @return the file that changed
    */
   public static Optional<String> unmap(String path, Ipv4 address) {
+    return replaceInNewest(path, "::ffff:" + Pattern.quote(address + "\t"), address + "\t");
+  }
+
+  /**
+   * Moves an address to the top, because a server that listens on its host name gets the first one.
+   *
+   * @param entry {@code ADDRESS} or {@code ADDRESS NAME}
+   */
+  public static void putFirst(String path, String entry) {
+    Matcher parts = ENTRY.matcher(entry);
+    if (parts.matches()) {
+      String line = "(" + Pattern.quote(parts.group(1) + "\t") + ".*\n)";
+      var unused = replaceInNewest(path, "\\A(?:" + line + ")?((?s:.*?))^" + line, "$3$2");
+    }
+  }
+
+  /**
+   * Adds an entry with a name at the top, before the engine has written it. Engine 20.10 makes no
+   * later call to the plugin if the container uses {@code docker_gwbridge}.
+   */
+  public static void addFirst(String path, String entry) {
+    Matcher parts = ENTRY.matcher(entry);
+    if (parts.matches() && parts.group(2) != null) {
+      replace(
+          path,
+          "\\A(?!(?s:.*)^" + Pattern.quote(parts.group(1) + "\t") + ")",
+          entry.replace(' ', '\t') + "\n");
+    }
+  }
+
+  private static Optional<String> replaceInNewest(
+      String path, String lineStart, String replacement) {
     Matcher any = ANY_PATH.matcher(path);
     for (String file : any.matches() ? newestFirst(Path.of(any.group(1))) : List.of(path)) {
-      if (replace(file, "::ffff:" + Pattern.quote(address + "\t"), address + "\t")) {
+      if (replace(file, lineStart, replacement)) {
         return Optional.of(file);
       }
     }
@@ -96,7 +136,7 @@ public final class HostsFile {
     replace(path, "(::ffff:)?" + Pattern.quote(address + "\t") + ".*\n?", "");
   }
 
-  /** Returns whether the file changed. */
+  /** Returns whether the file has a match. */
   private static boolean replace(String path, String lineStart, String replacement) {
     if (!PATH.matcher(path).matches()) {
       return false;
@@ -107,9 +147,9 @@ public final class HostsFile {
         return false; // The container has filled its file.
       }
       String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-      String corrected = text.replaceAll("(?md)^" + lineStart, replacement);
-      if (!corrected.equals(text)) {
-        overwrite(file, corrected);
+      Matcher lines = Pattern.compile("(?md)^" + lineStart).matcher(text);
+      if (lines.find()) {
+        overwrite(file, lines.replaceAll(replacement));
         return true;
       }
     } catch (IOException e) {

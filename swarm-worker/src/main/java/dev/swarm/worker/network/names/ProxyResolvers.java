@@ -80,7 +80,8 @@ final class ProxyResolvers {
   private void open(Path namespace, Proxy proxy) {
     DnsQueryHandler own =
         handler.with(
-            (network, asking, question, turn) -> BackendNames.answer(view, proxy.task(), question));
+            (network, asking, question, turn) ->
+                BackendNames.answer(view, proxy.task(), question, turn));
     try {
       DnsListener listener =
           NamespaceSockets.in(

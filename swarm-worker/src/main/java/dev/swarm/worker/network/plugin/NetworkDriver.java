@@ -106,6 +106,9 @@ final class NetworkDriver {
         .ifPresent(
             file ->
                 endpoints.change(id, now -> now.withSandbox(now.sandbox().withHostsToUnmap(file))));
+    endpoint
+        .map(EngineEndpoint::sandbox)
+        .ifPresent(files -> HostsFile.putFirst(files.hostsToReorder(), files.firstHost()));
   }
 
   void deleteEndpoint(PluginRequest call) {
@@ -134,6 +137,7 @@ final class NetworkDriver {
       pluginDataPlaneAdapter.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
       throw unknown("endpoint", id);
     }
+    HostsFile.addFirst(endpoint.sandbox().hostsToReorder(), endpoint.sandbox().firstHost());
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer
         .putObject("InterfaceName")

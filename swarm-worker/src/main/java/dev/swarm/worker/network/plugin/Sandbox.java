@@ -9,12 +9,18 @@ import dev.swarm.worker.network.names.HostsFile;
  *
  * @param hostsFile the hosts file that must not list the endpoint's address
  * @param hostsToUnmap the hosts file in which the engine writes that address in IPv6 form
+ * @param hostsToReorder the hosts file that must list {@code firstHost} first
  */
-public record Sandbox(String namespace, String hostsFile, String hostsToUnmap) {
+public record Sandbox(
+    String namespace,
+    String hostsFile,
+    String hostsToUnmap,
+    String hostsToReorder,
+    String firstHost) {
   static final Sandbox NONE = new Sandbox("", "");
 
   public Sandbox(String namespace, String hostsFile) {
-    this(namespace, hostsFile, "");
+    this(namespace, hostsFile, "", "", "");
   }
 
   static Sandbox created(PluginRequest call) {
@@ -22,17 +28,23 @@ public record Sandbox(String namespace, String hostsFile, String hostsToUnmap) {
     return new Sandbox(
         "",
         PluginRequest.text(options, HostsFile.OPTION),
-        PluginRequest.text(options, HostsFile.UNMAP_OPTION));
+        PluginRequest.text(options, HostsFile.UNMAP_OPTION),
+        PluginRequest.text(options, HostsFile.REORDER_OPTION),
+        PluginRequest.text(options, HostsFile.FIRST_OPTION));
   }
 
   Sandbox joined(PluginRequest call) {
     String key = call.text("SandboxKey");
     return new Sandbox(
-        key.startsWith("/") && !key.contains("\0") ? key : "", hostsFile, hostsToUnmap);
+        key.startsWith("/") && !key.contains("\0") ? key : "",
+        hostsFile,
+        hostsToUnmap,
+        hostsToReorder,
+        firstHost);
   }
 
   Sandbox withHostsToUnmap(String path) {
-    return new Sandbox(namespace, hostsFile, path);
+    return new Sandbox(namespace, hostsFile, path, hostsToReorder, firstHost);
   }
 
   JsonNode write() {
@@ -40,13 +52,17 @@ public record Sandbox(String namespace, String hostsFile, String hostsToUnmap) {
         .objectNode()
         .put("namespace", namespace)
         .put("hostsFile", hostsFile)
-        .put("hostsToUnmap", hostsToUnmap);
+        .put("hostsToUnmap", hostsToUnmap)
+        .put("hostsToReorder", hostsToReorder)
+        .put("firstHost", firstHost);
   }
 
   static Sandbox read(JsonNode json) {
     return new Sandbox(
         json.path("namespace").asText(),
         json.path("hostsFile").asText(),
-        json.path("hostsToUnmap").asText());
+        json.path("hostsToUnmap").asText(),
+        json.path("hostsToReorder").asText(),
+        json.path("firstHost").asText());
   }
 }

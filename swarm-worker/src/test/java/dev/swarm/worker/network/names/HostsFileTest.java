@@ -39,6 +39,31 @@ class HostsFileTest {
   }
 
   @Test
+  void putFirstMovesOnlyTheEndpointsLine() throws IOException {
+    Path file = Path.of(HostsFile.path(root.toString(), "a".repeat(64)));
+    FakeProcFilesystem.write(file, "10.0.0.50\tweb\n10.0.0.5\tweb\n10.0.1.5\tweb\n");
+
+    HostsFile.putFirst(HostsFile.path(root.toString(), HostsFile.ANY_CONTAINER), "10.0.0.5");
+
+    assertEquals("10.0.0.5\tweb\n10.0.0.50\tweb\n10.0.1.5\tweb\n", Files.readString(file));
+  }
+
+  @Test
+  void entryThatIsAddedEarlyIsListedOnce() throws IOException {
+    Path file = Path.of(HostsFile.path(root.toString(), "a".repeat(64)));
+    FakeProcFilesystem.write(file, "10.0.1.5\tweb\n");
+    String expected = "10.0.0.5\tweb\n10.0.1.5\tweb\n";
+
+    HostsFile.addFirst(file.toString(), "10.0.0.5 web");
+    HostsFile.addFirst(file.toString(), "10.0.0.5 web");
+    assertEquals(expected, Files.readString(file));
+    FakeProcFilesystem.write(file, expected + "10.0.0.5\tweb\n");
+    HostsFile.putFirst(file.toString(), "10.0.0.5 web");
+    HostsFile.putFirst(file.toString(), "10.0.0.5 web");
+    assertEquals(expected, Files.readString(file));
+  }
+
+  @Test
   void fileThatIsNotAContainersHostsFileIsNotChanged() throws IOException {
     Path file = Files.writeString(root.resolve("hosts"), "10.0.0.5\tweb\n");
 

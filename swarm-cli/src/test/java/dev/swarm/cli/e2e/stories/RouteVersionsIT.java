@@ -1,0 +1,312 @@
+package dev.swarm.cli.e2e.stories;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.RealImages;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.SwarmSetup;
+import dev.swarm.cli.e2e.lab.TestCa;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.core.spec.CanaryPolicy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Runs deploys, failed deploys, canaries and rollbacks that change ports and access rules, under
+ * requests with and without credentials. {@code -Dswarm.routes.seed} selects another sequence.
+ */
+@NeedsHosts
+@NeedsRealPrograms
+@FullSuiteOnly
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+final class RouteVersionsIT {
+  private static final String SITE = "shop.example.com";
+  private static final String USERS =
+      "ann:$2a$04$5aAgsBpmAlAhr3SMKzetfeLfZKKWwkJhILyR1LqPx6Wh4FPD0pWu6";
+
+  private enum Step {
+    DEPLOY,
+    FAILED_DEPLOY,
+    AUTOMATIC_ROLLBACK,
+    ROLLBACK,
+    PROMOTED_CANARY,
+    ABORTED_CANARY,
+    NEW_LABELS
+  }
+
+  /** {@code password} is the protected path: "/", "/admin" or none. */
+  private record Rules(String password, boolean onlyOffice) {
+    boolean admit(Visitor visitor) {
+      return (visitor.loggedIn() || password.isEmpty() || !visitor.path().startsWith(password))
+          && (visitor.inOffice() || !onlyOffice);
+    }
+  }
+
+  private record Version(int number, int port, Rules rules) {}
+
+  private record Visitor(String path, boolean loggedIn, boolean inOffice) {}
+
+  private static final List<Visitor> VISITORS =
+      List.of(
+          new Visitor("/", true, true),
+          new Visitor("/admin", true, true),
+          new Visitor("/", false, true),
+          new Visitor("/admin", false, true),
+          new Visitor("/", true, false));
+
+  @AutoClose private final TestEnvironment lab = TestEnvironment.open("route-versions");
+  private final Host first = lab.host("node1");
+  private final Host second = lab.host("node2");
+  private final TestCa ca = TestCa.start(lab, first);
+  private final Random random = new Random(Long.getLong("swarm.routes.seed", 1));
+
+  /** The versions that may answer. While its labels change, a version is listed twice. */
+  private final Set<Version> deployed = ConcurrentHashMap.newKeySet();
+
+  private final Queue<String> violations = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger requests = new AtomicInteger();
+  private volatile boolean visiting = true;
+  private int versions = 1;
+  private Version serving = new Version(1, 8000, new Rules("/", false));
+
+  RouteVersionsIT() throws IOException {}
+
+  @Test
+  void noRequestReachesAVersionThatWouldRefuseItAndNoneFails() throws IOException {
+    SwarmSetup.start(first, second);
+    RealImages.caddy(List.of(first, second));
+    ca.enableProxy(first).ok();
+    first
+        .swarm(
+            "secret",
+            "create",
+            "users",
+            Files.writeString(first.disk().resolve("users"), USERS).toString())
+        .ok();
+    deploy(serving, true, "").ok();
+    List<Step> steps = new ArrayList<>(List.of(Step.values()));
+    Collections.shuffle(steps, random);
+    List<Thread> visitors =
+        VISITORS.stream()
+            .map(visitor -> Thread.startVirtualThread(() -> visitUntilTheEnd(visitor)))
+            .toList();
+    try {
+      for (Step step : steps) {
+        run(step);
+        awaitOnly(serving);
+        assertEquals(List.of(), violations.stream().limit(10).toList(), step::toString);
+      }
+    } finally {
+      visiting = false;
+      Poller.await(
+          "the visitors end",
+          SwarmDriver.LIMIT,
+          () -> visitors.stream().noneMatch(Thread::isAlive));
+    }
+    lab.journal().step(requests + " requests");
+    assertEquals(List.of(), List.copyOf(violations));
+  }
+
+  private void run(Step step) throws IOException {
+    Version next =
+        step == Step.NEW_LABELS
+            ? new Version(serving.number(), serving.port(), otherRules())
+            : new Version(
+                ++versions,
+                random.nextInt(3) == 0 ? serving.port() : 17_000 - serving.port(),
+                otherRules());
+    String order = "order: " + (random.nextBoolean() ? "start-first" : "stop-first");
+    lab.journal().step(step + " from " + serving + " to " + next + ", " + order);
+    switch (step) {
+      case DEPLOY, NEW_LABELS -> {
+        deploy(next, true, order).ok();
+        serving = next;
+      }
+      case FAILED_DEPLOY -> {
+        assertNotEquals(0, deploy(next, false, order).code());
+        assertTrue(visit(VISITORS.getFirst()).contains("v" + serving.number() + " 200"));
+        first.swarm("service", "rollback", "shop_web").ok();
+      }
+      case AUTOMATIC_ROLLBACK ->
+          assertNotEquals(0, deploy(next, false, order + ", failure_action: rollback").code());
+      case ROLLBACK -> {
+        deploy(next, true, order).ok();
+        first.swarm("service", "rollback", "shop_web").ok();
+      }
+      case PROMOTED_CANARY, ABORTED_CANARY -> {
+        deploy(next, true, order, CanaryPolicy.COUNT_LABEL + ": '1'").ok();
+        for (Version version : List.of(next, serving)) {
+          Poller.await(
+              version + " answers",
+              SwarmDriver.LIMIT,
+              () -> visit(VISITORS.getFirst()).contains("v" + version.number() + " 200"));
+        }
+        first
+            .swarm("service", step == Step.PROMOTED_CANARY ? "promote" : "rollback", "shop_web")
+            .ok();
+        serving = step == Step.PROMOTED_CANARY ? next : serving;
+      }
+    }
+  }
+
+  private Rules otherRules() {
+    while (true) {
+      Rules rules =
+          new Rules(List.of("", "/", "/admin").get(random.nextInt(3)), random.nextBoolean());
+      if (!rules.equals(serving.rules())) {
+        return rules;
+      }
+    }
+  }
+
+  /** Each version also listens on the other port, which no request may reach. */
+  private CommandResult deploy(Version version, boolean works, String update, String... more)
+      throws IOException {
+    Rules rules = version.rules();
+    String root = SITE + ":" + version.port();
+    List<String> labels = new ArrayList<>(List.of(more));
+    boolean admin = rules.password().equals("/admin");
+    labels.add(
+        "dev.swarm.domain: '%s'"
+            .formatted(admin ? root + "," + SITE + "/admin:" + version.port() : root));
+    if (!rules.password().isEmpty()) {
+      labels.add(
+          "dev.swarm.domain.basic-auth%s: users".formatted(admin ? "@" + SITE + "/admin" : ""));
+    }
+    if (rules.onlyOffice()) {
+      labels.add("dev.swarm.domain.allow: " + ca.host().address());
+    }
+    String command =
+        "caddy respond --listen=:%d wrong-port & exec caddy respond --listen=:%d v%d"
+            .formatted(17_000 - version.port(), version.port(), version.number());
+    String file =
+        """
+        services:
+          web:
+            image: caddy:2.11.2
+            command: [sh, -c, "%s"]
+            secrets: [users]
+            healthcheck: {test: "wget -qO /dev/null 127.0.0.1:%d", interval: 1s, retries: 30}
+            deploy:
+              replicas: 2
+              labels: {%s}
+              update_config: {monitor: 2s, %s}
+        secrets: {users: {external: true}}
+        """
+            .formatted(
+                works ? command : "sleep 1; exit 1",
+                version.port(),
+                String.join(", ", labels),
+                update);
+    deployed.add(version);
+    return first.swarm(
+        "stack",
+        "deploy",
+        "--detach=false",
+        "--resolve-image=never",
+        "-c",
+        Files.writeString(first.disk().resolve("stack.yml"), file).toString(),
+        "shop");
+  }
+
+  private void awaitOnly(Version version) {
+    first.swarm("service", "update", "--no-resolve-image", "shop_web").ok();
+    deployed.removeIf(other -> other.number() == version.number() && !other.equals(version));
+    for (Visitor visitor : VISITORS) {
+      Poller.await(
+          visitor + " gets what " + version + " allows",
+          SwarmDriver.LIMIT,
+          () ->
+              visit(visitor).stream()
+                  .allMatch(
+                      answer ->
+                          version.rules().admit(visitor)
+                              ? answer.equals("v" + version.number() + " 200")
+                              : answer.matches(" 40[13]")));
+    }
+    deployed.retainAll(Set.of(version));
+  }
+
+  private void visitUntilTheEnd(Visitor visitor) {
+    while (visiting) {
+      Set<Version> possible = new HashSet<>(deployed);
+      List<String> answers = visit(visitor);
+      possible.addAll(deployed);
+      requests.addAndGet(answers.size());
+      answers.stream()
+          .filter(answer -> !isCorrect(visitor, answer, possible))
+          .forEach(
+              answer ->
+                  violations.add(
+                      "%s: %s got '%s' from %s"
+                          .formatted(Instant.now(), visitor, answer, possible)));
+    }
+  }
+
+  private static boolean isCorrect(Visitor visitor, String answer, Set<Version> possible) {
+    if (answer.matches(" 40[13]")) {
+      // The proxy drops an ended version's rules on each node a few seconds later.
+      return !visitor.loggedIn() || !visitor.inOffice();
+    }
+    return possible.stream()
+        .anyMatch(
+            version ->
+                answer.equals("v" + version.number() + " 200") && version.rules().admit(visitor));
+  }
+
+  /** Returns the body and the status of each of several requests on one connection. */
+  private List<String> visit(Visitor visitor) {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "curl",
+                "-s",
+                "-m30",
+                "--noproxy",
+                "*",
+                "--rate",
+                "10/s",
+                "--cacert",
+                ca.root().toString(),
+                "--connect-to",
+                "::" + first.address() + ":",
+                "-w",
+                " %{http_code}%{errormsg}\\n",
+                "https://" + SITE + visitor.path() + "?[1-10]"));
+    if (visitor.loggedIn()) {
+      command.add("-uann:secret");
+    }
+    if (visitor.path().equals("/admin")) {
+      // With HTTP/2, curl 7.88 fails if a refusal arrives before it has sent the body.
+      command.addAll(List.of("-dx=1", "--http1.1"));
+    }
+    return (visitor.inOffice() ? ca.host() : second)
+        .run(command.toArray(String[]::new))
+        .out()
+        .lines()
+        .toList();
+  }
+}
