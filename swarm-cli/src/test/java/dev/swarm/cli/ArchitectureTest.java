@@ -106,6 +106,7 @@ class ArchitectureTest {
                   "port",
                   "progress",
                   "rollout",
+                  "route",
                   "schedule",
                   "spec",
                   "store",
@@ -248,6 +249,7 @@ class ArchitectureTest {
                   "placement",
                   "plan",
                   "port",
+                  "route",
                   "scheduler",
                   "spec",
                   "store",
@@ -416,6 +418,7 @@ class ArchitectureTest {
           "dev.swarm.host.SystemClock",
           "dev.swarm.host.SystemRandom",
           "dev.swarm.host.NodeThreads",
+          "dev.swarm.worker.network.names.Resolver", // waits for open queries
           "dev.swarm.worker.network.NftEvents", // blocks in a system call
           "dev.swarm.host.ThreadEventLoop",
           "dev.swarm.host.image.SelectiveExport", // the IDs of uploads

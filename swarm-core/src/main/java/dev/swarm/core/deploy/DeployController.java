@@ -14,6 +14,7 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.route.internal.RouteChanges;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Change;
@@ -101,7 +102,8 @@ public final class DeployController implements Controller<StackKey> {
       }
     }
     if (delta.nodes().stream().anyMatch(Delta::concernsTasks)
-        || !delta.of(StoredKinds.USERS).isEmpty()) {
+        || !delta.of(StoredKinds.USERS).isEmpty()
+        || RouteChanges.anyIn(delta)) {
       deploys.stream()
           .filter(deploy -> DeployReport.isActive(deploy.deployment()))
           .map(Deploy::id)

@@ -16,6 +16,7 @@ import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.route.internal.RouteChanges;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
@@ -142,7 +143,7 @@ final class Simulation {
         reconcile();
       } else if (!unreported.isEmpty()) {
         report();
-      } else if (advanceMove()) {
+      } else if (advanceMove() || applyRoutes()) {
         lastTaskChange = now;
       } else if (keys.next().isBefore(lastTaskChange.plus(QUIET_PERIOD))) {
         now = keys.next();
@@ -167,6 +168,21 @@ final class Simulation {
                   .flatMap(why -> submit(steps.fail(why.message())));
         });
     return next.isPresent();
+  }
+
+  /** Finishes the pending changes of routes, as if the proxy took no time. */
+  private boolean applyRoutes() {
+    List<Change> applied =
+        RouteChanges.all(snapshot)
+            .flatMap(
+                change ->
+                    RouteChanges.store(change, change.toBuilder().clearPendingDomains().build())
+                        .stream())
+            .toList();
+    if (!applied.isEmpty()) {
+      apply(applied);
+    }
+    return !applied.isEmpty();
   }
 
   private void reconcile() {

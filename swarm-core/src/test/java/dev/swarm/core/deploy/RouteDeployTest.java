@@ -1,21 +1,30 @@
 package dev.swarm.core.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
+import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.permission.Permissions;
+import dev.swarm.core.proxy.ProxyControl;
+import dev.swarm.core.proxy.ProxyDeployment;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.testing.ComposeFixture;
+import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
+import dev.swarm.v1.Deployment;
+import dev.swarm.v1.ProxySettings;
+import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +32,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RouteDeployTest {
   private static final String ROUTE = "labels: {dev.swarm.domain: a.example.com}, ";
+
+  private static final String RESTRICTED =
+      "labels: {dev.swarm.domain: a.example.com, dev.swarm.domain.allow: 10.0.0.0/8}";
 
   private final DeployFixture stack = new DeployFixture();
 
@@ -115,6 +127,42 @@ class RouteDeployTest {
 
     assertEquals(List.of(81), deploy("labels: ['dev.swarm.domain=b.example.com:81']"));
     assertEquals(version, web().specVersion());
+  }
+
+  @Test
+  void deployEndsAsSoonAsItsNewRulesApply() throws IOException {
+    stack.cluster.accept(
+        ProxyControl.enable(ProxySettings.getDefaultInstance(), AcmeAccount.getDefaultInstance()));
+    deploy(ROUTE);
+    assertEquals(
+        List.of(),
+        stack.plan(request(RESTRICTED + ", init: true")).getPrediction().getPendingList());
+    stack.start(request(RESTRICTED));
+    stack.run(Duration.ofSeconds(10));
+    assertTrue(DeployReport.isActive(stack.stored()));
+
+    stack.cluster.accept(ProxyDeployment.update());
+    stack.run(Duration.ofSeconds(1));
+    assertFalse(DeployReport.isActive(stack.stored()));
+  }
+
+  @Test
+  void planDeployAndRollbackNameAWiderAccess() throws IOException {
+    String warning =
+        "access to service shop_web widens: all client addresses are allowed at a.example.com";
+    deploy(RESTRICTED);
+    assertTrue(stack.plan(request(ROUTE)).getWarningsList().contains(warning));
+    assertTrue(stack.start(request(ROUTE)).getWarningsList().contains(warning));
+    stack.finish(Deployment.State.SUCCEEDED);
+
+    stack.deploy(request(RESTRICTED));
+    var rollback = RollBackStackRequest.newBuilder().setStack(DeployFixture.STACK).build();
+    assertTrue(
+        stack
+            .cluster
+            .accept(StackRevisionControl.rollBack(rollback))
+            .getWarningsList()
+            .contains(warning));
   }
 
   @Test

@@ -97,8 +97,9 @@ public final class RouteOptionAdmission {
     Map<DomainRoute, RouteOptions> routes = served(state, spec);
     List<String> warnings = new ArrayList<>();
     for (PortConfig port : spec.getEndpoint().getPortsList()) {
-      routes.keySet().stream()
-          .filter(route -> routes.get(route).restrictsAccess())
+      routes.entrySet().stream()
+          .filter(route -> route.getValue().restrictsAccess())
+          .map(Map.Entry::getKey)
           .filter(
               route ->
                   port.getProtocol() == PortConfig.Protocol.TCP
