@@ -40,6 +40,7 @@ final class DnsListener implements AutoCloseable {
   private final Executor workers;
   private final Semaphore asking = new Semaphore(ASKING_MAX);
   private final Deque<SocketChannel> connections = new ArrayDeque<>();
+  private volatile boolean retiring;
 
   private DnsListener(
       String network,
@@ -96,6 +97,10 @@ final class DnsListener implements AutoCloseable {
       while (datagrams.isOpen()) {
         buffer.clear();
         InetSocketAddress from = (InetSocketAddress) datagrams.receive(buffer);
+        if (from == null) {
+          closeUnlessForwarding();
+          continue;
+        }
         byte[] message = new byte[buffer.flip().remaining()];
         buffer.get(message);
         switch (dnsQueryHandler.handle(network, address(from), message, Transport.UDP)) {
@@ -103,9 +108,21 @@ final class DnsListener implements AutoCloseable {
           case Outcome.Reply(byte[] reply) -> send(reply, from);
           case Outcome.Forward forward -> askOthers(forward, from);
         }
+        if (retiring) {
+          datagrams.configureBlocking(false);
+        }
       }
     } catch (IOException ended) {
       close();
+    }
+  }
+
+  /** Only the receiving thread knows a moment at which no query is queued. */
+  private void closeUnlessForwarding() throws IOException {
+    if (asking.availablePermits() == ASKING_MAX) {
+      close();
+    } else {
+      datagrams.configureBlocking(true);
     }
   }
 
@@ -199,13 +216,14 @@ final class DnsListener implements AutoCloseable {
     }
   }
 
+  /** Closes the sockets after the next query that leaves none unanswered. */
+  void retire() {
+    retiring = true;
+  }
+
   /** Closes the sockets when no forwarded query awaits its response, or after {@code limit}. */
-  void closeWhenIdle(Duration limit) {
-    try {
-      var unused = asking.tryAcquire(ASKING_MAX, limit.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  void closeWhenIdle(Duration limit) throws InterruptedException {
+    var unused = asking.tryAcquire(ASKING_MAX, limit.toNanos(), TimeUnit.NANOSECONDS);
     close();
   }
 

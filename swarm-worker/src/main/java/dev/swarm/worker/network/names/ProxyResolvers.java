@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,6 +110,10 @@ final class ProxyResolvers {
         });
     listeners.values().removeIf(listener -> !listener.isOpen());
     warned.retainAll(wanted);
+  }
+
+  Stream<DnsListener> listeners() {
+    return listeners.values().stream();
   }
 
   void close() {

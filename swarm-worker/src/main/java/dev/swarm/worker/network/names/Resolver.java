@@ -46,7 +46,10 @@ public final class Resolver implements AutoCloseable {
   private static final Duration CHECK_EVERY = Duration.ofSeconds(15);
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration HANDOVER_MAX = Duration.ofSeconds(1);
+  private static final Duration FORWARD_WAIT = Duration.ofSeconds(1);
+
+  /** A socket that gets no query for this long is unlikely to have one queued when it closes. */
+  private static final Duration RETIRE_WAIT = Duration.ofMillis(300);
 
   private record DesiredListener(Path namespace, Ipv4 address) {}
 
@@ -283,19 +286,22 @@ public final class Resolver implements AutoCloseable {
     }
   }
 
-  /**
-   * Closes the sockets after the queries that are being forwarded, because another process serves.
-   */
-  public void handOver() {
-    List<OpenListener> listeners;
+  /** Closes the sockets without losing a query, because another process serves them. */
+  public void handOver() throws InterruptedException {
+    List<DnsListener> listeners;
     synchronized (this) {
       closed = true;
-      listeners = List.copyOf(open.values());
+      listeners =
+          Stream.concat(open.values().stream().map(OpenListener::listener), proxies.listeners())
+              .toList();
     }
+    listeners.forEach(DnsListener::retire);
+    Thread.sleep(RETIRE_WAIT);
     Clock clock = new SystemClock();
-    long deadline = clock.nanoTime() + HANDOVER_MAX.toNanos();
-    listeners.forEach(
-        one -> one.listener().closeWhenIdle(Duration.ofNanos(deadline - clock.nanoTime())));
+    long deadline = clock.nanoTime() + FORWARD_WAIT.toNanos();
+    for (DnsListener listener : listeners) {
+      listener.closeWhenIdle(Duration.ofNanos(deadline - clock.nanoTime()));
+    }
     close();
   }
 
