@@ -2,6 +2,7 @@ package dev.swarm.core.orchestrator;
 
 import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.ProxyDrain;
+import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.TaskSpec;
 import java.time.Duration;
 import java.util.List;
@@ -26,5 +27,14 @@ final class AccessLogHistory {
         && tasks.size() - tasks.indexOf(task) <= TASKS_MAX
         && task.meta().updatedAt().plus(KEPT_FOR).toEpochMilli()
             > tasks.getLast().meta().createdAtMillis();
+  }
+
+  /**
+   * The leader cuts a drain short by marking the task for removal, which must not delete its log.
+   */
+  static boolean keepsAfterShortDrain(Snapshot snapshot, Task task, List<Task> tasks) {
+    return task.state().isTerminal()
+        && snapshot.nodes().contains(task.node())
+        && keeps(task, tasks);
   }
 }

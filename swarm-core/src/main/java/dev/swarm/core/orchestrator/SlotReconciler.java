@@ -318,6 +318,7 @@ public final class SlotReconciler {
   private void pruneHistory(Service service, List<Task> tasks) {
     tasks.stream()
         .filter(SlotReconciler::isDisposable)
+        .filter(task -> !AccessLogHistory.keepsAfterShortDrain(snapshot, task, tasks))
         .forEach(
             task -> {
               Cause why =
