@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,6 +38,12 @@ public final class BackendNames {
    * for a stopped site would hold those of the others.
    */
   private static final Ipv4 NO_TASK = Ipv4.of("255.255.255.255");
+
+  /**
+   * How long a new task gets no requests while others serve. Without a health check, a task that is
+   * about to crash also counts as running.
+   */
+  public static final Duration NEW_FOR = Duration.ofSeconds(2);
 
   private static final Pattern NAME =
       Pattern.compile(
@@ -79,8 +86,10 @@ public final class BackendNames {
    * Resolves a name on the networks of the task {@code proxy}.
    *
    * @param turn a random number
+   * @param isNew whether a task has served for less than {@link #NEW_FOR}
    */
-  public static Answer answer(NetworkView view, TaskId proxy, Question question, int turn) {
+  public static Answer answer(
+      NetworkView view, TaskId proxy, Question question, int turn, Predicate<TaskId> isNew) {
     Matcher name = NAME.matcher(question.name());
     if (question.kind() != Question.Kind.ADDRESS || !name.matches()) {
       return new Answer.NoRecords();
@@ -91,12 +100,13 @@ public final class BackendNames {
             .filter(network -> !network.shape().ingress() && network.endpoints().contains(proxy))
             .flatMap(network -> virtualIp.stream().flatMap(ip -> serving(network, ip)))
             .toList();
+    List<NetworkEndpoint> selected =
+        serving.stream().filter(task -> isSelected(task, name)).toList();
+    List<NetworkEndpoint> proven =
+        selected.stream().filter(task -> !isNew.test(task.task())).toList();
     List<Ipv4> addresses =
-        serving.stream()
-            .filter(task -> isSelected(task, name))
-            .map(NetworkEndpoint::address)
-            .sorted()
-            .toList();
+        (proven.isEmpty() ? selected : proven)
+            .stream().map(NetworkEndpoint::address).sorted().toList();
     if ("serves".equals(name.group("filter"))) {
       return addresses.isEmpty()
           ? new Answer.NoRecords()

@@ -297,6 +297,18 @@ class DnsResolutionTest {
   }
 
   @Test
+  void proxyUsesANewTaskOnlyIfNoOtherServes() {
+    twoServices();
+    task(1, "web.3.new", 9, THERE, WEB);
+    assertEquals(
+        addresses("10.0.1.5", "10.0.1.6"),
+        askAsProxy("shop_store.1.c", BackendNames.tasks("10.0.1.100")));
+    assertEquals(
+        addresses("10.0.1.100"),
+        askAsProxy("shop_store.1.c", BackendNames.whileServing("10.0.1.9", "10.0.1.100")));
+  }
+
+  @Test
   void proxyFindsTasksByTheirRouteVersion() {
     twoServices();
     String proxy = "shop_store.1.c";
@@ -315,6 +327,7 @@ class DnsResolutionTest {
         new NetworkView(1, networks),
         new TaskId(task),
         new Question(name.substring(0, name.length() - 1), Kind.ADDRESS),
-        0);
+        0,
+        id -> id.value().endsWith(".new"));
   }
 }

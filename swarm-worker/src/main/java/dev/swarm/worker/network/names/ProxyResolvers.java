@@ -7,6 +7,7 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.SystemClock;
 import dev.swarm.worker.network.NamespaceSockets;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ final class ProxyResolvers {
 
   private final Set<Path> warned = new HashSet<>();
   private final List<Proxy> proxies = new ArrayList<>();
+  private final NewTasks newTasks = new NewTasks(new SystemClock());
   private volatile NetworkView view = NetworkView.EMPTY;
 
   /** {@code namespaces} finds a container's network namespace by its network and address. */
@@ -52,6 +54,9 @@ final class ProxyResolvers {
 
   /** Answers from {@code latest} from now on. */
   void follow(NetworkView latest) {
+    if (!proxies.isEmpty()) {
+      newTasks.update(view, latest);
+    }
     view = latest;
   }
 
@@ -82,7 +87,7 @@ final class ProxyResolvers {
     DnsQueryHandler own =
         handler.with(
             (network, asking, question, turn) ->
-                BackendNames.answer(view, proxy.task(), question, turn));
+                BackendNames.answer(view, proxy.task(), question, turn, newTasks::contains));
     try {
       DnsListener listener =
           NamespaceSockets.in(
