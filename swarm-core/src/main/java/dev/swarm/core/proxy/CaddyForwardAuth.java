@@ -40,9 +40,6 @@ final class CaddyForwardAuth {
               "X-Forwarded-",
               List.of("User", "Groups", "Email", "Preferred-Username", "Access-Token")));
 
-  /** Covers a restart of the service's only task without holding visitors for long. */
-  private static final String TASK_WAIT = "5s";
-
   private CaddyForwardAuth() {}
 
   /** Removes the identity headers that a visitor sent. */
@@ -72,7 +69,7 @@ final class CaddyForwardAuth {
     CaddyReverseProxy.resolve(
         proxy, BackendNames.tasks(auth.address()), String.valueOf(auth.port()));
     CaddyReverseProxy.dial(proxy, auth.address() + ":" + auth.port());
-    CaddyReverseProxy.retries(proxy).put("try_duration", TASK_WAIT);
+    CaddyReverseProxy.retries(proxy).put("try_duration", CaddyReverseProxy.TASK_WAIT);
     // Without a question mark, the visitor's query would stay.
     proxy
         .putObject("rewrite")

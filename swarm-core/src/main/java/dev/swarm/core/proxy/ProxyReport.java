@@ -65,7 +65,8 @@ public final class ProxyReport {
         .setPort(backend.route().port())
         .setPassword(!access.passwords().isEmpty())
         .addAllAllow(access.allowed().stream().map(subnets -> String.join(",", subnets)).toList())
-        .addAllForwardAuth(access.auths().stream().map(auth -> auth.service().name()).toList())
+        .addAllForwardAuth(
+            access.auths().stream().map(auth -> auth.service().name()).distinct().toList())
         .setRedirect(backend.options().redirect().orElse(""))
         .setRedirectPending(!backend.redirect().equals(backend.options().redirect()))
         .setStopped(backend.isStopped())

@@ -6,6 +6,7 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.route.internal.RouteVersions;
+import dev.swarm.core.route.internal.SiteRoutes;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.spec.RouteOptionException;
@@ -36,7 +37,7 @@ final class ServiceBackends {
   private final Set<String> declaredDomains;
   private final List<VersionRoutes> outdated;
   private final Set<Long> currentVersions;
-  private final VersionRoutes newest;
+  private final SiteRoutes newest;
   private Optional<String> optionError = Optional.empty();
 
   private ServiceBackends(
@@ -68,7 +69,7 @@ final class ServiceBackends {
       optionError = describe(e);
       DomainRoute.of(service.spec()).forEach(route -> routes.put(route, RouteOptions.NONE));
     }
-    newest = new VersionRoutes(RouteVersions.of(service.template()), routes);
+    newest = new SiteRoutes(routes);
   }
 
   /** Returns empty if the proxy cannot reach the service. */
@@ -101,12 +102,13 @@ final class ServiceBackends {
 
   /** Returns a backend for each route in the label. */
   Stream<Backend> declared() {
-    return newest.routes().keySet().stream().map(route -> backend(route, route.path()));
+    return newest.all().map(route -> backend(route, route.path()));
   }
 
   /** Returns backends for the paths that have rules of their own only in other labels. */
   Stream<Backend> inherited() {
-    return newest.routes().keySet().stream()
+    return newest
+        .all()
         .filter(route -> redirect(route).isEmpty())
         .flatMap(
             route ->
@@ -119,7 +121,9 @@ final class ServiceBackends {
 
   private Stream<String> otherPaths(DomainRoute route) {
     return Stream.concat(
-            outdated.stream().flatMap(old -> old.domainFor(route).stream().flatMap(old::on)),
+            outdated.stream()
+                .map(VersionRoutes::routes)
+                .flatMap(old -> old.domainFor(route).stream().flatMap(old::on)),
             newest.options(route).redirect().stream().flatMap(newest::on))
         .map(DomainRoute::path)
         .distinct();
@@ -177,22 +181,23 @@ final class ServiceBackends {
 
   /** Adds an outdated version to {@code targets}, and returns its access rules. */
   private AccessRules addVersion(
-      VersionRoutes old, DomainRoute route, String path, Targets targets) {
-    boolean isDistinct = !currentVersions.contains(old.version());
+      VersionRoutes tasks, DomainRoute route, String path, Targets targets) {
+    SiteRoutes old = tasks.routes();
+    boolean isDistinct = !currentVersions.contains(tasks.version());
     Optional<DomainRoute> own = old.domainFor(route).flatMap(domain -> old.receiver(domain, path));
     Optional<AccessRules> access =
         own.filter(old::forwards).flatMap(found -> knownRules(old, found));
     if (isDistinct && access.isEmpty()) {
-      targets.excluded().add(old.version());
+      targets.excluded().add(tasks.version());
     } else if (isDistinct) {
       own.map(found -> Target.of(found, old.options(found)))
           .filter(target -> !target.equals(targets.newest()))
-          .ifPresent(target -> targets.outdated().put(old.version(), target));
+          .ifPresent(target -> targets.outdated().put(tasks.version(), target));
     }
     return access.orElse(AccessRules.OPEN);
   }
 
-  private Optional<AccessRules> knownRules(VersionRoutes version, DomainRoute route) {
+  private Optional<AccessRules> knownRules(SiteRoutes version, DomainRoute route) {
     try {
       return Optional.of(rules(version, route));
     } catch (RouteOptionException e) {
@@ -200,12 +205,29 @@ final class ServiceBackends {
     }
   }
 
-  private AccessRules rules(VersionRoutes version, DomainRoute route) throws RouteOptionException {
+  private AccessRules rules(SiteRoutes version, DomainRoute route) throws RouteOptionException {
     RouteOptions options = version.options(route);
     Optional<AuthService> auth = Optional.empty();
     if (options.forwardAuth().isPresent()) {
-      auth = Optional.of(AuthService.of(state, service, network, options.forwardAuth().get()));
+      auth =
+          Optional.of(
+              AuthService.of(
+                  state, service, network, withCurrentPort(options.forwardAuth().get())));
     }
     return AccessRules.of(options, auth, version.trustsIdentity());
+  }
+
+  /** The same deploy may have moved the forward-auth service to another port. */
+  private RouteOptions.ForwardAuth withCurrentPort(RouteOptions.ForwardAuth endpoint) {
+    List<Integer> ports =
+        newest
+            .all()
+            .flatMap(route -> newest.options(route).forwardAuth().stream())
+            .filter(current -> current.service().equals(endpoint.service()))
+            .map(RouteOptions.ForwardAuth::port)
+            .toList();
+    return ports.isEmpty() || ports.contains(endpoint.port())
+        ? endpoint
+        : new RouteOptions.ForwardAuth(endpoint.service(), ports.getFirst(), endpoint.uri());
   }
 }

@@ -61,6 +61,7 @@ class VisibleErrorsTest {
         switch (reason) {
           case NONE -> "";
           case AWAITS_VOLUME -> TaskPhrase.AWAITS_VOLUME.text("a");
+          case AWAITS_PROXY -> TaskReason.AWAITS_PROXY_ERROR;
           case NO_ADDRESS -> TaskStatus.NO_ADDRESS;
           case CONVERTING -> TaskReason.CONVERTING_ERROR;
           case REBOOTED -> TaskReason.REBOOTED_ERROR;

@@ -10,6 +10,8 @@ import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.progress.DomainProgress;
@@ -20,6 +22,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.store.Change;
 import dev.swarm.v1.DomainRecord;
 import dev.swarm.v1.Problem;
 import dev.swarm.v1.Progress;
@@ -144,7 +147,9 @@ class RouteVersionsTest {
   void renamedDomainKeepsTheOldRules() {
     shop.serve(
         shop.version(1, false, "a.test:8000,a.test/admin:8000", "basic-auth@a.test/admin=users"));
-    shop.serve(shop.version(2, true, "b.test:8000"));
+    assertEquals(
+        "access to service shop_web widens: no password is required at b.test/admin",
+        shop.serve(shop.version(2, true, "b.test:8000")));
 
     assertEquals(List.of("b.test/admin password [8000]", "b.test [8000]"), routes());
   }
@@ -261,6 +266,17 @@ class RouteVersionsTest {
   }
 
   @Test
+  void strippedPrefixThatLeadsToAProtectedPageIsAWarning() {
+    assertEquals(
+        "access to a.test/admin is restricted, but a.test/x/admin leads to the same page, and is open: restrict it too",
+        shop.serve(
+            "web",
+            "a.test,a.test/admin,a.test/x",
+            "basic-auth@a.test/admin=users",
+            "strip-prefix@a.test/x=true"));
+  }
+
+  @Test
   void redirectWaitsForItsTargetsCertificateUnderTheTargetsRules() {
     shop.serve("web", "a.test");
     String[] options = {"redirect=b.test", "basic-auth@b.test/admin=users"};
@@ -306,6 +322,36 @@ class RouteVersionsTest {
             .getDomains(0)
             .getError()
             .contains("not in the same stack"));
+  }
+
+  @Test
+  void outdatedTasksKeepTheirForwardAuthRuleOnItsNewPort() {
+    shop.serve("auth", "b.test");
+    shop.serve(shop.version(1, false, "a.test", "forward-auth=auth:81/check?group=staff"));
+    shop.serve(shop.version(2, true, "a.test", "forward-auth=auth:82/check"));
+
+    AccessRules access =
+        Backend.byDomain(cluster.snapshot()).firstEntry().getValue().getFirst().access();
+    assertEquals(
+        List.of("82/check", "82/check?group=staff"),
+        access.auths().stream().map(auth -> auth.port() + auth.uri()).toList());
+  }
+
+  @Test
+  void proxyTaskKeepsItsAccessLogIfItsDrainIsCutShort() {
+    shop.serve("web", "a.test", "access-log=true");
+    ServiceId proxy = ProxyCatalog.service(cluster.snapshot()).orElseThrow().id();
+    TaskId logging = cluster.only(cluster.liveTasks(proxy)).id();
+    cluster.apply(
+        Change.AdvanceTask.desire(
+            logging, TaskState.REMOVE, cluster.task(logging).attempt().cause()));
+    shop.settle();
+    assertEquals(TaskState.SHUTDOWN, cluster.task(logging).state());
+    assertEquals(1, cluster.liveTasks(proxy).size());
+
+    cluster.advanceTime(Duration.ofDays(2));
+    shop.serve("web", "a.test:81", "access-log=true");
+    assertFalse(cluster.snapshot().tasks().contains(logging));
   }
 
   @Test

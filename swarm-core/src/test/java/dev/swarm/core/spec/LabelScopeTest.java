@@ -22,7 +22,7 @@ class LabelScopeTest {
   private static final Pattern NO_LABEL =
       Pattern.compile(
           "dev\\.swarm\\.(audit|body|budget|peer|target|alias\\.|gateway|local-subnets|nameservers"
-              + "|network|omit-from-hosts|probe|unmap-in-hosts)");
+              + "|first-in-hosts|network|omit-from-hosts|probe|reorder-hosts|unmap-in-hosts)");
 
   @Test
   void tableHasEveryLabelInTheSources() throws IOException {

@@ -8,6 +8,7 @@ import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.route.internal.SiteRoutes;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.RouteOptionException;
@@ -164,6 +165,7 @@ public final class RouteOptionAdmission {
         (route, options) -> {
           if (options.restrictsAccess() && !route.path().isEmpty()) {
             warnOfOtherDomains(change, route, routes);
+            warnOfStrippedPrefixes(change, route, new SiteRoutes(routes));
           }
         });
     int growth = RouteOptionParser.configBytes(routes) - bytes(state, old);
@@ -231,6 +233,24 @@ public final class RouteOptionAdmission {
     return routes.entrySet().stream()
         .filter(route -> filter.test(route.getValue()))
         .map(route -> route.getKey().address());
+  }
+
+  /** A rule for /admin does not protect /x/admin if the proxy strips /x. */
+  private static void warnOfStrippedPrefixes(
+      SpecChange change, DomainRoute restricted, SiteRoutes routes) {
+    String page = restricted.path().substring(routes.options(restricted).strippedPrefix().length());
+    for (DomainRoute open : routes.all().filter(routes::forwards).toList()) {
+      RouteOptions options = routes.options(open);
+      String path = options.strippedPrefix() + page;
+      if (!options.strippedPrefix().isEmpty()
+          && !options.restrictsAccess()
+          && open.port() == restricted.port()
+          && routes.receiver(open.domain(), path).equals(Optional.of(open))) {
+        change.warn(
+            "access to %s is restricted, but %s%s leads to the same page, and is open: restrict it too"
+                .formatted(restricted.address(), open.domain(), path));
+      }
+    }
   }
 
   /** A rule for shop.example.com/admin does not protect www.example.com/admin. */

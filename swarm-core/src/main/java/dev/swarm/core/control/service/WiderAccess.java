@@ -1,12 +1,12 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.route.internal.SiteRoutes;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.PasswordFile;
 import dev.swarm.core.spec.RouteOptions;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,19 +24,23 @@ final class WiderAccess {
 
   private final SpecChange change;
   private final boolean namesUsers;
-  private final Map<DomainRoute, RouteOptions> before;
-  private final Map<DomainRoute, RouteOptions> after;
+  private final SiteRoutes before;
+  private final SiteRoutes after;
 
   private WiderAccess(SpecChange change, boolean namesUsers) {
     this.change = change;
     this.namesUsers = namesUsers;
-    before =
+    Map<DomainRoute, RouteOptions> stored =
         change
             .old()
             .map(old -> RouteOptionAdmission.served(change.state(), old.spec()))
             .orElse(Map.of());
+    before = new SiteRoutes(stored);
     after =
-        before.isEmpty() ? Map.of() : RouteOptionAdmission.served(change.state(), change.spec());
+        new SiteRoutes(
+            stored.isEmpty()
+                ? Map.of()
+                : RouteOptionAdmission.served(change.state(), change.spec()));
   }
 
   static void warn(SpecChange change) {
@@ -56,46 +60,41 @@ final class WiderAccess {
 
   private Stream<String> describe() {
     Map<String, Set<String>> addresses = new LinkedHashMap<>();
-    Stream.concat(before.keySet().stream(), after.keySet().stream())
-        .forEach(
-            route ->
-                differences(route)
-                    .forEach(
-                        text ->
-                            addresses
-                                .computeIfAbsent(text, key -> new TreeSet<>())
-                                .add(route.address())));
+    for (DomainRoute route : after.all().filter(after::forwards).toList()) {
+      for (String path : paths(route)) {
+        for (String text : differences(route, path)) {
+          addresses.computeIfAbsent(text, key -> new TreeSet<>()).add(route.domain() + path);
+        }
+      }
+    }
     return addresses.entrySet().stream()
         .map(entry -> "%s at %s".formatted(entry.getKey(), listed(entry.getValue())));
   }
 
-  private List<String> differences(DomainRoute route) {
-    RouteOptions now = forwarding(after, route).orElse(null);
-    if (now == null) {
-      return List.of();
-    }
-    Optional<RouteOptions> old = forwarding(before, route);
-    if (old.isPresent()) {
-      return differences(old.get(), now);
-    }
-    boolean wasClosed =
-        before.values().stream()
-            .allMatch(options -> options.restrictsAccess() || options.redirect().isPresent());
-    return wasClosed
-            && !now.restrictsAccess()
-            && before.values().stream().anyMatch(RouteOptions::restrictsAccess)
-        ? List.of("there is no restriction")
-        : List.of();
+  /** Returns a route's path, and those below it that had routes of their own. */
+  private List<String> paths(DomainRoute route) {
+    return Stream.concat(Stream.of(route), before.domainFor(route).stream().flatMap(before::on))
+        .map(DomainRoute::path)
+        .filter(path -> after.receiver(route.domain(), path).equals(Optional.of(route)))
+        .toList();
   }
 
-  /** Returns the options with which the service gets the requests for a route's address. */
-  private static Optional<RouteOptions> forwarding(
-      Map<DomainRoute, RouteOptions> routes, DomainRoute wanted) {
-    return routes.keySet().stream()
-        .filter(route -> route.domain().equals(wanted.domain()) && route.coversPath(wanted.path()))
-        .max(Comparator.comparing(DomainRoute::path))
-        .map(routes::get)
-        .filter(options -> options.redirect().isEmpty());
+  private List<String> differences(DomainRoute route, String path) {
+    RouteOptions now = after.options(route);
+    Optional<DomainRoute> old =
+        before
+            .domainFor(route)
+            .flatMap(domain -> before.receiver(domain, path))
+            .filter(before::forwards);
+    if (old.isPresent()) {
+      return differences(before.options(old.get()), now);
+    }
+    List<RouteOptions> served = before.all().filter(before::forwards).map(before::options).toList();
+    return !served.isEmpty()
+            && served.stream().allMatch(RouteOptions::restrictsAccess)
+            && !now.restrictsAccess()
+        ? List.of("there is no restriction")
+        : List.of();
   }
 
   private List<String> differences(RouteOptions old, RouteOptions now) {
@@ -111,12 +110,9 @@ final class WiderAccess {
       }
     }
     old.forwardAuth()
-        .filter(endpoint -> !now.forwardAuth().equals(Optional.of(endpoint)))
-        .ifPresent(
-            endpoint ->
-                found.add(
-                    "%s:%d%s no longer checks requests"
-                        .formatted(endpoint.service(), endpoint.port(), endpoint.uri())));
+        .map(WiderAccess::name)
+        .filter(name -> !now.forwardAuth().map(WiderAccess::name).equals(Optional.of(name)))
+        .ifPresent(name -> found.add(name + " no longer checks requests"));
     if (old.needsCredentials()
         && now.needsCredentials()
         && !old.corsPreflight()
@@ -124,6 +120,10 @@ final class WiderAccess {
       found.add("CORS preflights need no credentials");
     }
     return found;
+  }
+
+  private static String name(RouteOptions.ForwardAuth endpoint) {
+    return endpoint.service() + endpoint.uri();
   }
 
   private void comparePasswords(PasswordFile old, Optional<PasswordFile> now, List<String> found) {
