@@ -47,7 +47,7 @@ public final class BackendNames {
 
   private static final Pattern NAME =
       Pattern.compile(
-          "(?<share>share\\.)?(?:(?<values>[\\d.]+)\\.(?<filter>serves|only|except)\\.)?(?<vip>[\\d.]+)\\.vip");
+          "(?<share>share-\\w\\.)?(?:(?<values>[\\d.]+)\\.(?<filter>serves|only|except)\\.)?(?<vip>[\\d.]+)\\.vip");
 
   private BackendNames() {}
 
@@ -77,9 +77,11 @@ public final class BackendNames {
   /**
    * Returns a name that resolves like {@code tasks}, but only in as many lookups as their share of
    * the service's tasks.
+   *
+   * @param variant a letter or digit, so that not all requests get the same cached answer
    */
-  public static String shareOf(String tasks) {
-    return "share." + tasks;
+  public static String shareOf(String tasks, String variant) {
+    return "share-" + variant + "." + tasks;
   }
 
   /**

@@ -42,6 +42,11 @@ final class CaddyUpstreams {
     if (backend.options().compress()) {
       CaddyCompression.define(shared);
     }
+    String prefix = backend.targets().newest().strippedPrefix();
+    if (!prefix.isEmpty() && backend.targets().stripAlike()) {
+      CaddyReverseProxy.stripPrefix(
+          CaddyHandlers.add(handlers, "rewrite"), CaddyHandlers.add(handlers, "headers"), prefix);
+    }
     if (backend.targets().isUniform()) {
       new CaddyUpstreams(shared, backend).addTo(handlers);
     } else {
@@ -50,12 +55,6 @@ final class CaddyUpstreams {
   }
 
   private void addTo(ArrayNode handlers) {
-    if (!target.strippedPrefix().isEmpty()) {
-      CaddyReverseProxy.stripPrefix(
-          CaddyHandlers.add(handlers, "rewrite"),
-          CaddyHandlers.add(handlers, "headers"),
-          target.strippedPrefix());
-    }
     CaddyHandlers.add(handlers, "vars")
         .put("vip", backend.address())
         .put("port", String.valueOf(target.port()));

@@ -38,7 +38,12 @@ final class CaddyVersions {
             .add("*" + CaddyReverseProxy.cookie(backend, target) + "=*");
       }
     }
-    outdated.forEach(target -> attempt(target, BackendNames.shareOf(tasks(target)), sticky));
+    for (Target target : outdated) {
+      attempt(target, BackendNames.shareOf(tasks(target), "{http.regexp.random.0}"), sticky)
+          .withObject("/match/0/vars_regexp/{http.request.uuid}")
+          .put("name", "random")
+          .put("pattern", "^.");
+    }
     attempt(newest, tasks(newest), sticky);
     outdated.forEach(target -> attempt(target, tasks(target), false));
 
@@ -79,7 +84,7 @@ final class CaddyVersions {
     if (targets.excluded().isEmpty()) {
       CaddyReverseProxy.dial(proxy, backend.address() + ":" + target.port());
     }
-    if (!target.strippedPrefix().isEmpty()) {
+    if (!target.strippedPrefix().isEmpty() && !targets.stripAlike()) {
       CaddyReverseProxy.stripPrefix(
           proxy.putObject("rewrite"), proxy.withObject("/headers"), target.strippedPrefix());
     }

@@ -21,6 +21,12 @@ record Targets(Target newest, SortedMap<Long, Target> outdated, SortedSet<Long> 
     return outdated.isEmpty() && excluded.isEmpty();
   }
 
+  /** Whether all versions strip the same prefix, so that routes can share the delivery after it. */
+  boolean stripAlike() {
+    return outdated.values().stream()
+        .allMatch(target -> target.strippedPrefix().equals(newest.strippedPrefix()));
+  }
+
   /** Returns each target once, the newest first. */
   List<Target> all() {
     return Stream.concat(Stream.of(newest), outdated.reversed().values().stream())

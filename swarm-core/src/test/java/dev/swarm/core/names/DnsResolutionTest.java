@@ -316,7 +316,7 @@ class DnsResolutionTest {
 
     assertEquals(
         addresses("10.0.1.5", "10.0.1.6"),
-        askAsProxy(proxy, BackendNames.shareOf(BackendNames.tasksOf(untagged, "10.0.1.100"))));
+        askAsProxy(proxy, BackendNames.shareOf(BackendNames.tasksOf(untagged, "10.0.1.100"), "a")));
     assertEquals(
         addresses("255.255.255.255"),
         askAsProxy(proxy, BackendNames.tasksExcept(untagged, "10.0.1.100")));

@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -164,6 +165,14 @@ final class RouteVersionsIT {
               SwarmDriver.LIMIT,
               () -> visit(VISITORS.getFirst()).contains("v" + version.number() + " 200"));
         }
+        List<String> answers =
+            Stream.generate(() -> visit(VISITORS.getFirst()))
+                .limit(10)
+                .flatMap(List::stream)
+                .toList();
+        int share = Collections.frequency(answers, "v" + next.number() + " 200");
+        assertTrue(
+            share > 10 && share < 60, "one of three tasks got " + share + " of 100 requests");
         first
             .swarm("service", step == Step.PROMOTED_CANARY ? "promote" : "rollback", "shop_web")
             .ok();
