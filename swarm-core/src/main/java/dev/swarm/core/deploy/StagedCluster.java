@@ -223,10 +223,8 @@ final class StagedCluster implements StackCluster {
 
   @Override
   public void remove(Service service) throws RejectedException {
-    var unused =
-        submit(
-            ServiceControl.remove(
-                RemoveServiceRequest.newBuilder().setServiceId(service.id().value()).build()));
+    var request = RemoveServiceRequest.newBuilder().setServiceId(service.id().value()).build();
+    warnings.addAll(submit(ServiceControl.remove(request)).getWarningsList());
   }
 
   @Override

@@ -29,6 +29,7 @@ import dev.swarm.v1.Progress;
 import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
@@ -255,6 +256,21 @@ class RouteVersionsTest {
             .lines()
             .sorted()
             .toList());
+  }
+
+  @Test
+  void restrictedPathThatFallsToAnOpenRouteIsAWarning() {
+    String warning =
+        "access to a.test/admin widens: without the route of service shop_admin, its requests go to the open route a.test";
+    shop.serve("web", "a.test");
+    shop.serve("admin", "a.test/admin", "basic-auth=users");
+    assertEquals(warning, shop.serve("admin", "b.test", "basic-auth=users"));
+
+    shop.serve("admin", "a.test/admin", "basic-auth=users");
+    String admin = cluster.snapshot().serviceNamed("shop_admin").orElseThrow().id().value();
+    var removal = RemoveServiceRequest.newBuilder().setServiceId(admin).build();
+    assertEquals(
+        List.of(warning), cluster.accept(ServiceControl.remove(removal)).getWarningsList());
   }
 
   @Test

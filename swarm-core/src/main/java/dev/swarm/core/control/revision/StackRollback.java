@@ -4,6 +4,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.revision.RollbackTarget.Step;
 import dev.swarm.core.control.service.PortHandover;
 import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.control.service.ServiceWarnings;
 import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
@@ -52,6 +53,10 @@ final class StackRollback {
     if (failure.isPresent()) {
       return reject(failure.get());
     }
+    target
+        .removals()
+        .forEach(
+            service -> reply.addAllWarnings(ServiceWarnings.ofRemoval(staged.snapshot(), service)));
     for (PayloadType type : PayloadType.values()) {
       restoreNames(type);
     }

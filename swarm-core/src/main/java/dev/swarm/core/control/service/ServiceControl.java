@@ -212,7 +212,9 @@ public final class ServiceControl {
       List<Change> changes = new ArrayList<>(ProjectControl.remove(draft, service));
       DeclarationControl.removedBy(draft, service, request.getApplicationVersion())
           .ifPresent(changes::add);
-      return Verdict.accept(changes, snapshot -> RemoveServiceResponse.getDefaultInstance());
+      List<String> warnings = ServiceWarnings.ofRemoval(draft, service);
+      return Verdict.accept(
+          changes, snapshot -> RemoveServiceResponse.newBuilder().addAllWarnings(warnings).build());
     };
   }
 

@@ -53,6 +53,10 @@ public final class ServiceWarnings {
     return warnings;
   }
 
+  public static List<String> ofRemoval(Snapshot state, Service service) {
+    return WiderAccess.handedOver(state, service, List.of());
+  }
+
   private static List<String> skippedPlatforms(Snapshot state, Service service) {
     return state.nodes().stream()
         .filter(node -> VolumeUsers.admits(service, node))

@@ -1,12 +1,16 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.model.Service;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.route.internal.SiteRoutes;
 import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.spec.PasswordFile;
 import dev.swarm.core.spec.RouteOptions;
+import dev.swarm.core.store.Snapshot;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +52,51 @@ final class WiderAccess {
     new WiderAccess(change, true)
         .describe()
         .forEach(text -> change.warn("access to service %s widens: %s".formatted(service, text)));
+    change
+        .old()
+        .filter(old -> !DomainRoute.of(old.spec()).equals(DomainRoute.of(change.spec())))
+        .ifPresent(
+            old ->
+                handedOver(change.state(), old, DomainRoute.of(change.spec()))
+                    .forEach(change::warn));
+  }
+
+  /**
+   * Names the restricted routes of {@code old} whose requests then go to another service's open
+   * route.
+   *
+   * @param remaining the routes that the service keeps
+   */
+  static List<String> handedOver(Snapshot state, Service old, List<DomainRoute> remaining) {
+    SiteRoutes before = new SiteRoutes(RouteOptionAdmission.served(state, old.spec()));
+    List<DomainRoute> restricted =
+        before.all().filter(route -> before.options(route).restrictsAccess()).toList();
+    if (restricted.isEmpty()) {
+      return List.of();
+    }
+    Map<DomainRoute, RouteOptions> all = new HashMap<>();
+    state.services().stream()
+        .filter(other -> !other.id().equals(old.id()))
+        .forEach(other -> all.putAll(RouteOptionAdmission.served(state, other.spec())));
+    remaining.forEach(route -> all.put(route, RouteOptions.NONE));
+    SiteRoutes after = new SiteRoutes(all);
+    List<String> warnings = new ArrayList<>();
+    for (DomainRoute route : restricted) {
+      String domain =
+          after.on(route.domain()).findAny().isPresent()
+              ? route.domain()
+              : DomainWildcards.covering(route.domain());
+      after
+          .receiver(domain, route.path())
+          .filter(receiver -> !remaining.contains(receiver) && after.forwards(receiver))
+          .filter(receiver -> !after.options(receiver).restrictsAccess())
+          .ifPresent(
+              receiver ->
+                  warnings.add(
+                      "access to %s widens: without the route of service %s, its requests go to the open route %s"
+                          .formatted(route.address(), old.name(), receiver.address())));
+    }
+    return warnings;
   }
 
   /** Returns a prefix for a rollback's status, which viewers can read. */

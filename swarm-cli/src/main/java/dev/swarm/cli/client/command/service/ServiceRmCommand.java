@@ -30,7 +30,10 @@ public final class ServiceRmCommand {
         operands,
         reference -> {
           RequestTarget target = RequestTarget.of("services", reference);
-          commandContext.api().delete(parsedFlags.on("force") ? target.with("force", "1") : target);
+          commandContext.warn(
+              commandContext
+                  .api()
+                  .delete(parsedFlags.on("force") ? target.with("force", "1") : target));
           commandContext.line(reference);
         });
   }

@@ -1,6 +1,7 @@
 package dev.swarm.cli.node.engineapi.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import dev.swarm.cli.json.JsonValueWithPath;
@@ -322,5 +323,16 @@ public final class ApiExchange {
     response.setStatus(200);
     Content.Sink.write(response, false, ByteBuffer.allocate(0));
     return Content.Sink.asOutputStream(response);
+  }
+
+  /** Docker's response has no body, so only a warning adds one. */
+  public void replyWithWarnings(List<String> warnings) throws IOException {
+    if (warnings.isEmpty()) {
+      reply(200);
+    } else {
+      ObjectNode body = JsonNodeFactory.instance.objectNode();
+      warnings.forEach(body.putArray("Warnings")::add);
+      reply(200, body);
+    }
   }
 }

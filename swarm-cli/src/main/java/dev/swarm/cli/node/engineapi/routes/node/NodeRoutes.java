@@ -1,7 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes.node;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.json.NodeJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
@@ -16,7 +15,6 @@ import docker.swarmkit.v1.RemoveNodeRequest;
 import docker.swarmkit.v1.UpdateNodeRequest;
 import docker.swarmkit.v1.Version;
 import java.io.IOException;
-import java.util.List;
 import java.util.Set;
 
 /** Lists, inspects, updates, readmits and removes nodes under {@code /nodes}. */
@@ -72,7 +70,7 @@ public final class NodeRoutes {
     if (spec.getDesiredRole() != current.getSpec().getDesiredRole()) {
       roles.await(current, spec.getDesiredRole());
     }
-    reply(apiExchange, updated.getWarningsList());
+    apiExchange.replyWithWarnings(updated.getWarningsList());
   }
 
   public void readmit(ApiExchange apiExchange) throws IOException {
@@ -96,17 +94,6 @@ public final class NodeRoutes {
                     .setNodeId(id)
                     .setForce(apiExchange.flag("force"))
                     .build());
-    reply(apiExchange, removed.getWarningsList());
-  }
-
-  /** Docker's response has no body, so only a warning adds one. */
-  private static void reply(ApiExchange apiExchange, List<String> warnings) throws IOException {
-    if (warnings.isEmpty()) {
-      apiExchange.reply(200);
-    } else {
-      ObjectNode body = JsonNodeFactory.instance.objectNode();
-      warnings.forEach(body.putArray("Warnings")::add);
-      apiExchange.reply(200, body);
-    }
+    apiExchange.replyWithWarnings(removed.getWarningsList());
   }
 }

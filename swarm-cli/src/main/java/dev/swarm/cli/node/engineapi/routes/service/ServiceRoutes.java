@@ -220,8 +220,7 @@ public final class ServiceRoutes {
   public void remove(ApiExchange apiExchange) throws IOException {
     var request = RemoveServiceRequest.newBuilder().setForce(apiExchange.strictFlag("force"));
     request.setServiceId(swarm.service(apiExchange.variable("id"), false).getId());
-    swarm.control().removeService(request.build());
-    apiExchange.reply(200);
+    apiExchange.replyWithWarnings(swarm.control().removeService(request.build()).getWarningsList());
   }
 
   private static ServiceSpec.Builder spec(ApiExchange apiExchange) throws IOException {

@@ -1,9 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes.stack;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import docker.swarmkit.v1.Version;
@@ -50,9 +48,7 @@ public final class SecretOrConfigRoutes<T extends Message, S extends Message> {
     if (warnings.isEmpty() || apiExchange.isFromDockerClient()) {
       apiExchange.reply(204);
     } else {
-      ObjectNode answer = Json.object();
-      warnings.forEach(answer.putArray("Warnings")::add);
-      apiExchange.reply(200, answer);
+      apiExchange.replyWithWarnings(warnings);
     }
   }
 
