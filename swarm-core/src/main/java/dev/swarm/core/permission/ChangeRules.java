@@ -7,6 +7,7 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Project;
+import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
@@ -81,12 +82,9 @@ record ChangeRules(Scope scope) {
             spec.getAnnotations());
         scope.requireGranted("set", SpecRules.of(spec), "network " + network.name());
       }
-      case RolloutHistory history ->
-          scope.requireOwn(
-              Scope.SERVICE,
-              stored(scope.state().services().find(new ServiceId(history.id())))
-                  .spec()
-                  .getAnnotations());
+      case RolloutHistory history -> requireOwnService(history.id());
+      case ProxyObject proxy when proxy.data().hasRouteChange() ->
+          requireOwnService(proxy.data().getRouteChange().getServiceId());
       // A service's change, which is judged itself, says how the service leaves its volumes.
       case NodeVolume copy
           when scope
@@ -103,6 +101,12 @@ record ChangeRules(Scope scope) {
       case PushedImage image -> scope.requireStack(image.stack());
       default -> throw unlisted();
     }
+  }
+
+  private void requireOwnService(String id) throws RejectedException {
+    scope.requireOwn(
+        Scope.SERVICE,
+        stored(scope.state().services().find(new ServiceId(id))).spec().getAnnotations());
   }
 
   private void requirePut(String kind, Table<String, ? extends Payload<?>> all, Payload<?> put)

@@ -130,10 +130,11 @@ class RouteDeployTest {
   }
 
   @Test
-  void deployEndsAsSoonAsItsNewRulesApply() throws IOException {
+  void deployersDeployEndsAsSoonAsItsNewRulesApply() throws IOException {
     stack.cluster.accept(
         ProxyControl.enable(ProxySettings.getDefaultInstance(), AcmeAccount.getDefaultInstance()));
     deploy(ROUTE);
+    stack.actAs(Permissions.of(new Principal("ci", Role.DEPLOYER, List.of("shop"), List.of())));
     assertEquals(
         List.of(),
         stack.plan(request(RESTRICTED + ", init: true")).getPrediction().getPendingList());
