@@ -94,7 +94,7 @@ final class ProxyBenchmark {
     medians.forEach(
         (method, ratio) ->
             lab.journal()
-                .atLeast(method + " throughput against a static configuration", ratio, 0.85));
+                .atLeast(method + " throughput against a static configuration", ratio, 0.9));
   }
 
   private double medianRatio(Host client, String method, String body) throws IOException {
