@@ -246,7 +246,8 @@ class RouteVersionsTest {
     assertEquals(
         """
         access to service shop_web widens: no password is required at a.test/x
-        access to service shop_web widens: all client addresses are allowed at a.test, a.test/x"""
+        access to service shop_web widens: all client addresses are allowed at a.test, a.test/x\
+        """
             .lines()
             .sorted()
             .toList(),
@@ -261,7 +262,8 @@ class RouteVersionsTest {
   @Test
   void restrictedPathThatFallsToAnOpenRouteIsAWarning() {
     String warning =
-        "access to a.test/admin widens: without the route of service shop_admin, its requests go to the open route a.test";
+        "access to a.test/admin widens: without the route of service shop_admin, its requests go to"
+            + " the open route a.test";
     shop.serve("web", "a.test");
     shop.serve("admin", "a.test/admin", "basic-auth=users");
     assertEquals(warning, shop.serve("admin", "b.test", "basic-auth=users"));
@@ -284,7 +286,8 @@ class RouteVersionsTest {
   @Test
   void strippedPrefixThatLeadsToAProtectedPageIsAWarning() {
     assertEquals(
-        "access to a.test/admin is restricted, but a.test/x/admin leads to the same page, and is open: restrict it too",
+        "access to a.test/admin is restricted, but a.test/x/admin leads to the same page, and is"
+            + " open: restrict it too",
         shop.serve(
             "web",
             "a.test,a.test/admin,a.test/x",

@@ -97,7 +97,8 @@ final class ProxyRestartIT {
             "caddy:2.11.2",
             "sh",
             "-c",
-            "exec caddy respond --listen=$(busybox awk -v name=$HOSTNAME '$2 == name {print $1; exit}' /etc/hosts):8000 $HOSTNAME")
+            "exec caddy respond --listen=$(busybox awk -v name=$HOSTNAME '$2 == name {print $1;"
+                + " exit}' /etc/hosts):8000 $HOSTNAME")
         .ok();
     Poller.await("all tasks answer", SwarmDriver.LIMIT, () -> tasksThatAnswer(first).size() == 6);
 
