@@ -64,12 +64,10 @@ public final class ServiceCreateCommand {
     String id = ApiViews.Named.of(answer).id();
     commandContext.line(id);
     String name = parsedFlags.has("name") ? parsedFlags.text("name") : id;
-    int code =
-        ServiceUpdateCommand.wait(
-            commandContext, parsedFlags, ServiceWaiter.Watched.changed(id, name, 0));
-    if (code == 0 && !parsedFlags.on("detach") && !parsedFlags.on("quiet")) {
-      DomainWaiter.await(commandContext, List.of(spec.build()));
-    }
-    return code;
+    return ServiceUpdateCommand.wait(
+        commandContext,
+        parsedFlags,
+        ServiceWaiter.Watched.changed(id, name, 0),
+        ServiceJsonMappings.SERVICE_SPEC.write(spec.build()));
   }
 }

@@ -10,8 +10,6 @@ import dev.swarm.cli.client.command.framework.VersionedSpec;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.json.ServiceJsonMappings;
-import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -53,19 +51,10 @@ public final class ServiceRollbackCommand {
       throw OptimisticSpecUpdater.explainConflict("service " + reference, e);
     }
     commandContext.line(reference);
-    int code =
-        ServiceUpdateCommand.wait(
-            commandContext, parsedFlags, ServiceWaiter.Watched.rolledBack(service.id(), reference));
-    if (code == 0
-        && !parsedFlags.on("detach")
-        && !parsedFlags.on("quiet")
-        && object.has("PreviousSpec")) {
-      DomainWaiter.await(
-          commandContext,
-          List.of(
-              ServiceJsonMappings.SERVICE_SPEC.readResponse(
-                  ServiceSpec.class, object.get("PreviousSpec"))));
-    }
-    return code;
+    return ServiceUpdateCommand.wait(
+        commandContext,
+        parsedFlags,
+        ServiceWaiter.Watched.rolledBack(service.id(), reference),
+        object.path("PreviousSpec"));
   }
 }

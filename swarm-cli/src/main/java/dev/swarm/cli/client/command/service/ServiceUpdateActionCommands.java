@@ -41,7 +41,9 @@ public final class ServiceUpdateActionCommands {
                   ? ServiceWaiter.Watched.rolledBack(id, name)
                   : ServiceWaiter.Watched.changed(
                       id, name, service.path("Version").path("Index").asLong());
-          return waits ? ServiceUpdateCommand.wait(context, flags, watched) : 0;
+          return waits
+              ? ServiceUpdateCommand.wait(context, flags, watched, service.path("Spec"))
+              : 0;
         });
   }
 }

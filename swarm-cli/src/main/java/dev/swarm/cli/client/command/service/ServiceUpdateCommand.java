@@ -83,20 +83,12 @@ public final class ServiceUpdateCommand {
       warnings.forEach(commandContext::warn);
     }
     commandContext.line(reference);
-    int code =
-        wait(
-            commandContext,
-            parsedFlags,
-            ServiceWaiter.Watched.changed(
-                updateResult.object().id(), reference, updateResult.object().version()));
-    if (code == 0 && !parsedFlags.on("detach") && !parsedFlags.on("quiet")) {
-      DomainWaiter.await(
-          commandContext,
-          List.of(
-              ServiceJsonMappings.SERVICE_SPEC.readResponse(
-                  ServiceSpec.class, updateResult.object().spec())));
-    }
-    return code;
+    return wait(
+        commandContext,
+        parsedFlags,
+        ServiceWaiter.Watched.changed(
+            updateResult.object().id(), reference, updateResult.object().version()),
+        updateResult.object().spec());
   }
 
   private static JsonNode send(
@@ -120,11 +112,23 @@ public final class ServiceUpdateCommand {
         .post(requestTarget, spec, RegistryAuthHeaderBuilder.header(image, environment));
   }
 
+  /** Waits for the service's tasks, and then for the domains of {@code spec}. */
   static int wait(
-      CommandContext commandContext, ParsedFlags parsedFlags, ServiceWaiter.Watched service)
+      CommandContext commandContext,
+      ParsedFlags parsedFlags,
+      ServiceWaiter.Watched service,
+      JsonNode spec)
       throws IOException {
-    return parsedFlags.on("detach")
-        ? 0
-        : ServiceWaiter.await(commandContext, List.of(service), parsedFlags.on("quiet"));
+    if (parsedFlags.on("detach")) {
+      return 0;
+    }
+    boolean quiet = parsedFlags.on("quiet");
+    int code = ServiceWaiter.await(commandContext, List.of(service), quiet);
+    if (code == 0 && !quiet && spec.isObject()) {
+      DomainWaiter.await(
+          commandContext,
+          List.of(ServiceJsonMappings.SERVICE_SPEC.readResponse(ServiceSpec.class, spec)));
+    }
+    return code;
   }
 }
