@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +42,7 @@ public final class DnsStandIn {
 
   /** Serves until the handover file is deleted or replaced. The caller must then end the JVM. */
   public static void run(Path file, PrintStream out) throws IOException, InterruptedException {
+    Optional<List<Object>> identity = identity(file);
     DnsHandover handover = read(file).orElseThrow(() -> new IOException("cannot read " + file));
     ExecutorService workers = NodeThreads.executor("swarm-network");
     NodeDns dns =
@@ -56,9 +58,7 @@ public final class DnsStandIn {
     out.println(READY);
     out.flush();
     long end = System.nanoTime() + LIFETIME.toNanos();
-    while (read(file)
-        .filter(stored -> stored.getDaemonPid() == handover.getDaemonPid())
-        .isPresent()) {
+    while (identity.isPresent() && identity.equals(identity(file))) {
       if (System.nanoTime() - end > 0) {
         delete(file);
         break;
@@ -66,6 +66,16 @@ public final class DnsStandIn {
       Thread.sleep(POLL_INTERVAL);
     }
     dns.resolver().handOver();
+  }
+
+  /** Returns what changes if the file is replaced. The file system may reuse the inode. */
+  private static Optional<List<Object>> identity(Path file) {
+    try {
+      BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+      return Optional.of(List.of(attributes.fileKey(), attributes.lastModifiedTime()));
+    } catch (IOException absent) {
+      return Optional.empty();
+    }
   }
 
   private static ConfiguredServers servers(DnsHandover handover) {

@@ -96,7 +96,6 @@ public final class NodeDns {
             .addAllState(UpdateWriter.write(ViewChange.between(NetworkView.EMPTY, view)))
             .addAllContainers(containers(view, node))
             .addAllLateContainers(latecomers.save())
-            .setDaemonPid(ProcessHandle.current().pid())
             .build();
     if (handover.getContainersCount() == 0) {
       return;
