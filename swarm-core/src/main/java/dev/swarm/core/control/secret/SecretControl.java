@@ -90,10 +90,17 @@ public final class SecretControl {
                                 || name.equalsIgnoreCase(domain.getKeySecret()))
                     .map(
                         domain ->
-                            "secret %s supplied the certificate of %s, which the proxy serves until it expires: create the secret again, or run \"swarm proxy renew '%2$s'\""
-                                .formatted(name, domain.getName())))
+                            "secret %s supplied the certificate of %s, which the proxy serves until it expires: %s"
+                                .formatted(name, domain.getName(), renewal(domain.getName()))))
         .sorted()
         .toList();
+  }
+
+  /** The proxy cannot order a wildcard certificate. */
+  private static String renewal(String domain) {
+    return DomainWildcards.isWildcard(domain)
+        ? "create the secret again"
+        : "create the secret again, or run 'swarm proxy renew %s'".formatted(domain);
   }
 
   public static Verdict<GetSecretResponse> get(Snapshot snapshot, GetSecretRequest request) {
