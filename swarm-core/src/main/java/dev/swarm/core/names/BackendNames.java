@@ -47,7 +47,7 @@ public final class BackendNames {
 
   private static final Pattern NAME =
       Pattern.compile(
-          "(?<share>share-\\w\\.)?(?:(?<values>[\\d.]+)\\.(?<filter>serves|only|except)\\.)?(?<vip>[\\d.]+)\\.vip");
+          "(?<all>all\\.)?(?<share>share-\\w\\.)?(?:(?<values>[\\d.]+)\\.(?<filter>serves|only|except)\\.)?(?<vip>[\\d.]+)\\.vip");
 
   private BackendNames() {}
 
@@ -85,6 +85,13 @@ public final class BackendNames {
   }
 
   /**
+   * Returns a name that resolves like {@code tasks}, but also to {@linkplain #NEW_FOR new} ones.
+   */
+  public static String includingNew(String tasks) {
+    return "all." + tasks;
+  }
+
+  /**
    * Resolves a name on the networks of the task {@code proxy}.
    *
    * @param turn a random number
@@ -107,7 +114,7 @@ public final class BackendNames {
     List<NetworkEndpoint> proven =
         selected.stream().filter(task -> !isNew.test(task.task())).toList();
     List<Ipv4> addresses =
-        (proven.isEmpty() ? selected : proven)
+        (proven.isEmpty() || name.group("all") != null ? selected : proven)
             .stream().map(NetworkEndpoint::address).sorted().toList();
     if ("serves".equals(name.group("filter"))) {
       return addresses.isEmpty()

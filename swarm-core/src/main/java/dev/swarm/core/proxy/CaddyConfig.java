@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
@@ -93,9 +94,10 @@ final class CaddyConfig {
     }
     NamedRoutes shared = new NamedRoutes(servers.withObject("/https"));
     CaddyOptions options = new CaddyOptions(root, shared, state, domains);
+    Set<String> declared = Backend.domains(state);
     for (String domain : exactFirst) {
       if (DomainWildcards.isWildcard(domain)) {
-        excludeExactNames(secure, domain, state);
+        excludeExactNames(secure, domain, declared);
       }
       domains
           .getOrDefault(domain, List.of())
@@ -124,11 +126,9 @@ final class CaddyConfig {
   }
 
   /** A wildcard gets no request for another route's domain, even if that route is left out. */
-  private static void excludeExactNames(ArrayNode routes, String wildcard, Snapshot state) {
+  private static void excludeExactNames(ArrayNode routes, String wildcard, Set<String> declared) {
     List<String> names =
-        Backend.domains(state).stream()
-            .filter(name -> DomainWildcards.overlap(wildcard, name))
-            .toList();
+        declared.stream().filter(name -> DomainWildcards.overlap(wildcard, name)).toList();
     if (!names.isEmpty()) {
       ObjectNode route = routes.addObject();
       names.forEach(match(route).putArray("host")::add);

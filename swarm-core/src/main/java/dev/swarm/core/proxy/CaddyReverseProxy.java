@@ -14,8 +14,11 @@ record CaddyReverseProxy(BackendProtocol protocol, boolean compress) {
   /** Matches Caddy's error if it could not connect. */
   static final String NOT_CONNECTED = "^dial tcp ";
 
+  /** Matches Caddy's error if the lookup has failed, or all tasks have just failed. */
+  static final String NO_UPSTREAMS = "^no upstreams available$";
+
   /** Matches Caddy's errors if no task can have received the request. */
-  static final String NOT_DELIVERED = NOT_CONNECTED + "|^no upstreams available$";
+  static final String NOT_DELIVERED = NOT_CONNECTED + "|" + NO_UPSTREAMS;
 
   /** How long requests wait while a service has no task. */
   static final String TASK_WAIT = "20s";
@@ -101,6 +104,11 @@ record CaddyReverseProxy(BackendProtocol protocol, boolean compress) {
   static String cookie(Backend backend, Target target) {
     String identity = backend.service().name() + ":" + target.port() + ":" + target.protocol();
     return "swarm_" + Sha256.hex(identity).substring(0, 10);
+  }
+
+  /** Limits a route to the visitors that have a session, which may be on a new task. */
+  static void matchCookie(ObjectNode route, Backend backend, Target target) {
+    route.withArray("/match/0/header/Cookie").add("*" + cookie(backend, target) + "=*");
   }
 
   static void makeSticky(ObjectNode proxy, Backend backend, Target target) {

@@ -2,6 +2,7 @@ package dev.swarm.core.proxy;
 
 import static dev.swarm.core.proxy.CaddyReverseProxy.NOT_CONNECTED;
 import static dev.swarm.core.proxy.CaddyReverseProxy.NOT_DELIVERED;
+import static dev.swarm.core.proxy.CaddyReverseProxy.NO_UPSTREAMS;
 import static dev.swarm.core.proxy.CaddyReverseProxy.dial;
 import static dev.swarm.core.proxy.CaddyReverseProxy.resolve;
 import static dev.swarm.core.proxy.CaddyReverseProxy.retries;
@@ -17,6 +18,7 @@ import dev.swarm.core.names.BackendNames;
 final class CaddyUpstreams {
   private static final String VIRTUAL_IP = "{http.vars.vip}";
   private static final String PORT = "{http.vars.port}";
+  private static final String SCOPE = "{http.vars.scope}";
   private static final String LAST_TASK = "{http.reverse_proxy.upstream.host}";
   private static final String REFUSED = NOT_CONNECTED + ".*: connection (refused|reset by peer)$";
 
@@ -66,7 +68,16 @@ final class CaddyUpstreams {
   private ObjectNode delivery() {
     ObjectNode delivery = CaddyHandlers.create("subroute");
     ArrayNode routes = delivery.putArray("routes");
-    matchReplayable(CaddyHandlers.addRoute(routes, toTasks()));
+    if (backend.options().sticky()) {
+      ObjectNode allTasks =
+          CaddyHandlers.create("vars").put("scope", BackendNames.includingNew(""));
+      CaddyReverseProxy.matchCookie(CaddyHandlers.addRoute(routes, allTasks), backend, target);
+    }
+    // After one late DNS answer, the virtual IP would take a session to another task.
+    matchReplayable(
+        CaddyHandlers.addRoute(
+            routes,
+            backend.options().sticky() ? onError(NO_UPSTREAMS, toTasks(), toTasks()) : toTasks()));
     // Only a handler that retries leaves the body open for the next handler.
     ObjectNode withBody = toTasks();
     retries(withBody).put("retries", 1);
@@ -105,11 +116,13 @@ final class CaddyUpstreams {
     retries(sameTask).put("try_duration", END_NOTICED);
     ObjectNode anyTask =
         resolve(proxies.onNewConnection(), BackendNames.whileServing(LAST_TASK, VIRTUAL_IP), PORT);
-    return ifNotConnected(sameTask, ifNotConnected(anyTask, toVirtualIp()));
+    return onError(NOT_CONNECTED, sameTask, onError(NOT_CONNECTED, anyTask, toVirtualIp()));
   }
 
   private ObjectNode toTasks() {
-    ObjectNode proxy = resolve(proxies.keepingAlive(), BackendNames.tasks(VIRTUAL_IP), PORT);
+    String scope = backend.options().sticky() ? SCOPE : "";
+    ObjectNode proxy =
+        resolve(proxies.keepingAlive(), scope + BackendNames.tasks(VIRTUAL_IP), PORT);
     proxy.withObject("/health_checks/passive").put("fail_duration", "3s");
     if (backend.options().sticky()) {
       CaddyReverseProxy.makeSticky(proxy, backend, target);
@@ -123,11 +136,12 @@ final class CaddyUpstreams {
     return proxy;
   }
 
-  private static ObjectNode ifNotConnected(ObjectNode first, ObjectNode second) {
+  /** Returns a handler that calls {@code second} if {@code first} fails with a matching error. */
+  private static ObjectNode onError(String pattern, ObjectNode first, ObjectNode second) {
     ObjectNode subroute = CaddyHandlers.create("subroute");
     CaddyHandlers.addRoute(subroute.putArray("routes"), first);
     ArrayNode errors = subroute.withArray("/errors/routes");
-    CaddyHandlers.onError(errors, NOT_CONNECTED, second);
+    CaddyHandlers.onError(errors, pattern, second);
     CaddyHandlers.addFailure(errors);
     return subroute;
   }

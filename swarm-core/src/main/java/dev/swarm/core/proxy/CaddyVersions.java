@@ -33,9 +33,8 @@ final class CaddyVersions {
     List<Target> outdated = targets.all().stream().skip(1).toList();
     if (sticky) {
       for (Target target : targets.all()) {
-        attempt(target, tasks(target), true)
-            .withArray("/match/0/header/Cookie")
-            .add("*" + CaddyReverseProxy.cookie(backend, target) + "=*");
+        CaddyReverseProxy.matchCookie(
+            attempt(target, BackendNames.includingNew(tasks(target)), true), backend, target);
       }
     }
     for (Target target : outdated) {

@@ -73,6 +73,7 @@ final class ProxyServiceSpec {
         .distinct()
         .sorted()
         .forEach(network -> spec.getTaskBuilder().addNetworksBuilder().setTarget(network));
+    ProxyPlacement.constrain(spec, state, served);
     return spec.build();
   }
 

@@ -16,7 +16,7 @@ public final class RouteOptions {
   private static final int OPTION_BYTES = 400;
 
   /** Sticky sessions need handlers of their own. */
-  private static final int STICKY_BYTES = 2000;
+  private static final int STICKY_BYTES = 3000;
 
   /**
    * The endpoint that admits or denies each request.

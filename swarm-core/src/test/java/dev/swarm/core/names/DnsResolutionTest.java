@@ -309,6 +309,15 @@ class DnsResolutionTest {
   }
 
   @Test
+  void sessionOnANewTaskStillFindsIt() {
+    twoServices();
+    task(1, "web.3.new", 9, THERE, WEB);
+    assertEquals(
+        addresses("10.0.1.5", "10.0.1.6", "10.0.1.9"),
+        askAsProxy("shop_store.1.c", BackendNames.includingNew(BackendNames.tasks("10.0.1.100"))));
+  }
+
+  @Test
   void proxyFindsTasksByTheirRouteVersion() {
     twoServices();
     String proxy = "shop_store.1.c";

@@ -323,6 +323,55 @@ class CaddyOptionsTest {
   }
 
   @Test
+  void sessionStaysOnANewTaskAlsoAfterALostLookup() throws IOException {
+    shop.serve("web", "a.test:8002", "sticky=true");
+    start();
+    String script =
+        """
+        import http.client, http.server, socket, ssl, threading, time
+        class Site(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.send_response(200)
+                self.send_header("Task", self.connection.getsockname()[0])
+                self.end_headers()
+            def log_message(self, *unused):
+                pass
+        tasks, new_tasks, lost = [7], [], []
+        def resolve(server):
+            while True:
+                query, sender = server.recvfrom(512)
+                if lost:
+                    lost.pop()
+                    continue
+                question = query[12:query.index(0, 12) + 5]
+                found = tasks + (new_tasks if question.startswith(b"\\3all") else [])
+                records = [bytes([192, 12, 0, 1, 0, 1, 0, 0, 0, 1, 0, 4, 10, 9, 9, task]) for task in found]
+                server.sendto(query[:2] + bytes([133, 128, 0, 1, 0, len(found), 0, 0, 0, 0]) + question + b"".join(records), sender)
+        dns = socket.socket(type=socket.SOCK_DGRAM)
+        dns.bind(("127.0.0.13", 53))
+        threading.Thread(target=resolve, args=[dns], daemon=True).start()
+        threading.Thread(target=http.server.ThreadingHTTPServer(("", 8002), Site).serve_forever, daemon=True).start()
+        def get(cookie=""):
+            time.sleep(0.3) # until the cached answer has expired
+            proxy = http.client.HTTPSConnection("127.0.0.1", timeout=30, context=ssl._create_unverified_context())
+            proxy.request("GET", "/", headers={"Host": "a.test", "Cookie": cookie})
+            response = proxy.getresponse()
+            print(response.headers["Task"], end=" ")
+            return response
+        session = get().headers["Set-Cookie"].split(";")[0]
+        tasks, new_tasks = [8], [7]
+        get()
+        get(session)
+        lost.append(True)
+        get(session)
+        """;
+
+    assertEquals(
+        "10.9.9.7 10.9.9.8 10.9.9.7 10.9.9.7",
+        run(List.of("nsenter", "-n", "-t" + caddy.orElseThrow().pid(), "python3", "-c", script)));
+  }
+
+  @Test
   void compressionKeepsEventStreamsAndValidatorsWorking() throws IOException {
     shop.serve("web", "a.test:8002", "compress=true");
     start();

@@ -209,7 +209,15 @@ class RouteOptionsTest {
         "strip-prefix=true"
       })
   void estimatedSizeCoversTheConfig(String option) throws RouteOptionException {
-    String routes = repeat(40, "a.test/%d", ",");
+    assertEstimateCovers(repeat(40, "a.test/%d", ","), option);
+  }
+
+  @Test
+  void estimatedSizeCoversTheHandlersOfAStickyRoute() throws RouteOptionException {
+    assertEstimateCovers("a.test", "sticky=true");
+  }
+
+  private void assertEstimateCovers(String routes, String option) throws RouteOptionException {
     shop.serve("web", routes);
     int before = shop.config().length();
     shop.serve("web", routes, option);

@@ -118,6 +118,49 @@ final class ProxyRestartIT {
     restartUnderLookups(own);
   }
 
+  @Test
+  void sessionStaysInASwarmWithADockerEngineNode() throws IOException {
+    SwarmDriver swarm = SwarmDriver.init(first);
+    swarm.joinDockerEngine(second);
+    RealImages.caddy(List.of(first, second));
+    ca.enableProxy(first).ok();
+    first.swarm("network", "create", "--driver=overlay", "front").ok();
+    first
+        .swarm(
+            "service",
+            "create",
+            "--name=web",
+            "--replicas=4",
+            "--network=front",
+            "--no-resolve-image",
+            "--update-monitor=1s",
+            "--domain=shop.example.com:8000",
+            "--label=dev.swarm.domain.sticky=true",
+            "caddy:2.11.2",
+            "sh",
+            "-c",
+            "exec caddy respond --listen=:8000 $HOSTNAME")
+        .ok();
+    Poller.await("all tasks answer", SwarmDriver.LIMIT, () -> tasksThatAnswer(first).size() == 4);
+
+    Set<String> own = tasksThatAnswer(first, "-b", jar, "-c", jar);
+    assertEquals(1, own.size(), own::toString);
+    Poller.await(
+        "the proxy has left the Docker Engine node",
+        SwarmDriver.LIMIT,
+        () -> second.docker("ps", "-q", "--filter=name=swarm-proxy").ok().isBlank());
+    assertEquals(own, tasksThatAnswer(first, "-b", jar));
+
+    first
+        .swarm(
+            "service", "update", "--no-resolve-image", "--label-rm=dev.swarm.domain.sticky", "web")
+        .ok();
+    Poller.await(
+        "the proxy has returned",
+        SwarmDriver.LIMIT,
+        () -> !second.docker("ps", "-q", "--filter=name=swarm-proxy").ok().isBlank());
+  }
+
   /** Makes 40 requests, each on a new connection. */
   private Set<String> tasksThatAnswer(Host node, String... options) {
     String[] all =
@@ -175,7 +218,7 @@ final class ProxyRestartIT {
               .ok()
               .lines()
               .toList()) {
-        assertEquals(own, Set.of(line.replaceFirst(" .*", "")));
+        assertEquals(own, Set.of(line.replaceFirst(" .*", "")), line);
         seconds.add(Double.valueOf(line.replaceFirst(".* ", "")));
       }
     }
