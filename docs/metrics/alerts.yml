@@ -98,6 +98,22 @@ groups:
         annotations:
           summary: "{{ $value }} container engines are low on disk space"
           description: "'swarm health' names the nodes. Run 'swarm image prune', or enlarge the filesystem."
+      - alert: SwarmHostMemoryLow
+        expr: max(swarm_health_problem{job="swarm", kind="HostMemoryLow"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} hosts are short of memory"
+          description: "'swarm health' names the nodes, and 'swarm stats --tasks' shows what their tasks use."
+      - alert: SwarmOverlayPathFailed
+        expr: max(swarm_health_problem{job="swarm", kind="OverlayPathFailed"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Overlay traffic fails between Ready nodes
+          description: "'swarm health' names the nodes and gives the remedy."
       - alert: SwarmCommitsSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(swarm_raft_transaction_latency_seconds_bucket{job="swarm"}[5m]))) > 0.5
         for: 10m

@@ -128,7 +128,8 @@ record ApiServices(
             .allowAudited(DEPLOYER, "ExportVolume", "SyncVolume")
             .allowAudited(ADMIN, "ImportVolume", "HandOverVolume"),
         GrpcService.of(
-                new StatsService(control, dispatcher.requests(), clock, blocking),
+                new StatsService(
+                    control, dispatcher.requests(), dispatcher.heard()::hosts, clock, blocking),
                 MANAGER,
                 OF_PEOPLE)
             .allow(VIEWER, "GetStats"),

@@ -86,7 +86,11 @@ record NodeServices(FeatureContext context, Dispatcher dispatcher, ManagerRaftLo
             .onAnyManager(),
         GrpcService.of(
             new ClusterCheckupService(
-                log.log(), dispatcher.heard()::all, dispatcher::silences, control::setAside),
+                log.log(),
+                dispatcher.heard()::all,
+                dispatcher.heard()::hosts,
+                dispatcher::silences,
+                control::setAside),
             MANAGER,
             OF_NODES));
   }

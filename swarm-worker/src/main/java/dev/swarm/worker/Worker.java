@@ -17,7 +17,10 @@ import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.v1.AgentRequest;
 import dev.swarm.v1.AppliedRequest;
+import dev.swarm.v1.HostMemory;
+import dev.swarm.v1.HostReport;
 import dev.swarm.v1.NodeUpdate;
+import dev.swarm.v1.PathReport;
 import dev.swarm.worker.assignment.AssignmentSet;
 import dev.swarm.worker.assignment.Outcome;
 import dev.swarm.worker.disk.MemoryDisk;
@@ -116,6 +119,7 @@ public final class Worker implements AutoCloseable {
   private final Engine engine;
   private final Optional<NetworkFollower> networks;
   private final NetworkFailureMonitor networkFailureMonitor;
+  private final HostReporter hostReporter;
   private final Supplier<String> hostname;
   private final Supplier<NodeTLSInfo> tlsInfo;
   private final Supplier<String> dataPathAddr;
@@ -200,6 +204,7 @@ public final class Worker implements AutoCloseable {
     Clock clock = b.clock;
     networkFailureMonitor =
         new NetworkFailureMonitor(b.dataPlane == null ? () -> "" : b.dataPlane::problem, clock);
+    hostReporter = new HostReporter(b.hostMemory, b.overlayPaths, clock);
 
     tasks = new TaskSet(engine, b.disk, loop, clock, () -> assigned, new TaskEvents());
     generation = new Generation(b.disk);
@@ -633,6 +638,11 @@ public final class Worker implements AutoCloseable {
     }
 
     @Override
+    public HostReport hostReport() {
+      return hostReporter.report();
+    }
+
+    @Override
     public void subscription(SubscriptionMessage message) {
       logs.accept(message);
     }
@@ -673,6 +683,8 @@ public final class Worker implements AutoCloseable {
     private Supplier<String> reachedAt = () -> "";
     private Supplier<String> dataPathAddr = () -> "";
     private Supplier<List<NodeCondition>> conditions = List::of;
+    private Supplier<Optional<HostMemory>> hostMemory = Optional::empty;
+    private Supplier<Optional<PathReport>> overlayPaths = Optional::empty;
     private String instance = "";
     private String softwareVersion = "";
     private boolean exec = true;
@@ -833,6 +845,15 @@ public final class Worker implements AutoCloseable {
     public Builder volumeMarks(NodeMarks marks, Executor threads) {
       this.marks = Optional.of(marks);
       volumeThreads = threads;
+      return this;
+    }
+
+    /** Sets what the heartbeats report about the host. The suppliers must not block. */
+    @PublicApi.Excluded
+    public Builder hostReport(
+        Supplier<Optional<HostMemory>> memory, Supplier<Optional<PathReport>> paths) {
+      hostMemory = memory;
+      overlayPaths = paths;
       return this;
     }
 

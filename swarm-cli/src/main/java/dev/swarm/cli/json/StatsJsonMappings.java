@@ -1,5 +1,6 @@
 package dev.swarm.cli.json;
 
+import dev.swarm.v1.HostMemory;
 import dev.swarm.v1.NodeStats;
 import dev.swarm.v1.ResourceAmount;
 import dev.swarm.v1.ServiceStats;
@@ -14,6 +15,12 @@ public final class StatsJsonMappings {
           .always("MemoryBytes", "memory_bytes")
           .build();
 
+  private static final ProtobufJsonMapping HOST_MEMORY =
+      ProtobufJsonMapping.of(HostMemory.getDefaultInstance())
+          .always("TotalBytes", "total_bytes")
+          .always("AvailableBytes", "available_bytes")
+          .build();
+
   private static final ProtobufJsonMapping NODE =
       ProtobufJsonMapping.of(NodeStats.getDefaultInstance())
           .always("ID", "id")
@@ -25,6 +32,8 @@ public final class StatsJsonMappings {
           .field("Usage", "usage", AMOUNT)
           .always("Reserved", "reserved", AMOUNT)
           .always("Capacity", "capacity", AMOUNT)
+          .field("HostMemory", "host_memory", HOST_MEMORY)
+          .always("Paths", "paths")
           .build();
 
   private static final ProtobufJsonMapping SERVICE =

@@ -2,9 +2,13 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.core.control.cluster.RootRotations;
 import dev.swarm.core.control.node.NodeAdmission;
+import dev.swarm.core.health.OverlayPaths;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.FailedPath;
+import dev.swarm.v1.HostMemory;
+import dev.swarm.v1.PathReport;
 import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.worker.Worker;
 import dev.swarm.worker.engine.Engine;
@@ -16,9 +20,11 @@ import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.RootCA;
 import docker.swarmkit.v1.WeightedPeer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** A simulated worker machine that runs the real agent, and can crash and restart it. */
@@ -33,6 +39,8 @@ final class SimWorkerHost {
   private boolean retired;
   private final List<SimAgentLink> links = new ArrayList<>();
   private Optional<SimEventLoop> loop = Optional.empty();
+  private Optional<HostMemory> memory = Optional.empty();
+  private Supplier<Optional<PathReport>> paths = Optional::empty;
   private Optional<Worker> agent = Optional.empty();
   private List<String> knownManagers; // manager addresses; survives restarts
   private RootCA signer =
@@ -90,6 +98,39 @@ final class SimWorkerHost {
 
   SimDataPlane dataPlane() {
     return dataPlane;
+  }
+
+  /** Sets the share of the host's 4 GiB that its agent reads as available. */
+  void setAvailableMemory(int percent) {
+    long total = 4L << 30;
+    memory =
+        Optional.of(
+            HostMemory.newBuilder()
+                .setTotalBytes(total)
+                .setAvailableBytes(total * percent / 100)
+                .build());
+  }
+
+  /** Makes this host lose all probes to {@code peer} from now on. */
+  void blockOverlayPath(SimWorkerHost peer) {
+    Instant start = simulation.time().now();
+    paths =
+        () -> {
+          PathReport.Builder report = PathReport.newBuilder();
+          Duration failing = Duration.between(start, simulation.time().now());
+          if (failing.compareTo(OverlayPaths.FAILING_MIN) >= 0) {
+            report
+                .addFailedBuilder()
+                .setNodeId(peer.nodeId().value())
+                .setCause(FailedPath.Cause.BLOCKED)
+                .setFirstAgoSeconds((int) failing.toSeconds());
+          }
+          return Optional.of(report.build());
+        };
+  }
+
+  void unblockOverlayPath() {
+    paths = Optional::empty;
   }
 
   SimDisk disk() {
@@ -190,6 +231,7 @@ final class SimWorkerHost {
             .random(simRandom.split().generator())
             .links(this::connect)
             .managers(knownManagers)
+            .hostReport(() -> memory, () -> paths.get())
             .tlsInfo(() -> FakeCertificateAuthority.tlsInfo(RootRotations.signing(signer)))
             .listener(
                 new AgentListener() {

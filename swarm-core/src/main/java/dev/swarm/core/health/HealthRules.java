@@ -8,6 +8,7 @@ import dev.swarm.core.health.internal.RaftObservations;
 import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.store.Snapshot;
@@ -16,6 +17,7 @@ import dev.swarm.core.text.DurationAndSizeFormatter;
 import dev.swarm.core.volume.HostPathLimits.Limit;
 import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.HostReport;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -65,9 +67,22 @@ public final class HealthRules {
       List<String> foreignHosts,
       RaftObservations raft,
       Optional<Diagnosis> previous) {
+    return diagnose(facts, state, images, foreignHosts, raft, Map.of(), previous);
+  }
+
+  /** Also reports the failed paths and the low memory in the nodes' last heartbeats. */
+  public static Diagnosis diagnose(
+      HealthFacts facts,
+      Snapshot state,
+      ImageCopies images,
+      List<String> foreignHosts,
+      RaftObservations raft,
+      Map<NodeId, HostReport> hosts,
+      Optional<Diagnosis> previous) {
     Quorum quorum = Quorum.of(facts.managers());
     boolean changes = quorum.isThere() && facts.managers().stream().anyMatch(ManagerHealth::serves);
-    ProblemList problems = new ProblemList(new ProblemOrigins(facts, state, previous));
+    ProblemOrigins origins = new ProblemOrigins(facts, state, previous);
+    ProblemList problems = new ProblemList(origins);
     if (changes) {
       QuorumHealthRules.checkForcedSplit(facts, state, raft, problems);
       ManagerHealthRules.checkPromotions(facts, state, problems);
@@ -84,6 +99,8 @@ public final class HealthRules {
     // Choosing a copy keeps the data that the remedies for a Down node would give up.
     VolumeHealthRules.checkConflicts(state, problems);
     checkNodes(facts, state, problems);
+    new PathHealthRules(facts, state, origins).check(hosts, problems);
+    MemoryHealthRules.check(facts, hosts, problems);
     facts
         .setAside()
         .forEach(

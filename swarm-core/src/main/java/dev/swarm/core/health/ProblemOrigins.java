@@ -65,6 +65,13 @@ final class ProblemOrigins {
     known.put(ProblemKind.key(problem), problem);
   }
 
+  /** Whether the previous check found this problem, or a receiver has an open alert for it. */
+  boolean isKnown(ProblemKind kind, String name) {
+    return known.containsKey(
+        ProblemKind.key(
+            Problem.newBuilder().setKind(kind.id()).setObject(kind.object(name)).build()));
+  }
+
   String nameOf(NodeId node, String name) {
     return nodesByName.getOrDefault(name, 0L) > 1 ? node.value() : name;
   }

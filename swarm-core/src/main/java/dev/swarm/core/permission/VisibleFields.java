@@ -131,7 +131,9 @@ final class VisibleFields {
           MaintenanceOptions: reboot allow_quorum_loss allow_pending drain_deadline timeout monitor;
 
           StatsReport: at nodes services tasks; ResourceAmount: nano_cpus memory_bytes;
-          NodeStats: id name status message tasks sampled_tasks usage reserved capacity;
+          NodeStats: id name status message tasks sampled_tasks usage reserved capacity host_memory
+            paths;
+          HostMemory: total_bytes available_bytes;
           ServiceStats: id name tasks sampled_tasks usage reserved limit;
           TaskStats: id name service_id node_id usage health;
           ImageReport: images warnings; PushedImageList: images;

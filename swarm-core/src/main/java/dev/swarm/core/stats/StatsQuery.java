@@ -1,5 +1,6 @@
 package dev.swarm.core.stats;
 
+import dev.swarm.core.health.OverlayPaths;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -11,6 +12,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.GetStatsRequest;
+import dev.swarm.v1.HostReport;
 import dev.swarm.v1.NodeStats;
 import dev.swarm.v1.ResourceAmount;
 import dev.swarm.v1.ServiceStats;
@@ -100,8 +102,14 @@ public final class StatsQuery {
     return targets;
   }
 
-  /** Builds the report. Ignores what a node reports about tasks that it was not asked for. */
-  public StatsReport report(Map<NodeId, NodeSample> samples, Instant now) {
+  /**
+   * Builds the report. Ignores what a node reports about tasks that it was not asked for.
+   *
+   * @param hosts from the nodes' last heartbeats
+   */
+  public StatsReport report(
+      Map<NodeId, NodeSample> samples, Map<NodeId, HostReport> hosts, Instant now) {
+    Map<NodeId, NodeStats.Paths> paths = OverlayPaths.statuses(state, hosts);
     StatsReport.Builder report = StatsReport.newBuilder().setAt(Durations.toWire(now));
     Map<ServiceId, UsageTotal> byService = new HashMap<>();
     List<TaskUsage> listed = new ArrayList<>();
@@ -121,7 +129,13 @@ public final class StatsQuery {
                   new TaskUsage(task, usage, sample.health().getOrDefault(task.id().value(), "")));
             }
           }
-          report.addNodes(node(node, sample, total));
+          NodeStats.Builder stats =
+              node(node, sample, total).setPaths(paths.getOrDefault(id, NodeStats.Paths.UNCHECKED));
+          HostReport host = hosts.getOrDefault(id, HostReport.getDefaultInstance());
+          if (node.isReady() && host.hasMemory()) {
+            stats.setHostMemory(host.getMemory());
+          }
+          report.addNodes(stats);
         });
     state.services().stream()
         .filter(service -> selects(service.id()))
@@ -145,7 +159,7 @@ public final class StatsQuery {
         : NodeSample.of(Map.of());
   }
 
-  private NodeStats node(Node node, NodeSample sample, UsageTotal total) {
+  private NodeStats.Builder node(Node node, NodeSample sample, UsageTotal total) {
     NodeStats.Builder stats =
         NodeStats.newBuilder()
             .setId(node.id().value())
@@ -164,7 +178,7 @@ public final class StatsQuery {
                 .formatted(total.tasks() - total.sampled(), total.tasks()));
       }
     }
-    return stats.build();
+    return stats;
   }
 
   private static ServiceStats service(Service service, UsageTotal total) {

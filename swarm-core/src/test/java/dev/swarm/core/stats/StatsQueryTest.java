@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.v1.GetStatsRequest;
+import dev.swarm.v1.HostMemory;
+import dev.swarm.v1.HostReport;
 import dev.swarm.v1.NodeStats;
 import dev.swarm.v1.ResourceAmount;
 import dev.swarm.v1.ServiceStats;
@@ -81,8 +84,29 @@ final class StatsQueryTest {
     assertTrue(StatsQuery.check(cluster.snapshot(), request.addNodeIds("c").build()).isPresent());
   }
 
+  @Test
+  void hostMemoryIsShownForIdleNodesButNotForDownNodes() {
+    NodeId idle = cluster.node("c");
+    cluster.state(b, Node.State.DOWN);
+    HostMemory memory = HostMemory.newBuilder().setTotalBytes(100).setAvailableBytes(40).build();
+    HostReport host = HostReport.newBuilder().setMemory(memory).build();
+
+    StatsReport report =
+        new StatsQuery(cluster.snapshot(), GetStatsRequest.getDefaultInstance())
+            .report(
+                Map.of(),
+                Map.of(a, HostReport.getDefaultInstance(), b, host, idle, host),
+                cluster.now());
+
+    assertEquals(
+        List.of(false, false, true),
+        report.getNodesList().stream().map(NodeStats::hasHostMemory).toList());
+    assertEquals(memory, report.getNodes(2).getHostMemory());
+  }
+
   private StatsReport report(GetStatsRequest.Builder request, Map<NodeId, NodeSample> samples) {
-    return new StatsQuery(cluster.snapshot(), request.build()).report(samples, cluster.now());
+    return new StatsQuery(cluster.snapshot(), request.build())
+        .report(samples, Map.of(), cluster.now());
   }
 
   private String task(ServiceId service, NodeId node) {

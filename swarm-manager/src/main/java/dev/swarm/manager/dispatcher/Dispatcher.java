@@ -382,7 +382,7 @@ public final class Dispatcher implements CommitListener {
     }
     HeartbeatTiming given = plan;
     session.recordHeartbeat(given, clock.nanoTime());
-    heartbeats.recordHeartbeat(node, request.getSentAtMillis());
+    heartbeats.recordHeartbeat(node, request);
     Duration period =
         sessions.all().size() < ALIGNED_SESSIONS_MIN || session.viaLocalManager
             ? session.period()

@@ -1,5 +1,6 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.health.HostReports;
 import dev.swarm.core.health.NodeHealth.Beat;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -7,6 +8,8 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.loop.CommitListener;
+import dev.swarm.v1.HostReport;
+import docker.swarmkit.v1.HeartbeatRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +18,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Records each node's last heartbeat and clock offset since this manager became the leader. Used
- * for display and metrics only, not for failure detection. Thread-safe.
+ * Records each node's last heartbeat, host report and clock offset since this manager became the
+ * leader. Used for display and metrics only, not for failure detection. Thread-safe.
  */
 public final class HeardBeats implements CommitListener {
   /** Marks a node whose heartbeats carry no send time. */
@@ -31,6 +34,7 @@ public final class HeardBeats implements CommitListener {
   private final Clock clock;
   private final CloneGuard clones;
   private final Map<NodeId, HeartbeatStats> statsByNode = new ConcurrentHashMap<>();
+  private final Map<NodeId, HostReport> hosts = new ConcurrentHashMap<>();
 
   /**
    * A node's last heartbeat and minimum lag (receive time minus send time). Network delay only adds
@@ -62,8 +66,9 @@ public final class HeardBeats implements CommitListener {
     this.clock = clock;
   }
 
-  /** Records a heartbeat. {@code sentAtMillis} is by the node's clock; 0 if unknown. */
-  void recordHeartbeat(NodeId node, long sentAtMillis) {
+  void recordHeartbeat(NodeId node, HeartbeatRequest heartbeat) {
+    hosts.put(node, HostReports.validated(heartbeat.getHost()));
+    long sentAtMillis = heartbeat.getSentAtMillis();
     long lag = sentAtMillis == 0 ? UNKNOWN_LAG : clock.now().toEpochMilli() - sentAtMillis;
     statsByNode.compute(
         node,
@@ -85,6 +90,11 @@ public final class HeardBeats implements CommitListener {
     return all;
   }
 
+  /** Returns the report in each node's last heartbeat, which is empty if the node sent none. */
+  public Map<NodeId, HostReport> hosts() {
+    return Map.copyOf(hosts);
+  }
+
   /** Returns the time since the last heartbeat of {@code node}, if there was one. */
   public Optional<Duration> silence(NodeId node) {
     return Optional.ofNullable(statsByNode.get(node)).map(this::ago);
@@ -100,6 +110,7 @@ public final class HeardBeats implements CommitListener {
       for (Delta.Changed<Node> node : delta.nodes()) {
         if (node.after().isEmpty()) {
           statsByNode.remove(node.latest().id());
+          hosts.remove(node.latest().id());
         }
       }
     }
@@ -108,5 +119,6 @@ public final class HeardBeats implements CommitListener {
   @Override
   public void leading(boolean leads) {
     statsByNode.clear();
+    hosts.clear();
   }
 }

@@ -22,6 +22,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.CheckManagerRequest;
 import dev.swarm.v1.CheckManagerResponse;
 import dev.swarm.v1.ClusterCheckupGrpc;
+import dev.swarm.v1.HostReport;
 import dev.swarm.v1.ListBeatsRequest;
 import dev.swarm.v1.ListBeatsResponse;
 import dev.swarm.v1.ManagerCheckupGrpc;
@@ -48,6 +49,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,6 +173,7 @@ public final class Checkup {
             copies,
             List.copyOf(findings.foreignHosts),
             findings.raft(),
+            response.map(Checkup::hosts).orElse(Map.of()),
             last);
     last = Optional.of(report);
     return report;
@@ -199,6 +202,12 @@ public final class Checkup {
           new Beat(Duration.ofMillis(heartbeat.getAgoMillis()), ahead, heartbeat.getCopiesList()));
     }
     return heartbeats;
+  }
+
+  private static Map<NodeId, HostReport> hosts(ListBeatsResponse response) {
+    return response.getBeatsList().stream()
+        .collect(
+            Collectors.toMap(heartbeat -> new NodeId(heartbeat.getNodeId()), NodeBeat::getHost));
   }
 
   /** Collects what the managers' answers say beside their own health. Thread-safe. */

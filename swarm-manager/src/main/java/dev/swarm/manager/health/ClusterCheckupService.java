@@ -1,6 +1,7 @@
 package dev.swarm.manager.health;
 
 import dev.swarm.core.codec.EntryCodec;
+import dev.swarm.core.health.HostReports;
 import dev.swarm.core.health.NodeHealth.Beat;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
@@ -12,6 +13,7 @@ import dev.swarm.v1.CommitNothingRequest;
 import dev.swarm.v1.CommitNothingResponse;
 import dev.swarm.v1.ConfirmReadRequest;
 import dev.swarm.v1.ConfirmReadResponse;
+import dev.swarm.v1.HostReport;
 import dev.swarm.v1.ListBeatsRequest;
 import dev.swarm.v1.ListBeatsResponse;
 import dev.swarm.v1.ListSilencesRequest;
@@ -37,6 +39,7 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
 
   private final ReplicatedLog log;
   private final Supplier<Map<NodeId, Beat>> heartbeats;
+  private final Supplier<Map<NodeId, HostReport>> hosts;
   private final Supplier<CompletionStage<Map<NodeId, Duration>>> heartbeatAges;
   private final Supplier<List<String>> quarantined;
 
@@ -50,10 +53,12 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
   public ClusterCheckupService(
       ReplicatedLog log,
       Supplier<Map<NodeId, Beat>> heartbeats,
+      Supplier<Map<NodeId, HostReport>> hosts,
       Supplier<CompletionStage<Map<NodeId, Duration>>> heartbeatAges,
       Supplier<List<String>> quarantined) {
     this.log = log;
     this.heartbeats = heartbeats;
+    this.hosts = hosts;
     this.heartbeatAges = heartbeatAges;
     this.quarantined = quarantined;
   }
@@ -88,7 +93,18 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
   public void listBeats(ListBeatsRequest request, StreamObserver<ListBeatsResponse> observer) {
     ListBeatsResponse.Builder all =
         ListBeatsResponse.newBuilder().addAllSetAside(quarantined.get());
-    heartbeats.get().forEach((node, heartbeat) -> all.addBeats(wire(node, heartbeat)));
+    Map<NodeId, HostReport> reports = hosts.get();
+    heartbeats
+        .get()
+        .forEach(
+            (node, heartbeat) -> {
+              NodeBeat.Builder beat = wire(node, heartbeat);
+              HostReport report = reports.get(node);
+              if (report != null) {
+                beat.setHost(HostReports.shortened(report, reports.size()));
+              }
+              all.addBeats(beat);
+            });
     observer.onNext(all.build());
     observer.onCompleted();
   }
@@ -107,7 +123,7 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
     return all.build();
   }
 
-  private static NodeBeat wire(NodeId node, Beat heartbeat) {
+  private static NodeBeat.Builder wire(NodeId node, Beat heartbeat) {
     NodeBeat.Builder wire =
         NodeBeat.newBuilder()
             .setNodeId(node.value())
@@ -116,6 +132,6 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
     heartbeat
         .clockAhead()
         .ifPresent(ahead -> wire.setTellsTime(true).setClockAheadMillis(ahead.toMillis()));
-    return wire.build();
+    return wire;
   }
 }

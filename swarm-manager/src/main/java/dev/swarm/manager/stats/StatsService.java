@@ -1,5 +1,6 @@
 package dev.swarm.manager.stats;
 
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
@@ -9,15 +10,18 @@ import dev.swarm.core.wire.UsageSampling;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.dispatcher.AgentRequests;
 import dev.swarm.v1.GetStatsRequest;
+import dev.swarm.v1.HostReport;
 import dev.swarm.v1.StatsGrpc;
 import dev.swarm.v1.StatsReport;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /** The leader's gRPC service for {@code swarm stats}. It writes nothing to the Raft log. */
 public final class StatsService extends StatsGrpc.StatsImplBase {
@@ -31,6 +35,7 @@ public final class StatsService extends StatsGrpc.StatsImplBase {
   private static final Duration HEALTH_TIME_LIMIT = Duration.ofSeconds(2);
 
   private final Requests requests;
+  private final Supplier<Map<NodeId, HostReport>> hosts;
   private final UsageFanOut fanOut;
   private final UsageFanOut healthFanOut;
   private final Clock clock;
@@ -38,7 +43,13 @@ public final class StatsService extends StatsGrpc.StatsImplBase {
   private final Semaphore reports = new Semaphore(REPORTS_CONCURRENT_MAX);
 
   /** Creates the service. {@code blocking} must provide a thread for each task. */
-  public StatsService(Requests requests, AgentRequests agents, Clock clock, Executor blocking) {
+  public StatsService(
+      Requests requests,
+      AgentRequests agents,
+      Supplier<Map<NodeId, HostReport>> hosts,
+      Clock clock,
+      Executor blocking) {
+    this.hosts = hosts;
     this.requests = requests;
     this.clock = clock;
     this.blocking = blocking;
@@ -79,6 +90,7 @@ public final class StatsService extends StatsGrpc.StatsImplBase {
       StatsQuery query = new StatsQuery(state, request);
       return query.report(
           (request.getHealth() ? healthFanOut : fanOut).collect(query.targets()),
+          hosts.get(),
           clock.now().truncatedTo(ChronoUnit.MILLIS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -9,7 +9,7 @@ import dev.swarm.v1.StatsReport;
 /**
  * Measures the CPU and memory usage of running tasks, like {@code swarm stats}. A call takes about
  * 1 s, and at most 10 s. A node that gives no data, such as a Docker Engine node, does not fail the
- * call: its entry in the report gives the reason.
+ * call: its entry in the report gives the reason. A node's entry also has its host's memory.
  */
 @PublicApi
 public final class Stats {

@@ -31,6 +31,7 @@ import dev.swarm.worker.runtime.NodeRuntime;
 import dev.swarm.worker.runtime.OverlayNetworking;
 import dev.swarm.worker.session.AgentListener;
 import dev.swarm.worker.session.GrpcAgentLink;
+import dev.swarm.worker.stats.HostMemoryReader;
 import docker.swarmkit.v1.EncryptionKey;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
@@ -152,6 +153,7 @@ public final class Membership implements AutoCloseable {
             .nodeId(initial::nodeId)
             .currentHostname(host.hostname())
             .conditions(this::checkAddresses)
+            .hostReport(HostMemoryReader.LOCAL::read, () -> networks.map(OverlayNetworking::paths))
             .instance(directory.root().toString())
             .exec(host.exec())
             .engine(engines.all())

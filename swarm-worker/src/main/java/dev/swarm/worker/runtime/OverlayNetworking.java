@@ -8,6 +8,7 @@ import dev.swarm.core.network.NetworkView;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
+import dev.swarm.v1.PathReport;
 import dev.swarm.worker.network.Hearsay;
 import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.KernelPrograms;
@@ -190,6 +191,11 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     }
     warnings.addAll(dns.resolver().blocked());
     return warnings;
+  }
+
+  /** Returns the latest results of the probes to other nodes. */
+  public PathReport paths() {
+    return dns.resolver().paths();
   }
 
   /** Sets this node's ID and advertised host, and discards the networks of any earlier ID. */

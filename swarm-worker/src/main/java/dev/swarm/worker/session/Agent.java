@@ -8,6 +8,7 @@ import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.SessionError;
 import dev.swarm.v1.AgentRequest;
+import dev.swarm.v1.HostReport;
 import dev.swarm.v1.NodeUpdate;
 import dev.swarm.v1.TakeBreakRequest;
 import docker.swarmkit.v1.AssignmentsMessage;
@@ -90,6 +91,11 @@ public final class Agent {
     /** Returns the shortest {@code --on-disconnect} limit of this node's tasks. */
     default Optional<Duration> disconnectLimit() {
       return Optional.empty();
+    }
+
+    /** Returns the report for the next heartbeat. */
+    default HostReport hostReport() {
+      return HostReport.getDefaultInstance();
     }
 
     void subscription(SubscriptionMessage message);
@@ -587,6 +593,11 @@ public final class Agent {
     @Override
     public Optional<Duration> disconnectLimit() {
       return work.disconnectLimit();
+    }
+
+    @Override
+    public HostReport hostReport() {
+      return work.hostReport();
     }
 
     @Override

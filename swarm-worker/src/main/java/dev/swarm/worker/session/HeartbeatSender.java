@@ -5,6 +5,7 @@ import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.SessionError;
+import dev.swarm.v1.HostReport;
 import docker.swarmkit.v1.HeartbeatRequest;
 import docker.swarmkit.v1.HeartbeatResponse;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,7 @@ final class HeartbeatSender {
   private final Clock clock;
   private final AgentLink link;
   private final String sessionId;
+  private final Supplier<HostReport> host;
   private final AckListener ackListener;
   private final Consumer<SessionError> lost;
   private Duration period = SessionTimeouts.FEW_NODES_PERIOD_MAX;
@@ -66,12 +69,14 @@ final class HeartbeatSender {
       Clock clock,
       AgentLink link,
       String sessionId,
+      Supplier<HostReport> host,
       AckListener ackListener,
       Consumer<SessionError> lost) {
     this.loop = loop;
     this.clock = clock;
     this.link = link;
     this.sessionId = sessionId;
+    this.host = host;
     this.ackListener = ackListener;
     this.lost = lost;
   }
@@ -154,11 +159,7 @@ final class HeartbeatSender {
     long thisHeartbeat = heartbeatNumber;
     long sentNanos = clock.nanoTime();
     waiting++;
-    HeartbeatRequest request =
-        HeartbeatRequest.newBuilder()
-            .setSessionId(sessionId)
-            .setSentAtMillis(clock.now().toEpochMilli())
-            .build();
+    HeartbeatRequest request = request();
     CompletionStage<HeartbeatResponse> reply =
         standing ? link.heartbeat(request) : link.heartbeatOnFreshConnection(request);
     if (!standing) {
@@ -167,6 +168,15 @@ final class HeartbeatSender {
     reply.whenComplete(
         (response, error) ->
             loop.execute(() -> settle(thisHeartbeat, sentNanos, standing, response, error)));
+  }
+
+  private HeartbeatRequest request() {
+    HeartbeatRequest.Builder request = HeartbeatRequest.newBuilder().setSessionId(sessionId);
+    HostReport report = host.get();
+    if (!report.equals(HostReport.getDefaultInstance())) {
+      request.setHost(report);
+    }
+    return request.setSentAtMillis(clock.now().toEpochMilli()).build();
   }
 
   private void settle(

@@ -8,6 +8,7 @@ import dev.swarm.core.port.SessionError;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.v1.AgentRequest;
 import dev.swarm.v1.FollowRequest;
+import dev.swarm.v1.HostReport;
 import dev.swarm.v1.NodeUpdate;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.AssignmentsRequest;
@@ -61,6 +62,8 @@ final class Session {
     void answered(long sentNanos, Instant sentAt);
 
     Optional<Duration> disconnectLimit();
+
+    HostReport hostReport();
 
     void lost(Session session, SessionError cause);
   }
@@ -181,7 +184,9 @@ final class Session {
     if (over) {
       return;
     }
-    heartbeats = new HeartbeatSender(loop, clock, link, id, listener::answered, this::fail);
+    heartbeats =
+        new HeartbeatSender(
+            loop, clock, link, id, listener::hostReport, listener::answered, this::fail);
     open.add(heartbeats::stop);
     heartbeats.start(expectedPeriod);
     if (listener.followsNetworks()) {

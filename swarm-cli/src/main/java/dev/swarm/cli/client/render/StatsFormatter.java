@@ -8,45 +8,62 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Formats the tables of {@code swarm stats}, followed by the nodes that gave no data. */
 public final class StatsFormatter {
   private static final String NONE = "-";
+  private static final String NO_DATA = "no data";
   private static final double NANO_CPUS_PER_CPU = 1e9;
 
   private StatsFormatter() {}
 
   public static String render(JsonNode report) {
     StringBuilder text = new StringBuilder();
-    text.append(totals("SERVICE", report.path("Services"), "Limit", "LIMIT")).append('\n');
-    text.append(totals("NODE", report.path("Nodes"), "Capacity", "TOTAL"));
+    text.append(line(header("SERVICE", "LIMIT"), List.of()));
+    report
+        .path("Services")
+        .forEach(service -> text.append(line(totals(service, "Limit"), List.of())));
+    text.append('\n').append(line(header("NODE", "TOTAL"), List.of("HOST USED", "HOST AVAILABLE")));
+    report
+        .path("Nodes")
+        .forEach(
+            node ->
+                text.append(line(totals(node, "Capacity"), hostMemory(node.path("HostMemory")))));
     if (!report.path("Tasks").isEmpty()) {
       text.append('\n').append(tasks(report));
     }
     return ColumnAligner.align(text.toString()) + gaps(report.path("Nodes"));
   }
 
-  private static String totals(String kind, JsonNode rows, String maximum, String maximumHeader) {
-    StringBuilder text =
-        new StringBuilder(
-            "%s\tTASKS\tCPUS USED\tRESERVED\t%s\tMEMORY USED\tRESERVED\t%s\n"
-                .formatted(kind, maximumHeader, maximumHeader));
-    for (JsonNode row : rows) {
-      JsonNode usage = row.path("Usage");
-      int tasks = row.path("Tasks").asInt();
-      int sampled = row.path("SampledTasks").asInt();
-      text.append(
-          line(
-              row.path("Name").asText(),
-              sampled == tasks ? Integer.toString(tasks) : tasks + " (" + sampled + " measured)",
-              usedCpus(usage),
-              cpusIfSet(row.path("Reserved")),
-              cpusIfSet(row.path(maximum)),
-              usedMemory(usage),
-              memoryIfSet(row.path("Reserved")),
-              memoryIfSet(row.path(maximum))));
+  private static List<String> header(String kind, String maximum) {
+    return List.of(
+        kind, "TASKS", "CPUS USED", "RESERVED", maximum, "MEMORY USED", "RESERVED", maximum);
+  }
+
+  private static List<String> totals(JsonNode row, String maximum) {
+    JsonNode usage = row.path("Usage");
+    int tasks = row.path("Tasks").asInt();
+    int sampled = row.path("SampledTasks").asInt();
+    return List.of(
+        row.path("Name").asText(),
+        sampled == tasks ? Integer.toString(tasks) : tasks + " (" + sampled + " measured)",
+        usedCpus(usage),
+        cpusIfSet(row.path("Reserved")),
+        cpusIfSet(row.path(maximum)),
+        usedMemory(usage),
+        memoryIfSet(row.path("Reserved")),
+        memoryIfSet(row.path(maximum)));
+  }
+
+  private static List<String> hostMemory(JsonNode memory) {
+    if (memory.isMissingNode()) {
+      return List.of(NO_DATA, NO_DATA);
     }
-    return text.toString();
+    long available = memory.path("AvailableBytes").asLong();
+    return List.of(
+        HumanReadableUnitFormatter.bytes(memory.path("TotalBytes").asLong() - available),
+        HumanReadableUnitFormatter.bytes(available));
   }
 
   private static String tasks(JsonNode report) {
@@ -84,16 +101,20 @@ public final class StatsFormatter {
     return text.toString();
   }
 
+  private static String line(List<String> first, List<String> last) {
+    return line(Stream.concat(first.stream(), last.stream()).toArray(String[]::new));
+  }
+
   private static String line(String... cells) {
     return String.join("\t", List.of(cells).stream().map(Printable::of).toList()) + "\n";
   }
 
   private static String usedCpus(JsonNode usage) {
-    return usage.isMissingNode() ? "no data" : cpus(usage);
+    return usage.isMissingNode() ? NO_DATA : cpus(usage);
   }
 
   private static String usedMemory(JsonNode usage) {
-    return usage.isMissingNode() ? "no data" : memory(usage);
+    return usage.isMissingNode() ? NO_DATA : memory(usage);
   }
 
   private static String cpusIfSet(JsonNode amount) {

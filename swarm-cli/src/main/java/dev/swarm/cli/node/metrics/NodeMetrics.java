@@ -7,7 +7,9 @@ import dev.swarm.manager.metrics.Measures;
 import dev.swarm.manager.micrometer.ClusterGauges;
 import dev.swarm.manager.micrometer.MicrometerMeasures;
 import dev.swarm.manager.micrometer.ServiceGauges;
+import dev.swarm.v1.HostMemory;
 import dev.swarm.worker.engine.docker.ImagePulls;
+import dev.swarm.worker.stats.HostMemoryReader;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MultiGauge;
@@ -26,6 +28,7 @@ import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.RequestLog;
@@ -81,10 +84,23 @@ public final class NodeMetrics implements AutoCloseable {
     Gauge.builder("swarm.node.manager", () -> membership.get().manager().isPresent() ? 1 : 0)
         .description("Whether this node is a manager or not")
         .register(registry);
+    hostMemory("size", "The memory of this node's host", HostMemory::getTotalBytes);
+    hostMemory(
+        "available",
+        "The memory that programs on this node's host can still get without swapping",
+        HostMemory::getAvailableBytes);
     info =
         MultiGauge.builder("swarm.node.info")
             .description("Information related to the swarm")
             .register(registry);
+  }
+
+  private void hostMemory(String name, String description, Function<HostMemory, Number> bytes) {
+    Gauge.builder(
+            "swarm.node.memory." + name + ".bytes",
+            () -> HostMemoryReader.LOCAL.read().map(bytes).orElse(Double.NaN))
+        .description(description)
+        .register(registry);
   }
 
   /**

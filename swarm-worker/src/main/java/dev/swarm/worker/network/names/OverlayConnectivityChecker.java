@@ -1,20 +1,24 @@
 package dev.swarm.worker.network.names;
 
+import dev.swarm.core.health.OverlayPaths;
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.port.Clock;
+import dev.swarm.v1.FailedPath;
 import dev.swarm.worker.network.names.DnsForwarder.Transport;
 import dev.swarm.worker.network.names.UpstreamSelector.Server;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Detects blocked overlay traffic and MTU problems between this node and other nodes, except Docker
@@ -22,10 +26,17 @@ import java.util.Optional;
  * except SERVFAIL, even a refusal, counts as a working path.
  */
 final class OverlayConnectivityChecker {
-  static final int NODES_PER_ROUND = 16;
+  /** A round ends its probes of new or working paths after this many. */
+  static final int NODES_PER_ROUND = 4;
 
-  /** The number of consecutive lost probes after which a path is reported. */
+  /** A round ends its probes of failing paths after this many losses, each of which takes 1 s. */
+  static final int LOSSES_PER_ROUND = 4;
+
+  /** The least number of consecutive lost probes after which a path is reported. */
   static final int MISSES = 3;
+
+  /** The least time between two probes of a working path. */
+  static final Duration WORKING_INTERVAL = Duration.ofSeconds(15);
 
   private static final int IP_AND_UDP_BYTES = 28;
   private static final int PADDING = 12; // RFC 7830
@@ -34,11 +45,36 @@ final class OverlayConnectivityChecker {
 
   private final DnsForwarder dnsForwarder;
   private final int port;
+  private final Clock clock;
   private final Map<NodeId, PathStatus> paths = new HashMap<>();
-  private long rounds;
 
-  /** The path to one node, with the counts of consecutive lost small and large probes. */
-  private record PathStatus(IpAddress to, long lastProbeRound, int small, int large) {}
+  /** Consecutive lost probes, with the times of the first and the last by the monotonic clock. */
+  record Losses(int count, long firstNanos, long lastNanos) {
+    static final Losses NONE = new Losses(0, 0, 0);
+
+    private Losses plus(long now) {
+      return new Losses(count + 1, count == 0 ? now : firstNanos, now);
+    }
+
+    private boolean persist() {
+      return count >= MISSES && lastNanos - firstNanos >= OverlayPaths.FAILING_MIN.toNanos();
+    }
+  }
+
+  /** The path to one node, with its lost small and large probes. */
+  private record PathStatus(long probedNanos, Losses small, Losses large) {
+    private boolean works() {
+      return small.count() + large.count() == 0;
+    }
+  }
+
+  /** A path that keeps failing. The {@code warning} is for the operator, and has a remedy. */
+  record Failure(NodeId node, FailedPath.Cause cause, Losses losses, String warning) {}
+
+  /** The state of all probed paths. {@code working} counts those that answered the last probe. */
+  record Findings(int working, List<Failure> failures) {
+    static final Findings NONE = new Findings(0, List.of());
+  }
 
   record CheckedNetwork(NetworkState network, NodeFacts facts) {
     private List<NetworkNode> others() {
@@ -54,88 +90,128 @@ final class OverlayConnectivityChecker {
     }
   }
 
-  OverlayConnectivityChecker(DnsForwarder dnsForwarder, int port) {
+  OverlayConnectivityChecker(DnsForwarder dnsForwarder, int port, Clock clock) {
     this.dnsForwarder = dnsForwarder;
     this.port = port;
+    this.clock = clock;
   }
 
   /**
-   * Probes up to 16 nodes, starting with those that missed a probe. Blocks.
+   * Probes the failing paths, and a few others. The two have separate limits, so that dead nodes
+   * cannot use up a round. Blocks.
    *
-   * @return a message for the operator about each node that overlay traffic does not reach
+   * @param checked empty if this node has no network to probe
    */
-  synchronized List<String> probeRound(CheckedNetwork checkedNetwork) {
-    rounds++;
-    List<NetworkNode> others = checkedNetwork.others();
-    paths.keySet().retainAll(others.stream().map(NetworkNode::id).toList());
-    others.stream()
-        .sorted(
-            Comparator.comparing(this::isSuspect)
-                .reversed()
-                .thenComparingLong(this::lastProbeRound))
-        .limit(NODES_PER_ROUND)
-        .forEach(node -> paths.put(node.id(), ask(node, checkedNetwork)));
-    List<String> blocked = new ArrayList<>();
-    for (PathStatus pathStatus : paths.values()) {
-      if (!pathStatus.to().sameFamily(checkedNetwork.facts().dataPath())) {
-        blocked.add(
-            ("overlay network traffic cannot get from %s to %s: all nodes must use the same IP"
-                    + " version for --data-path-addr, which defaults to --advertise-addr")
-                .formatted(checkedNetwork.facts().dataPath(), pathStatus.to()));
-      } else if (pathStatus.small() >= MISSES && checkedNetwork.network().shape().encrypted()) {
-        blocked.add(
-            ("encrypted overlay network traffic does not get from %s to %s: if both hosts are up,"
-                    + " allow IP protocol 50 (ESP) and UDP port %d between them")
-                .formatted(
-                    checkedNetwork.facts().dataPath(),
-                    pathStatus.to(),
-                    checkedNetwork.facts().vxlanPort()));
-      } else if (pathStatus.small() >= MISSES) {
-        blocked.add(
-            ("overlay network traffic does not get from %s to %s: if both hosts are up, open UDP"
-                    + " port %d between them")
-                .formatted(
-                    checkedNetwork.facts().dataPath(),
-                    pathStatus.to(),
-                    checkedNetwork.facts().vxlanPort()));
-      } else if (pathStatus.large() >= MISSES) {
-        blocked.add(
-            ("overlay network packets of %1$d bytes do not get from %2$s to %3$s, but small ones"
-                 + " do: raise the path MTU between these nodes to %4$d bytes, or create networks"
-                 + " with a smaller --opt com.docker.network.driver.mtu")
-                .formatted(
-                    checkedNetwork.packetBytes(),
-                    checkedNetwork.facts().dataPath(),
-                    pathStatus.to(),
-                    checkedNetwork.network().shape().mtu().orElse(checkedNetwork.facts().mtu())));
+  synchronized Findings probeRound(Optional<CheckedNetwork> checked) {
+    List<NetworkNode> others = checked.map(CheckedNetwork::others).orElse(List.of());
+    paths.keySet().retainAll(others.stream().map(NetworkNode::id).collect(Collectors.toSet()));
+    if (others.isEmpty()) {
+      return Findings.NONE;
+    }
+    CheckedNetwork network = checked.orElseThrow();
+    long now = clock.nanoTime();
+    Map<Boolean, List<NetworkNode>> byFailing =
+        others.stream()
+            .sorted(Comparator.comparing((NetworkNode node) -> sinceProbe(node, now)).reversed())
+            .collect(Collectors.partitioningBy(this::isFailing));
+    int losses = 0;
+    for (NetworkNode node : byFailing.getOrDefault(true, List.of())) {
+      if (losses < LOSSES_PER_ROUND && !probe(node, network)) {
+        losses++;
       }
     }
-    blocked.sort(Comparator.naturalOrder());
-    return blocked;
+    byFailing.getOrDefault(false, List.of()).stream()
+        .filter(node -> sinceProbe(node, now).compareTo(WORKING_INTERVAL) >= 0)
+        .limit(NODES_PER_ROUND)
+        .forEach(node -> probe(node, network));
+    return new Findings(
+        (int) paths.values().stream().filter(PathStatus::works).count(),
+        others.stream().flatMap(node -> failure(node, network).stream()).toList());
   }
 
-  private boolean isSuspect(NetworkNode node) {
-    PathStatus pathStatus = paths.get(node.id());
-    return pathStatus != null && pathStatus.small() + pathStatus.large() > 0;
+  private boolean isFailing(NetworkNode node) {
+    PathStatus path = paths.get(node.id());
+    return path != null && !path.works();
   }
 
-  private long lastProbeRound(NetworkNode node) {
-    PathStatus pathStatus = paths.get(node.id());
-    return pathStatus == null ? 0 : pathStatus.lastProbeRound();
+  private Duration sinceProbe(NetworkNode node, long now) {
+    PathStatus path = paths.get(node.id());
+    return Duration.ofNanos(path == null ? Long.MAX_VALUE : now - path.probedNanos());
   }
 
-  private PathStatus ask(NetworkNode node, CheckedNetwork checkedNetwork) {
+  /** Records the result, and returns whether the path works. */
+  private boolean probe(NetworkNode node, CheckedNetwork network) {
+    long now = clock.nanoTime();
     PathStatus before =
-        paths.getOrDefault(node.id(), new PathStatus(node.tunnelEndpoint(), 0, 0, 0));
+        paths.getOrDefault(node.id(), new PathStatus(now, Losses.NONE, Losses.NONE));
     Server server =
         new Server(
             new InetSocketAddress(node.address().orElseThrow().toString(), port),
-            Optional.of(checkedNetwork.network().shape().id()));
+            Optional.of(network.network().shape().id()));
+    PathStatus after;
     if (!arrives(server, 0)) {
-      return new PathStatus(node.tunnelEndpoint(), rounds, before.small() + 1, before.large());
+      after = new PathStatus(now, before.small().plus(now), before.large());
+    } else if (!arrives(server, network.packetBytes() - IP_AND_UDP_BYTES)) {
+      after = new PathStatus(now, Losses.NONE, before.large().plus(now));
+    } else {
+      after = new PathStatus(now, Losses.NONE, Losses.NONE);
     }
-    boolean large = arrives(server, checkedNetwork.packetBytes() - IP_AND_UDP_BYTES);
-    return new PathStatus(node.tunnelEndpoint(), rounds, 0, large ? 0 : before.large() + 1);
+    paths.put(node.id(), after);
+    return after.works();
+  }
+
+  private Optional<Failure> failure(NetworkNode node, CheckedNetwork network) {
+    PathStatus path = paths.get(node.id());
+    if (path == null) {
+      return Optional.empty();
+    }
+    if (path.small().persist()) {
+      return Optional.of(totalLoss(node, network, path.small()));
+    }
+    return path.large().persist()
+        ? Optional.of(largeLoss(node, network, path.large()))
+        : Optional.empty();
+  }
+
+  private static Failure totalLoss(NetworkNode node, CheckedNetwork network, Losses losses) {
+    IpAddress from = network.facts().dataPath();
+    IpAddress to = node.tunnelEndpoint();
+    int vxlanPort = network.facts().vxlanPort();
+    if (!to.sameFamily(from)) {
+      return new Failure(
+          node.id(),
+          FailedPath.Cause.IP_VERSION,
+          losses,
+          "overlay network traffic cannot get from %s to %s: all nodes must use the same IP version for --data-path-addr, which defaults to --advertise-addr"
+              .formatted(from, to));
+    }
+    if (network.network().shape().encrypted()) {
+      return new Failure(
+          node.id(),
+          FailedPath.Cause.ENCRYPTED,
+          losses,
+          "encrypted overlay network traffic does not get from %s to %s: if both hosts are up, allow IP protocol 50 (ESP) and UDP port %d between them"
+              .formatted(from, to, vxlanPort));
+    }
+    return new Failure(
+        node.id(),
+        FailedPath.Cause.BLOCKED,
+        losses,
+        "overlay network traffic does not get from %s to %s: if both hosts are up, open UDP port %d between them"
+            .formatted(from, to, vxlanPort));
+  }
+
+  private static Failure largeLoss(NetworkNode node, CheckedNetwork network, Losses losses) {
+    return new Failure(
+        node.id(),
+        FailedPath.Cause.MTU,
+        losses,
+        "overlay network packets of %d bytes do not get from %s to %s, but small ones do: raise the path MTU between these nodes to %d bytes, or create networks with a smaller --opt com.docker.network.driver.mtu"
+            .formatted(
+                network.packetBytes(),
+                network.facts().dataPath(),
+                node.tunnelEndpoint(),
+                network.network().shape().mtu().orElse(network.facts().mtu())));
   }
 
   private boolean arrives(Server server, int bytes) {

@@ -10,6 +10,7 @@ import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.host.SystemClock;
+import dev.swarm.v1.PathReport;
 import dev.swarm.worker.network.NamespaceSockets;
 import dev.swarm.worker.network.names.UpstreamSelector.Server;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class Resolver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Resolver.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration CHECK_EVERY = Duration.ofSeconds(15);
+  private static final Duration CHECK_EVERY = Duration.ofSeconds(3);
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration FORWARD_WAIT = Duration.ofSeconds(1);
@@ -67,11 +67,7 @@ public final class Resolver implements AutoCloseable {
 
   private volatile Names names = Names.none(new NodeId(""));
   private volatile Map<String, DesiredListener> wanted = Map.of();
-  private volatile Optional<OverlayConnectivityChecker.CheckedNetwork> around = Optional.empty();
-  private volatile Optional<OverlayConnectivityChecker.CheckedNetwork> encrypted = Optional.empty();
-  private volatile List<String> blocked = List.of();
-  private final OverlayConnectivityChecker paths;
-  private final OverlayConnectivityChecker encryptedPaths;
+  private final OverlayPathMonitor paths;
   private Cancellable next = () -> {};
   private Cancellable nextCheck;
 
@@ -115,11 +111,10 @@ public final class Resolver implements AutoCloseable {
             random);
     proxies = new ProxyResolvers(dnsQueryHandler, workers, upstreams::namespace);
     paths =
-        new OverlayConnectivityChecker(
-            new DnsForwarder(new UpstreamSockets(), random, CHECK_TIMEOUT), DnsListener.PORT);
-    encryptedPaths =
-        new OverlayConnectivityChecker(
-            new DnsForwarder(new UpstreamSockets(), random, CHECK_TIMEOUT), DnsListener.PORT);
+        new OverlayPathMonitor(
+            new DnsForwarder(new UpstreamSockets(), random, CHECK_TIMEOUT),
+            DnsListener.PORT,
+            new SystemClock());
     nextCheck = loop.schedule(CHECK_EVERY, this::check);
   }
 
@@ -131,21 +126,7 @@ public final class Resolver implements AutoCloseable {
     workers.execute(
         () -> {
           try {
-            List<String> before = blocked;
-            List<String> now =
-                Stream.concat(
-                        around.map(paths::probeRound).stream(),
-                        encrypted.map(encryptedPaths::probeRound).stream())
-                    .flatMap(List::stream)
-                    .distinct()
-                    .toList();
-            blocked = now;
-            now.stream().filter(why -> !before.contains(why)).forEach(LOG::warn);
-            before.stream()
-                .filter(why -> !now.contains(why))
-                .forEach(
-                    why ->
-                        LOG.info("this earlier overlay network problem is now resolved: {}", why));
+            paths.probe();
           } finally {
             checkLater();
           }
@@ -164,7 +145,11 @@ public final class Resolver implements AutoCloseable {
 
   /** Returns a message, with a remedy, for each node that overlay traffic does not reach. */
   public List<String> blocked() {
-    return blocked;
+    return paths.warnings();
+  }
+
+  public PathReport paths() {
+    return paths.report();
   }
 
   /**
@@ -173,18 +158,7 @@ public final class Resolver implements AutoCloseable {
    */
   public synchronized void update(NetworkView view, NodeFacts facts) {
     serve(view, facts.node());
-    // Normally, all nodes are on the ingress network.
-    around =
-        view.networks().values().stream()
-            .filter(state -> state.shape().ingress())
-            .findFirst()
-            .map(state -> new OverlayConnectivityChecker.CheckedNetwork(state, facts));
-    // A firewall can pass VXLAN and still drop ESP, which all encrypted networks share.
-    encrypted =
-        view.networks().values().stream()
-            .filter(state -> state.shape().encrypted() && !state.shape().ingress())
-            .max(Comparator.comparingInt(state -> state.nodes().size()))
-            .map(state -> new OverlayConnectivityChecker.CheckedNetwork(state, facts));
+    paths.update(view, facts);
   }
 
   /** Answers from an earlier daemon's network state, unless a reboot has removed its networks. */
