@@ -31,9 +31,22 @@ public interface BackupTools {
     }
   }
 
+  /** A passing event has spoiled a copy, so an immediate second attempt may succeed. */
+  final class DisturbedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public DisturbedException(String message) {
+      super(message);
+    }
+  }
+
   /** Containers that stay paused until this is closed, or until its limit. */
   interface Pause extends AutoCloseable {
-    /** Throws if a container may have written a volume since the pause began. */
+    /**
+     * Throws if a container may have written a volume since the pause began.
+     *
+     * @throws DisturbedException if the pause has not reached its limit
+     */
     void verify() throws IOException;
 
     /** Whether the engine calls one of the containers unhealthy, until its next health check. */
@@ -57,7 +70,7 @@ public interface BackupTools {
 
   /**
    * Pauses the containers that can write the volumes or host paths. They resume after {@code limit}
-   * even if this process is killed.
+   * even if this process is killed. A container that exits first needs no pause.
    *
    * @param lasted receives the length of the pause, when it ends
    */

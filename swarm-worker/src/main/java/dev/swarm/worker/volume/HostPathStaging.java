@@ -109,11 +109,9 @@ final class HostPathStaging implements AutoCloseable {
     }
   }
 
-  /** Also gives the destination the owner and the mode of the entries' directory. */
+  /** Also gives the destination the owner, the mode and the ACLs of the entries' directory. */
   private static void moveEntries(List<Path> entries, Path from, Path to) throws IOException {
-    for (String attribute : List.of("unix:uid", "unix:gid", "unix:mode")) {
-      Files.setAttribute(to, attribute, Files.getAttribute(from, attribute));
-    }
+    TreeCopy.copyMetadata(from, to);
     for (Path entry : entries) {
       Files.move(entry, to.resolve(entry.getFileName()), StandardCopyOption.ATOMIC_MOVE);
     }

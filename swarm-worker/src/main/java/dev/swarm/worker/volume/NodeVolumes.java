@@ -248,10 +248,13 @@ final class NodeVolumes {
     try {
       for (Volume volume : store.list()) {
         if (isStaging(volume) && !activeStaging.contains(volume.name())) {
+          if (volume.directory().isPresent()) {
+            StagingImage.unmount(volume.directory().get());
+          }
           store.remove(volume.name());
         }
       }
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       LOG.debug("cannot remove staging volumes until the next transfer: {}", Reason.of(e));
     }
   }
@@ -273,6 +276,12 @@ final class NodeVolumes {
       activeStaging.add(name);
       root = directory(store.create(name, Map.of(STAGING_LABEL, target)));
       requireSpace(root, bytes, "the volume");
+      createEmpty(data());
+    }
+
+    /** Replaces the empty directories by some on a {@link StagingImage}. Rules out an install. */
+    void moveToImage(long bytes, long inodes) throws IOException {
+      root = StagingImage.mount(root, bytes, inodes);
       createEmpty(data());
     }
 

@@ -58,19 +58,23 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  /** Keys reach the container's memory only as variables. */
+  /**
+   * Keys reach the container's memory only as variables. ssh writes its errors past restic, which
+   * often exits before it has forwarded them.
+   */
   private static final String SCRIPT =
       """
       (umask 077
        printf '%s\\n' "$SWARM_SSH_KEY" >/run/key
        printf '%s\\n' "$SWARM_KNOWN_HOSTS" >/run/hosts
        printf '%s\\n' "$SWARM_CA" >/run/ca) || exit
+      (: >>/proc/$$/fd/2) 2>/dev/null && ln -s /proc/$$/fd/2 /run/errors
       [ ! -d /swarm ] || cd /swarm || exit
       exec restic "$@"
       """;
 
   private static final String SSH_OPTIONS =
-      "sftp.args=-i /run/key -o IdentitiesOnly=yes -o UserKnownHostsFile=/run/hosts"
+      "sftp.args=-E /run/errors -i /run/key -o IdentitiesOnly=yes -o UserKnownHostsFile=/run/hosts"
           + " -o StrictHostKeyChecking=yes -o BatchMode=yes -o ServerAliveInterval=15";
 
   /** Another restic process has locked the repository. */
@@ -151,9 +155,8 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
         default ->
             throw new IOException(
                 BackupTargets.UNUSABLE
-                    + "restic failed with exit code "
-                    + exitCode
-                    + output.details());
+                    + SshFailure.of(output, repository.getCredentials())
+                        .orElse("restic failed with exit code " + exitCode + output.details()));
       };
     }
   }
@@ -265,18 +268,41 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     return saved;
   }
 
+  /**
+   * Like {@link #saveStopped}, for a host path that programs on the host may write. The snapshot
+   * must have at least what they have left alone since {@code start}.
+   */
+  ResticSnapshot saveStoppedPath(Path directory, Path data, Instant start, List<String> options)
+      throws IOException {
+    ResticSnapshot saved = saveInPlace(directory, data, options);
+    TreeCount around = TreeCount.of(directory);
+    TreeCount unchanged = TreeCount.unchangedSince(data, start);
+    if (saved.getFiles() < around.files() + unchanged.files()
+        || saved.getDirectories() < around.directories() + unchanged.directories()
+        || saved.getSizeBytes() < around.bytes() + unchanged.bytes()) {
+      throw new IOException("the snapshot lacks some of the path's " + unchanged);
+    }
+    return saved;
+  }
+
   /** Saves a directory, with a volume that is in use in the place of its {@code data}. */
   ResticSnapshot saveLive(Path directory, Path data, List<String> options) throws IOException {
     TreeCount before = TreeCount.of(data);
-    ResticSnapshot saved =
-        save(
-            List.of(new Bind(directory, "/swarm", false), new Bind(data, "/swarm/data", false)),
-            options);
+    ResticSnapshot saved = saveInPlace(directory, data, options);
     long least = Math.min(before.files(), TreeCount.of(data).files());
     if (saved.getFiles() - 1 < (least + 1) / 2) {
       throw new IOException(
           "restic saved only %d of about %d files".formatted(saved.getFiles() - 1, least));
     }
+    return saved;
+  }
+
+  private ResticSnapshot saveInPlace(Path directory, Path data, List<String> options)
+      throws IOException {
+    ResticSnapshot saved =
+        save(
+            List.of(new Bind(directory, "/swarm", false), new Bind(data, "/swarm/data", false)),
+            options);
     return saved.toBuilder().setDiskBytes(TreeSize.of(data).bytes()).build();
   }
 

@@ -44,6 +44,10 @@ final class ResticOutput {
         "(?i)^Save\\(.*(no space left|insufficient storage|minimum free|(bucket|disk) quota"
             + "|storage cap)"),
     DELETE_REFUSED("", "^Remove\\(.*\\) failed"),
+    HOST_KEY_CHANGED("", "^@ WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED"),
+    HOST_KEY_UNKNOWN("", "^No \\S+ host key is known"),
+    SSH_KEY_INVALID("", "^Load key "),
+    SSH_KEY_REFUSED("", "^\\S+@\\S+: Permission denied \\("),
     FILE_VANISHED("archival", "no such file or directory$"),
     FILE_UNREADABLE("archival", "(?<!no such file or directory)$"),
     WRONG_DATA(

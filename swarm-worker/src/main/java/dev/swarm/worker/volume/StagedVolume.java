@@ -4,13 +4,17 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.worker.engine.BackupTools;
 import dev.swarm.worker.volume.files.BackupCopy;
+import dev.swarm.worker.volume.files.FileChangedException;
 import dev.swarm.worker.volume.files.ParentSnapshot;
 import dev.swarm.worker.volume.files.Seed;
 import dev.swarm.worker.volume.files.StagingSize;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,28 +25,28 @@ final class StagedVolume implements AutoCloseable {
   /** A smaller volume is copied faster than restic runs twice more. */
   private static final long SEEDED_BYTES_MIN = 1L << 30;
 
+  /** A pass checks the disk's reserve once for this many copied files. */
+  private static final int FILES_PER_CHECK = 256;
+
   private final BackupSource source;
   private final StagingSpace space;
   private final Clock clock;
+  private final Executor threads;
   private final ParentSnapshot parent;
-  private final BackupCopy copy;
+  private @Nullable BackupCopy copy;
   private long estimatedBytes;
+  private long estimatedInodes;
+  private long imageBytes;
   private long temporaryBytes;
+  private long copiedFiles;
 
   StagedVolume(BackupSource source, StagingSpace space, Clock clock, Executor threads)
       throws IOException {
     this.source = source;
     this.space = space;
     this.clock = clock;
+    this.threads = threads;
     parent = ParentSnapshots.of(source, clock.now());
-    copy =
-        new BackupCopy(
-            source.data(),
-            source.staging().data(),
-            source.scratchDirectory(),
-            parent,
-            clock,
-            threads);
   }
 
   void forgetParent() throws IOException {
@@ -50,15 +54,32 @@ final class StagedVolume implements AutoCloseable {
   }
 
   void estimate() throws IOException {
-    estimatedBytes = StagingSize.of(source.data(), parent, source.scratchDirectory());
+    StagingSize size = StagingSize.of(source.data(), parent, source.scratchDirectory());
+    estimatedBytes = size.bytes();
+    estimatedInodes = size.inodes();
   }
 
   long estimatedBytes() {
     return estimatedBytes;
   }
 
+  /** Even a placeholder needs an inode. If the disk has too few, the copy gets a file system. */
+  void claimInodes() throws IOException {
+    if (space.claimInodes(estimatedInodes)) {
+      return;
+    }
+    imageBytes = StagingImage.overheadBytes(estimatedInodes);
+    claimSpace(0);
+    try {
+      source.staging().moveToImage(space.freeBytes(), estimatedInodes);
+    } catch (IOException e) {
+      throw space.lackOfInodes(source.name(), estimatedInodes, e);
+    }
+    estimate(); // no reflink can cross file systems
+  }
+
   boolean needsSeed() {
-    return !space.fits(source.name(), estimatedBytes)
+    return !space.fits(source.name(), imageBytes + estimatedBytes)
         || (parent.id().isEmpty() && estimatedBytes >= SEEDED_BYTES_MIN);
   }
 
@@ -68,7 +89,7 @@ final class StagedVolume implements AutoCloseable {
       if (!seed.stamp(source.data(), clock)) {
         return;
       }
-      space.require(source.name(), Math.min(seed.busyBytes(), estimatedBytes));
+      space.require(source.name(), imageBytes + Math.min(seed.busyBytes(), estimatedBytes));
       source.writeProperties();
       ResticSnapshot saved =
           source
@@ -81,34 +102,65 @@ final class StagedVolume implements AutoCloseable {
     estimate();
   }
 
-  void claimSpace(long bytes) throws IOException {
-    space.claim(source.name(), bytes);
+  /** Claims the estimated space, and prepares the passes. */
+  void begin() throws IOException {
+    claimSpace(estimatedBytes);
+    copy =
+        new BackupCopy(
+            source.data(),
+            source.staging().data(),
+            source.scratchDirectory(),
+            parent,
+            clock,
+            threads);
+    if (HostData.isPath(source.name())) {
+      copy.allowHostWrites();
+    }
+  }
+
+  private BackupCopy copy() {
+    return Objects.requireNonNull(copy);
+  }
+
+  private void claimSpace(long bytes) throws IOException {
+    space.claim(source.name(), imageBytes + bytes);
+  }
+
+  private void grow(long bytes) throws IOException {
+    claimSpace(bytes);
+    if (++copiedFiles % FILES_PER_CHECK == 0) {
+      space.checkReserve();
+    }
   }
 
   void livePass() throws IOException {
-    copy.livePass(this::claimSpace);
+    copy().livePass(this::grow);
   }
 
   void lastPass() throws IOException {
     try {
-      copy.lastPass(this::claimSpace);
+      copy().lastPass(this::grow);
     } catch (ParentSnapshot.UnusableException e) {
       forgetParent();
       throw e;
+    } catch (FileChangedException e) {
+      throw new BackupTools.DisturbedException(
+          "%s: %s, or use the backup mode live if it has no database"
+              .formatted(HostData.describe(source.name()), Reason.of(e)));
     }
   }
 
   void finish() throws IOException {
-    copy.finish();
+    copy().finish();
   }
 
   ResticSnapshot upload() throws IOException {
     ResticSnapshot saved =
-        copy.placeholders() == 0
+        copy().placeholders() == 0
             ? source.restic().save(source.staging().scratch(), source.backupTags())
             : uploadChanges(parent.id().orElseThrow());
     try {
-      copy.savedAs(saved.getId());
+      copy().savedAs(saved.getId());
     } catch (IOException e) {
       LOG.warn(
           "cannot list the saved files of {}, so its next backup reads them again: {}",
@@ -116,22 +168,22 @@ final class StagedVolume implements AutoCloseable {
           Reason.of(e));
     }
     return saved.toBuilder()
-        .setDiskBytes(saved.getDiskBytes() + copy.placeholderBytes())
+        .setDiskBytes(saved.getDiskBytes() + copy().placeholderBytes())
         .setAddedBytes(saved.getAddedBytes() + temporaryBytes)
         .build();
   }
 
   private ResticSnapshot uploadChanges(String parentId) throws IOException {
-    if (copy.lookalikes() == 0) {
-      return saveChanges(parentId, copy.placeholders(), source.backupTags());
+    if (copy().lookalikes() == 0) {
+      return saveChanges(parentId, copy().placeholders(), source.backupTags());
     }
     // restic cannot be told to read certain files, so it gets a parent in which their times differ.
-    copy.alterLookalikeTimes();
-    ResticSnapshot altered = saveChanges(parentId, copy.placeholders(), source.temporaryTags());
+    copy().alterLookalikeTimes();
+    ResticSnapshot altered = saveChanges(parentId, copy().placeholders(), source.temporaryTags());
     temporaryBytes += altered.getAddedBytes();
-    copy.restoreLookalikeTimes();
+    copy().restoreLookalikeTimes();
     return saveChanges(
-        altered.getId(), altered.getFiles() - copy.lookalikes(), source.backupTags());
+        altered.getId(), altered.getFiles() - copy().lookalikes(), source.backupTags());
   }
 
   private ResticSnapshot saveChanges(String parentId, long unread, List<String> tags)
@@ -146,6 +198,8 @@ final class StagedVolume implements AutoCloseable {
 
   @Override
   public void close() {
-    copy.close();
+    if (copy != null) {
+      copy.close();
+    }
   }
 }

@@ -1,22 +1,31 @@
 package dev.swarm.worker.volume;
 
+import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.VolumeBackupLabel;
+import dev.swarm.worker.engine.BackupTools;
+import dev.swarm.worker.volume.files.Inodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Divides the free space among the copies of a group. */
+/**
+ * Divides a disk's free bytes and inodes among the copies of a group, and leaves the tasks some.
+ */
 final class StagingSpace {
   /** Staging must not fill the disk on which the tasks write. */
   private static final long SPARE_BYTES = 128 << 20;
 
+  private static final long SPARE_INODES_MAX = 10_000;
+
   private final Path directory;
   private final Map<String, Long> claims = new HashMap<>();
   private long free;
+  private Inodes inodes = Inodes.UNKNOWN;
+  private long claimedInodes;
 
   StagingSpace(Path directory) throws IOException {
     this.directory = directory;
@@ -26,6 +35,11 @@ final class StagingSpace {
   /** Must not be called once copying has started. */
   void measure() throws IOException {
     free = Files.getFileStore(directory).getUsableSpace();
+    inodes = Inodes.of(directory.toString());
+  }
+
+  long freeBytes() {
+    return free;
   }
 
   boolean fits(String name, long bytes) {
@@ -42,19 +56,54 @@ final class StagingSpace {
   }
 
   void require(String name, long bytes) throws IOException {
-    if (fits(name, bytes)) {
-      return;
+    if (!fits(name, bytes)) {
+      throw new IOException(
+          "cannot stage a copy: the volume needs %d MiB, but only %d MiB are free; free some space, or %s"
+              .formatted(neededWith(name, bytes) >> 20, free >> 20, stopAdvice(name)));
     }
-    String label =
-        HostData.isPath(name) ? BackupPathsLabel.KEY + "=" + name : VolumeBackupLabel.KEY;
-    throw new IOException(
-        "cannot stage a copy: the volume needs %d MiB, but only %d MiB are free; free some space, or set the label %s=stop, which stops its tasks during the upload (live does not, but corrupts the backup of a database)"
-            .formatted(neededWith(name, bytes) >> 20, free >> 20, label));
   }
 
   private long neededWith(String name, long bytes) {
     long claimed = claims.values().stream().mapToLong(Long::longValue).sum();
     long total = claimed - claims.getOrDefault(name, 0L) + bytes;
     return total + total / 10 + SPARE_BYTES;
+  }
+
+  /** Returns false, and claims nothing, if too few inodes would remain. */
+  boolean claimInodes(long count) {
+    long total = claimedInodes + count;
+    if (inodes.total() > 0 && total + total / 10 + spareInodes() > inodes.free()) {
+      return false;
+    }
+    claimedInodes = total;
+    return true;
+  }
+
+  private long spareInodes() {
+    return Math.min(SPARE_INODES_MAX, inodes.total() / 10);
+  }
+
+  IOException lackOfInodes(String name, long count, IOException imageFailure) {
+    return new IOException(
+        "cannot stage a copy: the disk cannot spare %d inodes, and %s; %s"
+            .formatted(count, Reason.of(imageFailure), stopAdvice(name)),
+        imageFailure);
+  }
+
+  /** Throws if the tasks have written so much since the claims that half of the reserve is gone. */
+  void checkReserve() throws IOException {
+    boolean lacksInodes =
+        claimedInodes > 0 && Inodes.of(directory.toString()).free() < spareInodes() / 2;
+    if (lacksInodes || Files.getFileStore(directory).getUsableSpace() < SPARE_BYTES / 2) {
+      throw new BackupTools.DisturbedException(
+          "the disk was filling up during the copy; free some space");
+    }
+  }
+
+  private static String stopAdvice(String name) {
+    String label =
+        HostData.isPath(name) ? BackupPathsLabel.KEY + "=" + name : VolumeBackupLabel.KEY;
+    return "set the label %s=stop, which stops its tasks during the upload (live does not, but corrupts the backup of a database)"
+        .formatted(label);
   }
 }

@@ -59,8 +59,10 @@ final class VolumeRestorer implements AutoCloseable {
 
   private boolean downloadIfItFits(VolumeRestore restore) throws IOException {
     try (NodeVolumes.Staging staging = volumes.reserve(restore.getName(), 0)) {
-      long bytes = restore.getBackup().getSnapshot().getDiskBytes();
-      if (!new StagingSpace(staging.scratch()).fits(restore.getName(), bytes)) {
+      ResticSnapshot snapshot = restore.getBackup().getSnapshot();
+      StagingSpace space = new StagingSpace(staging.scratch());
+      if (!space.fits(restore.getName(), snapshot.getDiskBytes())
+          || !space.claimInodes(snapshot.getFiles() + snapshot.getDirectories())) {
         return false;
       }
       downloadTo(staging.scratch(), restore);

@@ -48,6 +48,7 @@ final class VolumeSaver implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(VolumeSaver.class);
   private static final int ATTEMPTS_WITH_PARENTS = 2;
+  private static final int DISTURBED_ATTEMPTS_MAX = 5;
   private static final int LIVE_PASSES_MAX = 4;
   private static final Duration SHORT_PASS = Duration.ofMillis(500);
 
@@ -64,26 +65,47 @@ final class VolumeSaver implements AutoCloseable {
 
   VolumeSaver(NodeVolumes volumes, Restic restic, BackupJob job, Clock clock, Executor threads) {
     this.volumes = volumes;
-    this.restic = restic;
+    boolean tasksAreStopped =
+        job.getVolumesList().stream().anyMatch(one -> one.getMode() == Mode.STOP);
+    this.restic =
+        tasksAreStopped
+            ? new Restic(new OutageLimit(restic.tools()), restic.repository(), restic.progress())
+            : restic;
     this.job = job;
     this.clock = clock;
     this.threads = threads;
   }
 
-  /** If a parent snapshot is unusable, the whole group starts again, to stay at one instant. */
+  /**
+   * If a copy is disturbed or a parent snapshot is unusable, the whole group starts again, to stay
+   * at one instant.
+   */
   List<VolumeBackup> save() throws IOException {
-    for (int attempt = 0; attempt < ATTEMPTS_WITH_PARENTS; attempt++) {
+    int unusableParents = 0;
+    int disturbances = 0;
+    while (true) {
       try {
-        return saveGroup(true);
+        return saveGroup(unusableParents < ATTEMPTS_WITH_PARENTS);
       } catch (ParentSnapshot.UnusableException e) {
-        LOG.info(
-            "backup job {} starts again: {}",
-            Printable.of(job.getName()),
-            Printable.of(Reason.of(e)));
-        close();
+        if (++unusableParents > ATTEMPTS_WITH_PARENTS) {
+          throw e;
+        }
+        discardAttempt(e);
+      } catch (BackupTools.DisturbedException e) {
+        if (++disturbances == DISTURBED_ATTEMPTS_MAX) {
+          throw new IOException("%d attempts failed: %s".formatted(disturbances, Reason.of(e)), e);
+        }
+        discardAttempt(e);
       }
     }
-    return saveGroup(false);
+  }
+
+  private void discardAttempt(IOException cause) {
+    LOG.info(
+        "backup job {} starts again: {}",
+        Printable.of(job.getName()),
+        Printable.of(Reason.of(cause)));
+    close();
   }
 
   /** For a node that has restic's image, and has just reached the store. */
@@ -194,10 +216,11 @@ final class VolumeSaver implements AutoCloseable {
     }
     bySize.sort(Comparator.comparingLong(StagedVolume::estimatedBytes));
     for (StagedVolume copy : bySize) {
+      copy.claimInodes();
       if (withParents && copy.needsSeed()) {
         copy.seed();
       }
-      copy.claimSpace(copy.estimatedBytes());
+      copy.begin();
     }
   }
 
@@ -308,11 +331,19 @@ final class VolumeSaver implements AutoCloseable {
     releases.push(volumes.lock(source.name()));
     source.writeProperties();
     try (BackupTools.Pause pause = pauseWriters(List.of(source), lasted -> {})) {
+      Path root = source.staging().scratch();
       ResticSnapshot saved =
-          source
-              .restic()
-              .saveStopped(source.staging().scratch(), source.data(), source.backupTags());
-      pause.verify();
+          HostData.isPath(source.name())
+              ? source
+                  .restic()
+                  .saveStoppedPath(root, source.data(), clock.now(), source.backupTags())
+              : source.restic().saveStopped(root, source.data(), source.backupTags());
+      try {
+        pause.verify();
+      } catch (BackupTools.DisturbedException e) {
+        // A second upload would keep the tasks stopped for twice as long.
+        throw new IOException("a container that is not a task wrote during the upload", e);
+      }
       return saved;
     }
   }

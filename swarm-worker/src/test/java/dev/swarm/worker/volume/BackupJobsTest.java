@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a node's jobs on real files, with an engine and a restic that fail at a chosen step. */
@@ -52,6 +54,8 @@ class BackupJobsTest {
   private final List<String> steps = new CopyOnWriteArrayList<>();
   private final FakeEngine engine = new FakeEngine();
   private volatile String failing = "";
+  private final AtomicInteger disturbances = new AtomicInteger();
+  private volatile Duration lastIdleLimit = Duration.ZERO;
   private ExecutorService threads = Executors.newCachedThreadPool();
   private BackupJobs jobs = daemon();
 
@@ -98,6 +102,7 @@ class BackupJobsTest {
     @Override
     public int run(Script script, Duration idleLimit, Predicate<String> out, Consumer<String> err)
         throws IOException {
+      lastIdleLimit = idleLimit;
       String command = script.arguments().getFirst();
       if (command.equals("restore")) {
         Path target = script.binds().getFirst().source();
@@ -122,6 +127,9 @@ class BackupJobsTest {
         public void verify() throws IOException {
           if (fails("verify")) {
             throw new IOException("a writer has resumed");
+          }
+          if (!names.isEmpty() && disturbances.getAndDecrement() > 0) {
+            throw new DisturbedException("a writer has started");
           }
         }
 
@@ -227,6 +235,42 @@ class BackupJobsTest {
     failing = "verify";
     assertEnds(State.FAILED, job(Kind.SAVE_VOLUMES));
     assertEquals(List.of("list", "pause", "verify", "resume"), steps);
+  }
+
+  @Test
+  void disturbedPassIsRepeatedAndOnlyTheRepetitionIsUploaded() throws Exception {
+    disturbances.set(1);
+    assertTrue(assertEnds(State.DONE, job(Kind.SAVE_VOLUMES)).getVolumes(0).hasSnapshot());
+    assertEquals(
+        "list pause verify resume list pause verify resume backup", String.join(" ", steps));
+  }
+
+  @Test
+  void passThatIsAlwaysDisturbedUploadsNothing() throws Exception {
+    disturbances.set(Integer.MAX_VALUE);
+    assertEquals(
+        "5 attempts failed: a writer has started",
+        assertEnds(State.FAILED, job(Kind.SAVE_VOLUMES)).getMessage());
+    assertFalse(steps.contains("backup"));
+  }
+
+  @Test
+  void disturbedUploadOfAStoppedVolumeIsNotRepeated() throws Exception {
+    disturbances.set(1);
+    BackupJob.Builder save = job(Kind.SAVE_VOLUMES);
+    save.getVolumesBuilder(0).setMode(VolumeBackup.Mode.STOP);
+    assertEnds(State.FAILED, save);
+    assertEquals(1, Collections.frequency(steps, "backup"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"STOP, PT40S", "PAUSE, PT20M"})
+  void uploadWaitsOnlyBrieflyForTheStoreIfTasksAreStopped(VolumeBackup.Mode mode, Duration limit)
+      throws Exception {
+    BackupJob.Builder save = job(Kind.SAVE_VOLUMES);
+    save.getVolumesBuilder(0).setMode(mode);
+    assertEnds(State.DONE, save);
+    assertEquals(limit, lastIdleLimit);
   }
 
   @Test

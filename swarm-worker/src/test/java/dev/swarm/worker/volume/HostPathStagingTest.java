@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.worker.volume.files.TestTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,5 +61,27 @@ class HostPathStagingTest {
     assertFalse(install(HostFiles.withoutLinks(link), false, false, "1"));
     assertTrue(Files.isSymbolicLink(link));
     assertEquals("1", Files.readString(link.resolve("file")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void directoryGetsTheAclsOfTheBackupAndTheReplacedOneKeepsItsOwn(boolean mountPoint)
+      throws IOException {
+    Path target = Files.createDirectory(root.resolve("data"));
+    Files.writeString(target.resolve("file"), "new");
+    TestTrees.setAcls(target, 1001);
+    String replaced = TestTrees.acls(target);
+    for (boolean hasAcls : List.of(true, false)) {
+      try (HostPathStaging staging = new HostPathStaging(target, mountPoint, 0)) {
+        Path data = Files.createDirectory(staging.root().resolve("data"));
+        if (hasAcls) {
+          TestTrees.setAcls(data, 1002);
+        }
+        String saved = TestTrees.acls(data);
+        assertEquals(hasAcls, staging.install(false, KEPT));
+        assertEquals(saved, TestTrees.acls(target));
+      }
+    }
+    assertEquals(replaced, TestTrees.acls((mountPoint ? target : root).resolve(KEPT)));
   }
 }

@@ -13,6 +13,7 @@ import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupRepository;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeRestore;
+import dev.swarm.worker.volume.files.Inodes;
 import dev.swarm.worker.volume.files.TestTrees;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each snapshot that the real restic restores must equal its volume at the time of the pause. */
@@ -46,6 +48,22 @@ class IncrementalBackupTest {
           accounts[0] -= 7
           accounts[-1] += 7
           print("done", flush=True)
+      """;
+
+  /** Creates, renames and removes files, and appends to a log, until it is killed. */
+  private static final String UPLOADER =
+      """
+      import itertools, os, time
+      log = open("log", "ab", 0)
+      print("started", flush=True)
+      for n in itertools.count():
+          with open(f"part{n}", "w") as file:
+              file.write("content")
+          os.rename(f"part{n}", f"upload{n}")
+          if n >= 100:
+              os.remove(f"upload{n - 100}")
+          log.write(b"uploaded\\n")
+          time.sleep(0.001)
       """;
 
   /** Makes all files old enough for a stamp. */
@@ -71,7 +89,7 @@ class IncrementalBackupTest {
   private String atPause = "";
 
   /** Creates a repository, and a volume on a disk of 400 MiB. */
-  private void start(String fileSystem) throws Exception {
+  private void start(String fileSystem, String... options) throws Exception {
     assumeTrue(TestSuite.FULL && TestTrees.ROOT, "needs the full suite and root");
     String programs = "command -v restic && command -v mkfs." + fileSystem;
     assumeTrue(
@@ -79,8 +97,8 @@ class IncrementalBackupTest {
         "needs restic and mkfs." + fileSystem);
     shell(
         root,
-        "mkdir disk; truncate -s 400M image; mkfs.%s -q image; mount -o loop image disk"
-            .formatted(fileSystem));
+        "mkdir disk; truncate -s 400M image; mkfs.%s -q %s image; mount -o loop image disk"
+            .formatted(fileSystem, String.join(" ", options)));
     cleanUp.push(() -> shell(root, "umount --lazy disk"));
     engine = new LocalBackupEngine(root.resolve("disk"));
     data = NodeVolumes.directory(engine.create(name, Map.of()));
@@ -238,6 +256,72 @@ class IncrementalBackupTest {
     teller.transfer();
     engine.after("pause", teller::transfer);
     backUp("pause full", teller::transfer);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void dataWithMostOfTheInodesIsSavedAndLeavesTheRestToTheTasks(boolean hostPath) throws Exception {
+    start("ext4", "-N", "4000");
+    name = hostPath ? data.toString() : name;
+    shell(data, "mkdir mail; cd mail; for n in $(seq 2800); do echo $n >$n; done");
+    long free = Inodes.of(data.toString()).free();
+    LocalBackupEngine.Action check =
+        () -> assertTrue(Inodes.of(data.toString()).free() > free - 50);
+    engine.after("pause", () -> shell(data, "echo new >upload"));
+    VolumeBackup first = backUp("pause full", check);
+    engine.after("pause", () -> shell(data, "rm mail/1; echo new >mail/2"));
+    backUp("pause changes", check);
+    try (VolumeRestorer trial = new VolumeRestorer(volumes(), restic())) {
+      trial.test(List.of(VolumeRestore.newBuilder().setName(name).setBackup(first).build()));
+    }
+    shell(root, "! grep $PWD/disk/ /proc/mounts");
+  }
+
+  @Test
+  void imageOfAKilledDaemonIsRemovedWithItsStagingVolume() throws Exception {
+    start("ext4");
+    volumes().reserve(name, 0).moveToImage(1 << 20, 100);
+    volumes().removeLeftovers();
+    shell(root, "! grep $PWD/disk/ /proc/mounts");
+    assertEquals(1, engine.list().size());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PAUSE", "STOP"})
+  void hostPathIsSavedWhileAProgramCreatesFilesAndIsRestoredWithItsAcls(VolumeBackup.Mode mode)
+      throws Exception {
+    start("ext4");
+    name = data.toString();
+    shell(data, "for n in $(seq 500); do echo $n >old$n; done");
+    TestTrees.setAcls(data, 1001);
+    String acls = TestTrees.acls(data);
+    Process writer = new ProcessBuilder("python3", "-c", UPLOADER).directory(data.toFile()).start();
+    cleanUp.push(() -> writer.destroyForcibly().onExit().join());
+    assertEquals("started", writer.inputReader().readLine());
+    BackupJob job =
+        BackupJob.newBuilder()
+            .setTag("run")
+            .addVolumes(VolumeBackup.newBuilder().setName(name).setMode(mode))
+            .build();
+    List<VolumeRestore> restores = new ArrayList<>();
+    try (VolumeSaver saver =
+        new VolumeSaver(volumes(), restic(), job, new SystemClock(), NodeThreads::start)) {
+      restores.add(
+          VolumeRestore.newBuilder()
+              .setName(name)
+              .setKeepAs("kept")
+              .setBackup(saver.save().getFirst())
+              .build());
+    }
+    assertTrue(writer.isAlive());
+    writer.destroyForcibly().waitFor();
+    TestTrees.setAcls(data, 1002);
+    try (VolumeRestorer restorer = new VolumeRestorer(volumes(), restic())) {
+      restorer.download(restores);
+      assertEquals(List.of(name), restorer.install(restores));
+    }
+    shell(data, "for n in $(seq 500); do read line <old$n; [ $line = $n ]; done");
+    assertEquals(acls, TestTrees.acls(data));
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -214,6 +215,43 @@ class ResticTest {
   void storeThatCannotBeReadGetsNoNewRepository(String name, String cause) {
     assertFails(cause, () -> replay("probe-" + name).create());
     assertFails(BackupTargets.UNUSABLE, () -> replay("probe-" + name).reach());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "changed-host-key, host key has changed, --known-hosts",
+    "unknown-host, no key for the SFTP server, --known-hosts",
+    "refused-key, refuses the user or the SSH key, --ssh-key",
+    "invalid-key, cannot read the SSH key, --ssh-key"
+  })
+  void failedSftpLoginNamesItsCauseAndRemedy(String name, String cause, String flag) {
+    assertFails(cause, () -> replay("sftp-" + name).create());
+    assertFails("swarm backup update " + flag, () -> replay("sftp-" + name).reach());
+  }
+
+  /** The keys are the beginnings of those from ssh-keygen, whose refusals all look the same. */
+  @ParameterizedTest
+  @CsvSource({
+    "b3BlbnNzaC1rZXktdjEAAAAACmFlczI1Ni1jdHIAAAAGYmNyeXB0, has a passphrase",
+    "'Proc-Type: 4,ENCRYPTED', has a passphrase",
+    "-----BEGIN ENCRYPTED PRIVATE KEY-----, has a passphrase",
+    "b3BlbnNzaC1rZXktdjEAAAAABG5vbmUAAAAEbm9uZQAAAAAAAAAB, refuses the user"
+  })
+  void onlyAnEncryptedKeyIsSaidToHaveAPassphrase(String key, String cause) {
+    BackupRepository.Builder repository = BackupRepository.newBuilder();
+    repository.getCredentialsBuilder().setSshKey(key);
+    Replies replies = new Replies(List.of(recording("sftp-passphrase")).iterator(), commands);
+    assertFails(cause, () -> new Restic(replies, repository.build(), progress::add).reach());
+  }
+
+  @Test
+  void snapshotOfAStoppedHostPathMayLackOnlyWhatChangedMeanwhile(@TempDir Path data)
+      throws IOException {
+    Files.writeString(data.resolve("file"), "abc");
+    Restic restic = restic(0, summary(0, 0), "");
+    assertEquals(0, restic.saveStoppedPath(directory, data, Instant.EPOCH, List.of()).getFiles());
+    assertFails(
+        "lacks some", () -> restic.saveStoppedPath(directory, data, Instant.MAX, List.of()));
   }
 
   @ParameterizedTest

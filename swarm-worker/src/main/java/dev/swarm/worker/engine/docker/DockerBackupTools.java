@@ -183,75 +183,61 @@ public final class DockerBackupTools implements BackupTools {
   public Pause pauseWriters(
       String image, Set<String> volumes, Duration limit, Consumer<Duration> lasted)
       throws IOException {
-    Map<String, Boolean> writers = writers(volumes);
+    VolumeWriters writers = VolumeWriters.list(api, volumes);
     // A container that the operator has paused stays paused.
-    List<String> ids =
-        writers.keySet().stream().filter(id -> !writers.getOrDefault(id, true)).toList();
+    List<String> ids = List.copyOf(writers.running());
     boolean checked =
         ids.stream()
             .flatMap(id -> api.find("/containers/" + id + "/json").stream())
             .anyMatch(container -> container.at("/State/Health").isObject());
+    long armed = clock.nanoTime();
     Optional<Helper> watchdog =
         ids.isEmpty() ? Optional.empty() : Optional.of(watchdog(image, ids, limit));
     long began = clock.nanoTime();
-    Pause pause =
-        new Pause() {
-          @Override
-          public void verify() throws IOException {
-            Map<String, Boolean> now = writers(volumes);
-            if (now.containsValue(false) || !now.keySet().equals(writers.keySet())) {
-              throw new IOException(
-                  "a writer started, stopped or resumed during the last pass; if the pass takes over %d s, raise --pause-limit"
-                      .formatted(limit.toSeconds()));
-            }
-          }
-
-          @Override
-          public boolean affectsHealth() {
-            return checked;
-          }
-
-          @Override
-          public void close() {
-            if (resume(ids)) {
-              lasted.accept(Duration.ofNanos(ids.isEmpty() ? 0 : clock.nanoTime() - began));
-              watchdog.ifPresent(Helper::close);
-            }
+    Runnable end =
+        () -> {
+          if (resume(ids)) {
+            lasted.accept(Duration.ofNanos(ids.isEmpty() ? 0 : clock.nanoTime() - began));
+            watchdog.ifPresent(Helper::close);
           }
         };
+    VolumeWriters still;
     try {
-      ids.forEach(id -> api.post("/containers/" + id + "/pause"));
-      return pause;
-    } catch (RuntimeException e) {
+      still = writers.pause(api);
+    } catch (IOException | RuntimeException e) {
       if (e instanceof ApiException call && call.isUnanswered()) {
         // The engine may still carry out the pause, so the watchdog stays until the next job.
         var unused = resume(ids);
         watchdog.ifPresent(helper -> active.remove(helper.id));
       } else {
-        pause.close();
+        end.run();
       }
       throw e;
     }
-  }
-
-  /** Returns whether each running container that can write one of the volumes is paused. */
-  private Map<String, Boolean> writers(Set<String> volumes) {
-    Map<String, Boolean> writers = new TreeMap<>();
-    ContainerData data = new ContainerData(api);
-    for (JsonNode container : api.get("/containers/json")) {
-      String state = container.path("State").asText();
-      if (state.matches("running|paused")
-          && container
-              .path("Mounts")
-              .valueStream()
-              .anyMatch(
-                  mount ->
-                      mount.path("RW").asBoolean()
-                          && volumes.stream().anyMatch(name -> data.uses(mount, name)))) {
-        writers.put(container.path("Id").asText(), state.equals("paused"));
+    return new Pause() {
+      @Override
+      public void verify() throws IOException {
+        if (VolumeWriters.list(api, volumes).noneRanSince(still)) {
+          return;
+        }
+        if (watchdog.isPresent() && clock.nanoTime() - armed >= limit.toNanos()) {
+          throw new IOException(
+              "the writers resumed, because the last pass took over %d s; raise --pause-limit"
+                  .formatted(limit.toSeconds()));
+        }
+        throw new DisturbedException("a writer started, stopped or resumed during the last pass");
       }
-    }
-    return writers;
+
+      @Override
+      public boolean affectsHealth() {
+        return checked;
+      }
+
+      @Override
+      public void close() {
+        end.run();
+      }
+    };
   }
 
   @Override

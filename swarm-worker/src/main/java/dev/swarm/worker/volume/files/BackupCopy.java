@@ -60,6 +60,11 @@ public final class BackupCopy implements AutoCloseable {
     }
   }
 
+  /** Lets programs that no pause reaches create, extend and remove files during the last pass. */
+  public void allowHostWrites() {
+    tree.allowHostWrites();
+  }
+
   /** Copies the changes since the previous pass, while writers may run. */
   public void livePass(Quota quota) throws IOException {
     pass(quota, false);

@@ -53,6 +53,10 @@ final class Reflinks implements AutoCloseable {
     remove(file);
     try (Descriptor reflink = directory.createFile(nameOf(file))) {
       reflink.cloneFrom(source);
+      if (reflink.status().size() < file.size()) {
+        remove(file); // a writer has truncated the original
+        return false;
+      }
       return true;
     } catch (Linux.Failure e) {
       remove(file);

@@ -54,7 +54,7 @@ final class StagedFiles implements AutoCloseable {
     String encoded = firstNames.find(status);
     FirstName first = encoded == null ? null : FirstName.decode(encoded);
     if (first == null || first.changeNanos() != status.changeNanos()) {
-      throw TreeWalker.changed(link.path());
+      throw new FileChangedException(link.path());
     }
     if (first.match() == Match.UNCHANGED && match != Match.UNCHANGED) {
       throw new ParentSnapshot.UnusableException("a directory with hard links was renamed");

@@ -12,24 +12,36 @@ public final class StagingSize {
   private boolean probed;
   private boolean clones;
   private long bytes;
+  private long inodes;
 
   private StagingSize(ParentSnapshot.Cursor parent, Reflinks reflinks) {
     this.parent = parent;
     this.reflinks = reflinks;
   }
 
-  /** Returns the bytes on disk, without the files that are unchanged or can be cloned. */
-  public static long of(Path volume, ParentSnapshot parent, Path scratchDirectory)
+  public static StagingSize of(Path volume, ParentSnapshot parent, Path scratchDirectory)
       throws IOException {
     try (ParentSnapshot.Cursor cursor = parent.cursor();
         Reflinks reflinks = new Reflinks(scratchDirectory)) {
       StagingSize size = new StagingSize(cursor, reflinks);
       TreeWalker.list(volume, size::add);
-      return size.bytes;
+      return size;
     }
   }
 
+  /** Returns the bytes on disk, without the files that are unchanged or can be cloned. */
+  public long bytes() {
+    return bytes;
+  }
+
+  public long inodes() {
+    return inodes;
+  }
+
   private void add(Entry entry, TreeWalker.Source source) throws IOException {
+    if (entry.kind() != Kind.HARD_LINK) {
+      inodes++;
+    }
     if (needsSpace(entry, source)) {
       bytes += source.allocatedBytes();
     }

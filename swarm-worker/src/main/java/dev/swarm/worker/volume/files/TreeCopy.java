@@ -1,6 +1,7 @@
 package dev.swarm.worker.volume.files;
 
 import dev.swarm.core.port.Clock;
+import dev.swarm.host.tar.Entry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -9,6 +10,8 @@ import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -40,6 +43,10 @@ public final class TreeCopy implements AutoCloseable {
 
   void filterWith(ContentFilter filter) {
     sender.filterWith(filter);
+  }
+
+  void allowHostWrites() {
+    sender.allowHostWrites();
   }
 
   TreeWriter writer() {
@@ -89,6 +96,20 @@ public final class TreeCopy implements AutoCloseable {
   public static void flush(Path directory) throws IOException {
     try (Descriptor root = Descriptor.root(directory)) {
       root.syncFileSystem();
+    }
+  }
+
+  /**
+   * Gives a directory the owner, the mode and the extended attributes of another, which include the
+   * ACLs. It keeps its SELinux label, on which the containers' access depends.
+   */
+  public static void copyMetadata(Path from, Path to) throws IOException {
+    try (Descriptor source = Descriptor.root(from);
+        Descriptor target = Descriptor.root(to)) {
+      SortedMap<String, String> xattrs = new TreeMap<>(source.xattrs());
+      xattrs.remove("security.selinux");
+      Entry entry = TreeWalker.entry("", source.status(), Entry.Kind.DIRECTORY, "", xattrs);
+      TreeWriter.setMetadata(target, entry, true);
     }
   }
 }

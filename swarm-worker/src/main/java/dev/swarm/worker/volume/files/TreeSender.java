@@ -36,6 +36,7 @@ public final class TreeSender implements AutoCloseable {
   private final FileStamps stamps;
   private ContentFilter filter = new ContentFilter() {};
   private boolean receiverSkips;
+  private TreeWalker.Tolerance lastTolerance = TreeWalker.Tolerance.NONE;
 
   TreeSender(Path volume, Path scratchDirectory, InstantSource clock) {
     this.volume = volume;
@@ -52,6 +53,10 @@ public final class TreeSender implements AutoCloseable {
 
   void filterWith(ContentFilter chosen) {
     filter = chosen;
+  }
+
+  void allowHostWrites() {
+    lastTolerance = TreeWalker.Tolerance.HOST_WRITES;
   }
 
   void hashWith(BlockHash hash) {
@@ -119,10 +124,7 @@ public final class TreeSender implements AutoCloseable {
       out.writeByte(PassFormat.VERSION);
       out.writeBoolean(last);
       TreeWalker.walk(
-          volume,
-          scratchDirectory,
-          last ? TreeWalker.Tolerance.NONE : TreeWalker.Tolerance.UNREADABLE,
-          this);
+          volume, scratchDirectory, last ? lastTolerance : TreeWalker.Tolerance.UNREADABLE, this);
       while (!manifest.atEnd()) {
         remove(Entry.decode(manifest.head()));
       }

@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a volume that an untrusted container may be changing, in the order of {@link
@@ -23,6 +26,11 @@ final class TreeWalker {
     UNREADABLE,
     /** Files that were removed during the walk. */
     REMOVED,
+    /**
+     * Files that were removed, for a directory that programs on the host may write. A file that
+     * changes is an error, unless the part that was read has stayed the same.
+     */
+    HOST_WRITES,
     /** None, for a volume that no container uses. A file that changes is also an error. */
     NONE
   }
@@ -94,6 +102,9 @@ final class TreeWalker {
     private final Descriptor file;
     private final Status status;
 
+    /** Covers the latest {@link #readBlocks}, if the walk must detect torn files. */
+    private @Nullable CRC32C checksum;
+
     private Source(Descriptor file, Status status) {
       this.file = file;
       this.status = status;
@@ -115,11 +126,16 @@ final class TreeWalker {
      * Reads a regular file's data as the blocks of a {@link Manifest}, and returns their number.
      */
     long readBlocks(BlockVisitor blocks) throws IOException {
+      checksum = tolerance == Tolerance.HOST_WRITES ? new CRC32C() : null;
       long count = 0;
       for (long at = nextData(0); at < status.size(); at = nextData(at)) {
         long hole = nextHole(at);
         while (at < hole) {
           ByteBuffer chunk = read(at, span(at, hole, READ_BYTES));
+          if (checksum != null) {
+            checksum.update(ByteBuffer.allocate(Long.BYTES).putLong(0, at));
+            checksum.update(chunk.duplicate());
+          }
           for (long end = at + chunk.remaining(); at < end; count++) {
             int length = span(at, end, Manifest.BLOCK_BYTES);
             blocks.visit(at, chunk.limit(chunk.position() + length));
@@ -128,6 +144,26 @@ final class TreeWalker {
         }
       }
       return count;
+    }
+
+    /**
+     * Whether the blocks that were read may mix two versions of the file. If a second read finds
+     * the same blocks, the file had them all at one instant: it has only grown, or lost its name.
+     */
+    private boolean isTorn() throws IOException {
+      CRC32C first = checksum;
+      if (first == null || !file.status().changedSince(status)) {
+        return false;
+      }
+      if (hasShrunk()) {
+        return true;
+      }
+      var unused = readBlocks((offset, block) -> block.position(block.limit()));
+      return first.getValue() != Objects.requireNonNull(checksum).getValue() || hasShrunk();
+    }
+
+    private boolean hasShrunk() throws IOException {
+      return file.status().size() < status.size();
     }
 
     /** Aligned blocks keep their ranges when the holes around them change. */
@@ -166,8 +202,8 @@ final class TreeWalker {
       data.clear().limit(length);
       int count = file.read(offset, dataAddress, length);
       if (count < length) {
-        if (tolerance == Tolerance.NONE) {
-          throw changed(file);
+        if (isLastPass()) {
+          throw new FileChangedException(file.path);
         }
         data.put(count, new byte[length - count]);
       }
@@ -176,13 +212,14 @@ final class TreeWalker {
   }
 
   private void visit(Entry entry, Descriptor file, Status status, int depth) throws IOException {
-    visitor.visit(entry, new Source(file, status));
+    Source source = new Source(file, status);
+    visitor.visit(entry, source);
     if (entry.kind() == Kind.DIRECTORY) {
       try (SortedNames names = new SortedNames(scratchDirectory)) {
         try {
           names.load(file);
         } catch (Linux.Failure e) {
-          tolerate(e);
+          tolerate(e, file.path);
           return;
         }
         for (String name = names.next(); name != null; name = names.next()) {
@@ -190,9 +227,13 @@ final class TreeWalker {
         }
       }
     }
-    if (tolerance == Tolerance.NONE && file.status().changedSince(status)) {
-      throw changed(file);
+    if (tolerance == Tolerance.NONE ? file.status().changedSince(status) : source.isTorn()) {
+      throw new FileChangedException(file.path);
     }
+  }
+
+  private boolean isLastPass() {
+    return tolerance == Tolerance.NONE || tolerance == Tolerance.HOST_WRITES;
   }
 
   private void visitChild(Descriptor parent, Status parentStatus, String name, int depth)
@@ -206,7 +247,7 @@ final class TreeWalker {
               + Entry.DEPTH_MAX
               + " levels of directories");
     }
-    if (tolerance == Tolerance.NONE && visitPlainFile(parent, parentStatus, name, depth)) {
+    if (isLastPass() && visitPlainFile(parent, parentStatus, name, depth)) {
       return;
     }
     boolean visited = false;
@@ -244,24 +285,30 @@ final class TreeWalker {
       if (visited) {
         throw e;
       }
-      tolerate(e);
+      tolerate(e, parent.pathOf(name));
     }
   }
 
   /**
-   * Visits a regular file without pinning it, which shortens the outage of a move. This is safe
-   * only while no container uses the volume: one could swap in a device before the file is opened.
+   * Visits a regular file without pinning it, which shortens the outage of a move. Opening it so is
+   * safe only while nothing writes the volume: a writer could swap in a device first.
    *
    * @return false if the name needs the general treatment
    */
   private boolean visitPlainFile(Descriptor parent, Status parentStatus, String name, int depth)
       throws IOException {
-    Status status = parent.status(name);
-    if (status.kind() != Kind.FILE || status.links() > 1 || status.isMountIn(parentStatus)) {
+    Status status = TreeWriter.statusOf(parent, name);
+    if (status == null
+        || status.kind() != Kind.FILE
+        || status.links() > 1
+        || status.isMountIn(parentStatus)) {
       return false;
     }
     if (visitor.visitUnopened(parent.pathOf(name), status)) {
       return true;
+    }
+    if (tolerance != Tolerance.NONE) {
+      return false;
     }
     try (Descriptor file = parent.openFile(name)) {
       visit(entry(file, status, Kind.FILE, ""), file, status, depth);
@@ -269,10 +316,12 @@ final class TreeWalker {
     return true;
   }
 
-  private void tolerate(Linux.Failure failure) throws Linux.Failure {
-    if (tolerance == Tolerance.NONE
-        || (tolerance == Tolerance.REMOVED && failure.errno != Linux.ENOENT)) {
+  private void tolerate(Linux.Failure failure, String path) throws IOException {
+    if (failure.errno != Linux.ENOENT && tolerance != Tolerance.UNREADABLE) {
       throw failure;
+    }
+    if (tolerance == Tolerance.NONE) {
+      throw new FileChangedException(path);
     }
   }
 
@@ -301,16 +350,5 @@ final class TreeWalker {
         status.minor(),
         target,
         xattrs);
-  }
-
-  private static IOException changed(Descriptor file) {
-    return changed(file.path);
-  }
-
-  static IOException changed(String path) {
-    return new IOException(
-        "cannot copy "
-            + Entry.quote(path)
-            + ": it changed during the last pass; stop all programs that write to the volume");
   }
 }

@@ -282,8 +282,7 @@ final class TreeWriter implements AutoCloseable {
     sync();
   }
 
-  private static void setMetadata(Descriptor file, Entry entry, boolean existed)
-      throws IOException {
+  static void setMetadata(Descriptor file, Entry entry, boolean existed) throws IOException {
     // A change of owner clears setuid bits and capabilities, and an ACL changes the mode.
     file.setOwner(entry.uid(), entry.gid());
     if (existed) {

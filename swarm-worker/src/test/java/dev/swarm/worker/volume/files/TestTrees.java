@@ -81,6 +81,20 @@ public final class TestTrees {
     return xattrs;
   }
 
+  /** Gives a directory an access ACL and a default ACL that name a user. */
+  public static void setAcls(Path directory, int user) throws IOException {
+    String acl = PosixAcl.encode("u::rwx,u:%d:rwx,g::r-x,m::rwx,o::---".formatted(user), "");
+    try (Descriptor descriptor = Descriptor.root(directory)) {
+      descriptor.setXattr(PosixAcl.ACCESS, acl);
+      descriptor.setXattr(PosixAcl.DEFAULT, acl);
+    }
+  }
+
+  /** Describes a directory's mode and extended attributes. */
+  public static String acls(Path directory) throws IOException {
+    return Files.getAttribute(directory, "unix:mode") + " " + xattrs(directory).get("");
+  }
+
   static void setXattr(Path path, String name, String hex) throws IOException {
     try (Descriptor parent = Descriptor.root(path.resolve("..").normalize());
         Descriptor file = parent.pin(path.getFileName().toString())) {

@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
 """Records what the installed restic prints when a store or a run fails: record.py [CASE...]
 
-Each case has its own S3 server on loopback. All cases take about 20 minutes, because restic retries
-for that long. ResticTest replays the files. Exit code 137 means that restic was still retrying.
+Each case has its own server on loopback; SFTP needs rclone. All cases take about 20 minutes, because
+restic retries for that long. ResticTest replays the files. Exit code 137 means that restic was still
+retrying.
 """
 import concurrent.futures
 import http.server
 import os
 import pathlib
 import re
+import socket
 import subprocess
 import sys
 import tempfile
@@ -148,7 +150,53 @@ CASES = {
 }
 
 
+# The client's key, and the name and the key in its known hosts.
+SFTP_CASES = {
+    "sftp-changed-host-key": ("client", "[127.0.0.1]:{}", "stranger"),
+    "sftp-unknown-host": ("client", "127.0.0.2", "server"),
+    "sftp-passphrase": ("locked", "[127.0.0.1]:{}", "server"),
+    "sftp-refused-key": ("stranger", "[127.0.0.1]:{}", "server"),
+    "sftp-invalid-key": ("truncated", "[127.0.0.1]:{}", "server"),
+}
+
+
+def record_sftp(name):
+    key, host, host_key = SFTP_CASES[name]
+    with tempfile.TemporaryDirectory() as scratch:
+        files = pathlib.Path(scratch)
+        for new in "server", "client", "stranger", "locked":
+            passphrase = "passphrase" * (new == "locked")
+            subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", passphrase, "-f", files / new], check=True)
+        (files / "truncated").touch(0o600)
+        (files / "truncated").write_text((files / "client").read_text()[:200])
+        (files / "authorized").write_text((files / "client.pub").read_text() + (files / "locked.pub").read_text())
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            port = free.getsockname()[1]
+        (files / "hosts").write_text(f"{host.format(port)} {(files / f'{host_key}.pub').read_text()}")
+        server = subprocess.Popen(
+            ["rclone", "serve", "sftp", ".", f"--addr=127.0.0.1:{port}", "--key=server",
+             "--authorized-keys=authorized", "--config=/dev/null"], cwd=files, stderr=subprocess.PIPE, text=True)
+        try:
+            next(line for line in server.stderr if "listening" in line)
+            with open(files / "errors", "a") as errors:
+                ended = subprocess.run(
+                    ["restic", *PROBE.split(), "--json", "--no-cache", "-o",
+                     f"sftp.args=-E {errors.name} -i {files / key} -o IdentitiesOnly=yes"
+                     f" -o UserKnownHostsFile={files}/hosts -o StrictHostKeyChecking=yes -o BatchMode=yes"],
+                    stderr=errors,
+                    env={"PATH": os.environ["PATH"], "RESTIC_PASSWORD": "the-password",
+                         "RESTIC_REPOSITORY": f"sftp://backup@127.0.0.1:{port}/shop"})
+        finally:
+            server.terminate()
+        printed = (files / "errors").read_text().replace(scratch, "/run")
+    lines = [f"err {line}" for line in printed.splitlines() if line]
+    output = "\n".join([f"$ restic {PROBE}", *lines, f"exit {ended.returncode}\n"])
+    pathlib.Path(__file__).with_name(name + ".txt").write_text(output)
+
+
 def record(name):
+    if name in SFTP_CASES:
+        return record_sftp(name)
     command, prepare = CASES[name]
     store = Store(healthy.objects)
     prepare(store)
@@ -166,4 +214,4 @@ for step in "init", BACKUP:
     output = healthy.restic(step)
     assert output.endswith("exit 0\n"), output
 with concurrent.futures.ThreadPoolExecutor(10) as threads:
-    list(threads.map(record, sys.argv[1:] or CASES))
+    list(threads.map(record, sys.argv[1:] or [*CASES, *SFTP_CASES]))
