@@ -7,6 +7,8 @@ import dev.swarm.worker.identity.Pause;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,10 +31,10 @@ final class OutageLimit implements BackupTools {
 
   private static final String REPORT = "written";
 
-  /** The shell's process becomes restic's. */
+  /** The shell's process becomes restic's, and the loop ends with the container. */
   private static final String REPORTER =
       """
-      while sleep 2 && [ -d /proc/$$ ]; do
+      while sleep 2; do
         echo "%s $(sed -n 's/^wchar: //p' /proc/$$/io)"
       done 2>/dev/null &
       """
@@ -55,13 +57,12 @@ final class OutageLimit implements BackupTools {
   public int run(Script script, Duration idleLimit, Predicate<String> out, Consumer<String> err)
       throws IOException {
     Traffic traffic = new Traffic();
+    // Without this option, restic's S3 library sends a file ten times before it reports an error.
+    List<String> arguments = new ArrayList<>(script.arguments());
+    Collections.addAll(arguments, "-o", "s3.retries=1");
     return tools.run(
         new Script(
-            script.image(),
-            REPORTER + script.text(),
-            script.arguments(),
-            script.secrets(),
-            script.binds()),
+            script.image(), REPORTER + script.text(), arguments, script.secrets(), script.binds()),
         idleLimit.compareTo(IDLE_LIMIT) < 0 ? idleLimit : IDLE_LIMIT,
         line -> {
           if (line.startsWith(REPORT)) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.swarm.cli.e2e.lab.BackupStore;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.ContainerEngineProcess;
+import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
@@ -105,6 +106,7 @@ final class BackupDisturbancesIT {
   @Test
   void exitingWriterAndLackOfInodesFailNoBackupAndSftpErrorsNameTheirRemedy() throws Exception {
     BackupStore store = BackupStore.start(lab);
+    manager.engine().of(EngineKind.STOCK); // the newest engine sees no later mounts of its host
     startDatabase("pause");
     store.enableSftp(manager).ok();
 
