@@ -3,6 +3,7 @@ package dev.swarm.node;
 import dev.swarm.core.backup.BackupHistory;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.core.backup.SavedStateChooser;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.port.Clock;
@@ -30,7 +31,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -60,32 +60,39 @@ record RepositoryStateReader(
   synchronized Snapshot read(RecoveryKeys keys, Instant at) throws IOException {
     Path engine =
         socket.orElseThrow(() -> new IOException("the node has no Docker Engine to run restic"));
-    FileTrees.delete(directory);
-    DurableFiles.createDirectory(directory);
     try (EngineApi api = new EngineApi(URI.create("unix://" + engine))) {
       Restic restic =
           new Restic(
               new DockerBackupTools(api, NodeThreads::start, clock),
               keys.getRepository(),
               progress -> {});
-      ResticSnapshot saved =
-          restic.restoreState(at, directory.toAbsolutePath(), ManagerBackupHost.STATE_FILE);
-      Map<String, Boolean> listed = restic.list("");
-      try (InputStream in =
-          Files.newInputStream(
-              directory.resolve(ManagerBackupHost.STATE_FILE), LinkOption.NOFOLLOW_LINKS)) {
-        Snapshot state = BackupFile.read(in, BackupKey.parse(keys.getStateKey()), random);
-        return BackupHistory.withoutExpired(SwarmRecovery.opened(state, saved, keys), listed);
-      } catch (IOException e) {
+      if (restic.id().isEmpty()) {
         throw new IOException(
-            "snapshot %s is unusable (%s); choose an earlier backup with --at"
-                .formatted(saved.getId(), Reason.of(e)),
-            e);
+            "there is no repository at %s that the recovery file opens; if the repository has moved, name its new address with --repository"
+                .formatted(keys.getRepository().getUrl()));
       }
-    } catch (Rejection.RejectedException | ApiException | IllegalArgumentException e) {
+      Snapshot state =
+          SavedStateChooser.choose(
+              restic.states(), saved -> open(restic, saved, keys), at, clock.now());
+      return BackupHistory.withoutExpired(state, restic.list(""));
+    } catch (ApiException | IllegalArgumentException e) {
       throw new IOException(Reason.of(e), e);
     } finally {
       FileTrees.delete(directory);
+    }
+  }
+
+  private Snapshot open(Restic restic, ResticSnapshot saved, RecoveryKeys keys) throws IOException {
+    FileTrees.delete(directory);
+    DurableFiles.createDirectory(directory);
+    restic.restoreFile(saved, directory.toAbsolutePath(), ManagerBackupHost.STATE_FILE);
+    try (InputStream in =
+        Files.newInputStream(
+            directory.resolve(ManagerBackupHost.STATE_FILE), LinkOption.NOFOLLOW_LINKS)) {
+      Snapshot state = BackupFile.read(in, BackupKey.parse(keys.getStateKey()), random);
+      return SwarmRecovery.opened(state, saved, keys);
+    } catch (Rejection.RejectedException e) {
+      throw new IOException(Reason.of(e), e);
     }
   }
 

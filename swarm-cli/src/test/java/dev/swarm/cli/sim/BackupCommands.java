@@ -44,7 +44,8 @@ record BackupCommands(SimClient client) {
                 .thenApply(EnableBackupsResponse::getOperation));
       }
       case "swarm backup update" -> {
-        EnableBackupsRequest.Builder request = EnableBackupsRequest.newBuilder();
+        EnableBackupsRequest.Builder request =
+            EnableBackupsRequest.newBuilder().setNewAddress(line.value("repository").orElse(""));
         request
             .getSettingsBuilder()
             .setSchedule(line.value("schedule").orElse(""))

@@ -62,8 +62,18 @@ record BackupGenerator(Choices choose) {
           + "\n";
     }
     if (choose.random().oneIn(10)) {
+      String moved =
+          BackupCatalog.plan(state)
+              .getTarget()
+              .getSettings()
+              .getRepository()
+              .replace("//store", "//store2");
       return "swarm backup update "
-          + choose.of("--schedule='*/3 * * * *'", "--image=restic:1", "--image=restic:2 &")
+          + choose.of(
+              "--schedule='*/3 * * * *'",
+              "--image=restic:1",
+              "--image=restic:2 &",
+              "--repository=" + moved + " &")
           + "\n";
     }
     Optional<String> several = severalVolumes(state).filter(_ -> choose.random().oneIn(4));

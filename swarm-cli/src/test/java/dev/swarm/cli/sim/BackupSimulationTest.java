@@ -90,6 +90,27 @@ class BackupSimulationTest {
         });
   }
 
+  @Test
+  void repositoryMovesDespiteANewLeader() {
+    simulation.simulate(
+        () -> {
+          enable();
+          String moved =
+              BackupReport.status(simulation.invariants().newest(), "")
+                  .getSettings()
+                  .getRepository()
+                  .replace("//store", "//other");
+          simulation.start("swarm backup update --repository=" + moved);
+          await(Phase.OPENING);
+          simulation.start("fault crash --for=20s " + simulation.raft().leaderId());
+          await(Phase.DONE);
+          assertTrue(
+              operation().getMessage().contains("now at s3:https://other/"), operation()::toString);
+          run("swarm volume restore data");
+          assertEquals("Restored volume data.", operation().getMessage());
+        });
+  }
+
   private List<SimWorkerHost> writers() {
     return simulation.hosts().stream().filter(host -> host.engine().isInUse("data")).toList();
   }

@@ -101,7 +101,7 @@ final class SimApi {
                 clock),
             new SimPushedImagesService(control),
             new BackupsService(
-                control, backups::withProgress, simulation.ids(), new ConstantRandom()),
+                control, backups::withProgress, simulation.ids(), new ConstantRandom(), clock),
             new ProxyService(control, proxy, clock),
             new JobsService(control, direct),
             new TaskMovesService(control, clock, direct),

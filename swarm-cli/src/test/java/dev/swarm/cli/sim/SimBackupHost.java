@@ -215,7 +215,13 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
       }
       case LIST ->
           repository.snapshots.forEach(
-              (id, saved) -> done.putListed(id, saved.tag().equals(job.getTag())));
+              (id, saved) ->
+                  done.putListed(
+                      id,
+                      saved.tag().equals(job.getTag())
+                          || job.getEarlierTagsList().contains(saved.tag())));
+      // A move changes only the server.
+      case IDENTIFY -> done.setRepositoryId(job.getRepository().getUrl().replaceAll(".*/", ""));
       case FORGET -> forget(job);
       case RESTORE_VOLUMES -> {
         return restore(host, job, done);

@@ -41,10 +41,13 @@ final class BackupChooser {
   private static final Duration LOSS_WINDOW = Duration.ofDays(7);
 
   private final Snapshot state;
-  private final List<StoredBackup> backups;
+  private final List<StoredBackup> backups = new ArrayList<>();
 
   /** By {@link StackVolumes#lineage}, newest first. */
   private final Map<String, List<Entry>> entries = new HashMap<>();
+
+  /** The host paths from before their project's directory moved, by snapshot ID. */
+  private final Map<String, String> formerPaths = new HashMap<>();
 
   /** A backup's snapshot of one copy. If the copy has an error, the snapshot is an older one. */
   private record Entry(StoredBackup backup, VolumeBackup volume) {
@@ -63,16 +66,43 @@ final class BackupChooser {
 
   BackupChooser(Snapshot state) {
     this.state = state;
-    backups = BackupHistory.backups(state);
-    for (StoredBackup backup : backups) {
-      for (VolumeBackup volume : backup.getVolumesList()) {
-        if (volume.hasSnapshot()) {
-          entries
-              .computeIfAbsent(StackVolumes.lineage(volume.getName()), key -> new ArrayList<>())
-              .add(new Entry(backup, volume));
+    ProjectPaths projects = new ProjectPaths(state);
+    for (StoredBackup stored : BackupHistory.backups(state)) {
+      StoredBackup backup = projects.relocate(stored);
+      backups.add(backup);
+      for (int i = 0; i < backup.getVolumesCount(); i++) {
+        VolumeBackup former = stored.getVolumes(i);
+        add(backup, backup.getVolumes(i));
+        if (!former.getName().equals(backup.getVolumes(i).getName())) {
+          add(backup, former);
+          formerPaths.put(former.getSnapshot().getId(), former.getName());
         }
       }
     }
+  }
+
+  private void add(StoredBackup backup, VolumeBackup volume) {
+    if (volume.hasSnapshot()) {
+      entries
+          .computeIfAbsent(StackVolumes.lineage(volume.getName()), key -> new ArrayList<>())
+          .add(new Entry(backup, volume));
+    }
+  }
+
+  Optional<String> formerPath(VolumeBackup saved) {
+    return Optional.ofNullable(formerPaths.get(saved.getSnapshot().getId()));
+  }
+
+  /** Returns the other snapshots of the backup that took the chosen ones. */
+  List<VolumeBackup> savedBeside(List<VolumeBackup> chosen) {
+    return listings(chosen.getFirst())
+        .limit(1)
+        .flatMap(entry -> entry.backup.getVolumesList().stream())
+        .filter(
+            one ->
+                one.hasSnapshot()
+                    && chosen.stream().noneMatch(other -> other.getName().equals(one.getName())))
+        .toList();
   }
 
   static Rejection noBackup(String name) {
@@ -120,7 +150,7 @@ final class BackupChooser {
       wanted.add(candidates(name, request));
     }
     List<List<Entry>> complete =
-        backups.stream()
+        eligible(request).stream()
             .filter(
                 backup ->
                     wanted.stream().allMatch(all -> all.stream().anyMatch(one -> one.isIn(backup))))
@@ -141,13 +171,58 @@ final class BackupChooser {
             .filter(all -> request.hasAt() || all.stream().noneMatch(this::lacksMissedData))
             .findFirst()
             .orElse(complete.getFirst());
-    long newest = complete.getFirst().getFirst().backup.getIndex();
-    if (wanted.stream()
-        .flatMap(List::stream)
-        .anyMatch(one -> one.isFresh() && one.backup.getIndex() > newest)) {
-      notes.accept("Newer backups have only some of these volumes, so they are not used.");
-    }
+    explainAge(names, wanted, chosen, request).ifPresent(notes);
     return chosen.stream().map(Entry::saved).toList();
+  }
+
+  /** Says why the snapshots are not from the newest backup that the request allows. */
+  private Optional<String> explainAge(
+      List<String> names,
+      List<List<Entry>> wanted,
+      List<Entry> chosen,
+      RestoreVolumeRequest request) {
+    StoredBackup newest =
+        eligible(request).stream()
+            .filter(
+                backup ->
+                    !request.hasAt()
+                        || backup.getTakenAt().getSeconds() <= request.getAt().getSeconds())
+            .findFirst()
+            .orElse(chosen.getFirst().backup);
+    if (newest.getIndex() < chosen.getFirst().backup.getIndex()
+        || chosen.stream().allMatch(one -> one.isFresh() && one.isIn(newest))) {
+      return Optional.empty();
+    }
+    List<String> flaws = new ArrayList<>();
+    for (int i = 0; i < names.size(); i++) {
+      flaw(newest, names.get(i), wanted.get(i)).ifPresent(flaws::add);
+    }
+    String why =
+        "The backup of %s %s".formatted(BackupDates.of(newest), BackupSteps.summary(flaws));
+    if (flaws.size() == names.size()) {
+      return Optional.of(why + ", so an older backup is used.");
+    }
+    return Optional.of(
+        "Newer backups have only some of these volumes, so they are not used. %s. To get newer data of the others, restore them by name."
+            .formatted(why));
+  }
+
+  private Optional<String> flaw(StoredBackup backup, String name, List<Entry> ofVolume) {
+    List<Entry> saved = ofVolume.stream().filter(one -> one.isIn(backup)).toList();
+    if (saved.isEmpty()) {
+      return Optional.of("lacks " + HostData.describe(name));
+    }
+    if (saved.stream().anyMatch(this::lacksMissedData)) {
+      return Optional.of("has %s without its earlier data".formatted(HostData.describe(name)));
+    }
+    return saved.stream()
+        .filter(one -> !one.isFresh())
+        .findFirst()
+        .map(one -> "failed for %s (%s)".formatted(HostData.describe(name), one.volume.getError()));
+  }
+
+  private List<StoredBackup> eligible(RestoreVolumeRequest request) {
+    return request.hasAt() ? BackupDates.eligible(backups, request.getAt().getSeconds()) : backups;
   }
 
   private static boolean isOfOneRun(List<Entry> all) {
@@ -236,7 +311,7 @@ final class BackupChooser {
           .sorted()
           .toList();
     }
-    for (StoredBackup backup : backups) {
+    for (StoredBackup backup : eligible(request)) {
       List<String> names =
           backup.getVolumesList().stream()
               .filter(one -> one.hasSnapshot() && matches(one, request))

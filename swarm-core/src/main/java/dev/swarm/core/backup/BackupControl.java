@@ -70,10 +70,26 @@ public record BackupControl(String requestId) {
               Refuse.ifPresent(
                   OrchestrationPause.of(draft)
                       .map(pause -> Refuse.precondition(pause.refusal("enable backups"))));
-              plan.setCandidate(BackupTargets.resolve(draft, request, fresh));
+              plan.setCandidate(
+                  BackupTargets.resolve(draft, request, fresh, operation.getWorkBuilder()));
             },
             BackupControl::withRecoveryFile);
+    if (!request.getNewAddress().isEmpty()) {
+      return move(request);
+    }
     return request.getSettings().getRepository().isEmpty() ? update(request) : first;
+  }
+
+  private Decision<EnableBackupsResponse> move(EnableBackupsRequest request) {
+    return start(
+        Kind.UPDATE,
+        (draft, context, operation, plan) ->
+            RepositoryMove.plan(draft, request, operation.getWorkBuilder()),
+        (state, operation) ->
+            EnableBackupsResponse.newBuilder()
+                .setOperation(BackupReport.shown(operation))
+                .setRecoveryFile(RepositoryMove.recoveryFile(state, operation, request))
+                .build());
   }
 
   /** Only new credentials or a new image need the store, which may be unreachable or full. */
@@ -108,9 +124,7 @@ public record BackupControl(String requestId) {
                   .map(pause -> Refuse.precondition(pause.refusal("take a backup"))));
           BackupTargets.refuseIfInherited(BackupCatalog.isReadOnly(draft));
           forget(draft, request.getForgetVolumesList(), plan);
-          if (plan.getTarget().getSeries().isEmpty()) {
-            plan.getTargetBuilder().setSeries(operation.getId());
-          }
+          BackupSeries.beginRun(draft, plan, operation.getId());
           operation.getWorkBuilder().setRun(request);
         });
   }

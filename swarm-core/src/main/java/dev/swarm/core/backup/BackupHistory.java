@@ -5,7 +5,9 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupPlan;
 import dev.swarm.v1.BackupRepository;
+import dev.swarm.v1.BackupSettings;
 import dev.swarm.v1.BackupTarget;
+import dev.swarm.v1.BackupWork;
 import dev.swarm.v1.EarlierRepository;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
@@ -63,11 +65,12 @@ public final class BackupHistory {
     return BackupCatalog.snapshots(backups(state));
   }
 
-  static BackupRepository repositoryOf(Snapshot state, VolumeBackup volume) {
+  /** Returns the earlier repository with a URL, or else the present one. */
+  static BackupRepository repositoryAt(Snapshot state, String url) {
     BackupPlan plan = BackupCatalog.plan(state);
     BackupRepository present = BackupTargets.repository(state, plan.getTarget());
     return plan.getEarlierRepositoriesList().stream()
-        .filter(one -> one.getRepository().getUrl().equals(volume.getEarlierRepository()))
+        .filter(one -> one.getRepository().getUrl().equals(url))
         .map(one -> complete(one, present))
         .findFirst()
         .orElse(present);
@@ -91,10 +94,12 @@ public final class BackupHistory {
     BackupRepository entered = BackupTargets.repository(state, next);
     plan.addEarlierRepositoriesBuilder().setLastIndex(state.index() - 1);
     for (EarlierRepository.Builder earlier : plan.getEarlierRepositoriesBuilderList()) {
+      if (!earlier.hasRepository()) {
+        earlier.setRepositoryId(plan.getTarget().getRepositoryId());
+      }
       BackupRepository repository = complete(earlier.build(), left);
       earlier.setRepository(repository);
-      if (repository.getUrl().equals(entered.getUrl())
-          && repository.getPassword().equals(entered.getPassword())) {
+      if (isSame(earlier.build(), next)) {
         earlier.clearRepository();
       } else if (repository.getCredentials().equals(entered.getCredentials())) {
         earlier.getRepositoryBuilder().clearCredentials();
@@ -108,6 +113,68 @@ public final class BackupHistory {
         one ->
             one.getRepository().getUrl().equals(entered.getUrl())
                 || newestFirst.indexOf(one) >= REPOSITORIES_MAX);
+  }
+
+  private static boolean isSame(EarlierRepository earlier, BackupTarget target) {
+    BackupTarget.Builder described =
+        BackupTarget.newBuilder().setRepositoryId(earlier.getRepositoryId());
+    described.getSettingsBuilder().setRepository(earlier.getRepository().getUrl());
+    return RepositoryIdentity.isSame(described.build(), target)
+        && earlier.getRepository().getPassword().equals(target.getPassword());
+  }
+
+  /** Returns the earlier repository whose address an operation changes. */
+  static Optional<EarlierRepository> movedBy(BackupPlan plan, BackupWork work) {
+    return plan.getEarlierRepositoriesList().stream()
+        .filter(one -> work.getEarlierIndex() != 0 && one.getLastIndex() == work.getEarlierIndex())
+        .findFirst();
+  }
+
+  /** The earlier repositories stay in their store, so they must not get another store's keys. */
+  static void keepCredentials(BackupPlan.Builder plan, BackupSettings next) {
+    BackupSettings old = plan.getTarget().getSettings();
+    if (old.getRepository().equals(next.getRepository())
+        || old.getCredentials().equals(next.getCredentials())) {
+      return;
+    }
+    for (EarlierRepository.Builder earlier : plan.getEarlierRepositoriesBuilderList()) {
+      if (earlier.hasRepository() && !earlier.getRepository().hasCredentials()) {
+        earlier.getRepositoryBuilder().setCredentials(old.getCredentials());
+      }
+    }
+  }
+
+  /**
+   * Merges each earlier repository whose snapshots are all listed into the present one. Before
+   * feature level 11, a repository that was enabled at a new address counted as two.
+   */
+  static void reunite(Snapshot state, BackupPlan.Builder plan, Map<String, Boolean> listed) {
+    for (EarlierRepository.Builder earlier : plan.getEarlierRepositoriesBuilderList()) {
+      List<StoredBackup> backups = backupsAt(state, earlier.getRepository().getUrl());
+      if (new BackupRetention(state, listed).missing(backups) == 0) {
+        earlier.clearRepository();
+      }
+    }
+  }
+
+  /** Returns the backups in the earlier repository with a URL. */
+  static List<StoredBackup> backupsAt(Snapshot state, String url) {
+    return BackupCatalog.stored(state).stream()
+        .filter(backup -> earlierRepository(state, backup).equals(url))
+        .toList();
+  }
+
+  /** Gives an earlier repository the address and the credentials in {@code settings}. */
+  static void move(BackupPlan.Builder plan, String url, BackupSettings settings, String id) {
+    for (EarlierRepository.Builder earlier : plan.getEarlierRepositoriesBuilderList()) {
+      if (earlier.getRepository().getUrl().equals(url)) {
+        BackupRepository.Builder repository = earlier.setRepositoryId(id).getRepositoryBuilder();
+        repository.setUrl(settings.getRepository()).setCredentials(settings.getCredentials());
+        if (settings.getCredentials().equals(plan.getTarget().getSettings().getCredentials())) {
+          repository.clearCredentials();
+        }
+      }
+    }
   }
 
   /** Removes the earlier repositories, with their keys and backups. */

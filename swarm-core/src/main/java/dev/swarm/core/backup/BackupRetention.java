@@ -1,6 +1,5 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.plan.Decision;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -37,21 +36,24 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
 
   private static final int RECENT_MAX = 24;
 
-  List<Change> apply(Decision.Context context) {
+  /** Counts the snapshots of some backups that the listing lacks. */
+  long missing(List<StoredBackup> backups) {
+    return backups.stream()
+        .flatMap(BackupRetention::snapshots)
+        .filter(id -> !listed.containsKey(id))
+        .distinct()
+        .count();
+  }
+
+  List<Change> apply() {
     BackupPlan.Builder plan = BackupCatalog.plan(state).toBuilder();
     List<StoredBackup> stored = BackupCatalog.stored(state);
-    long missing =
-        BackupCatalog.backups(state).stream()
-            .flatMap(BackupRetention::snapshots)
-            .filter(id -> !listed.containsKey(id))
-            .distinct()
-            .count();
+    long missing = missing(BackupCatalog.backups(state));
     List<StoredBackup> present = stored.stream().map(this::withoutMissing).toList();
     Set<String> kept =
         kept(
             present.stream().filter(StoredBackup::hasState).toList(),
-            plan.getTarget().getSettings(),
-            context.now());
+            plan.getTarget().getSettings());
     Map<String, List<VolumeBackup>> newer = new HashMap<>();
     Set<String> unused = new TreeSet<>(plan.getExpiredSnapshotsList());
     listed.forEach(
@@ -91,10 +93,9 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
     BackupHistory.retainRepositoriesOf(remaining, plan);
     if (missing > 0) {
       plan.setDamage("%d of its snapshots were deleted".formatted(missing));
+      BackupSeries.forgetAll(plan);
     }
-    // The next run draws a new tag. Otherwise undeleted snapshots would pass for the remains of
-    // failed runs, as would all later backups for a manager that is cloned or rolled back.
-    plan.getTargetBuilder().clearSeries();
+    BackupSeries.cleanedUp(state, plan);
     unused.retainAll(listed.keySet());
     changes.add(BackupCatalog.put(plan.clearExpiredSnapshots().addAllExpiredSnapshots(unused)));
     return changes;
@@ -116,9 +117,10 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
   }
 
   StoredBackup withoutMissing(StoredBackup backup) {
-    if (!BackupHistory.earlierRepository(state, backup).isEmpty()) {
-      return backup;
-    }
+    return BackupHistory.earlierRepository(state, backup).isEmpty() ? onlyListed(backup) : backup;
+  }
+
+  StoredBackup onlyListed(StoredBackup backup) {
     StoredBackup.Builder present = backup.toBuilder();
     if (!listed.containsKey(backup.getState().getId())) {
       present.clearState();
@@ -132,6 +134,21 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
       }
     }
     return present.build();
+  }
+
+  /** A backup with a future date expires in its turn, and costs no other backup its place. */
+  private static Set<String> kept(List<StoredBackup> newestFirst, BackupSettings settings) {
+    if (newestFirst.isEmpty()) {
+      return Set.of();
+    }
+    Instant now = Durations.toJava(newestFirst.getFirst().getTakenAt());
+    List<StoredBackup> plausible =
+        newestFirst.stream()
+            .filter(backup -> !BackupDates.isFuture(BackupDates.of(backup), now))
+            .toList();
+    Set<String> kept = kept(newestFirst, settings, now);
+    kept.addAll(kept(plausible, settings, now));
+    return kept;
   }
 
   /**

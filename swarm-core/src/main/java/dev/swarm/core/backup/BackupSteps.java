@@ -73,7 +73,15 @@ public record BackupSteps(String id, Phase phase) {
   public static BackupTarget target(Snapshot state, BackupOperation operation) {
     BackupPlan plan = BackupCatalog.plan(state);
     if (operation.getWork().hasSettings()) {
-      return plan.getTarget().toBuilder().setSettings(operation.getWork().getSettings()).build();
+      BackupTarget.Builder target =
+          plan.getTarget().toBuilder().setSettings(operation.getWork().getSettings());
+      BackupHistory.movedBy(plan, operation.getWork())
+          .ifPresent(
+              earlier ->
+                  target
+                      .setPassword(earlier.getRepository().getPassword())
+                      .setRepositoryId(earlier.getRepositoryId()));
+      return target.build();
     }
     return operation.getKind() == Kind.ENABLE && plan.hasCandidate()
         ? plan.getCandidate()
@@ -87,6 +95,7 @@ public record BackupSteps(String id, Phase phase) {
         .setOperationId(operation.getId())
         .setRepository(BackupTargets.repository(state, target))
         .setTag(target.getSeries())
+        .addAllEarlierTags(BackupCatalog.plan(state).getEarlierSeriesList())
         .setPauseLimit(target.getSettings().getPauseLimit())
         .build();
   }
@@ -125,15 +134,18 @@ public record BackupSteps(String id, Phase phase) {
   /** Moves an update's settings to the plan, and ends the update. */
   static void update(
       Snapshot draft, BackupOperation.Builder operation, BackupPlan.Builder plan, Instant now) {
+    store(operation.getWork().getSettings(), plan, now);
+    var unused = end(draft, operation, Phase.DONE, "The backup settings are updated.", now);
+  }
+
+  static void store(BackupSettings settings, BackupPlan.Builder plan, Instant now) {
     BackupSettings old = plan.getTarget().getSettings();
-    BackupSettings settings = operation.getWork().getSettings();
     if (!settings.getSchedule().equals(old.getSchedule())
         || !settings.getTimeZone().equals(old.getTimeZone())) {
       // The new schedule's past times are not missed backups.
       plan.setAttemptedAt(Durations.toWire(now));
     }
     plan.getTargetBuilder().setSettings(settings);
-    var unused = end(draft, operation, Phase.DONE, "The backup settings are updated.", now);
   }
 
   public Decision<Snapshot> pausedHealthCheck(List<VolumeBackup> group) {
@@ -166,7 +178,7 @@ public record BackupSteps(String id, Phase phase) {
     BackupPlan plan = BackupCatalog.plan(draft);
     Map<String, List<VolumeBackup>> older = BackupCatalog.snapshots(draft);
     boolean sameRepository =
-        BackupTargets.isFor(plan.getTarget(), target(draft, operation.build()).getSettings());
+        RepositoryIdentity.isSame(plan.getTarget(), target(draft, operation.build()));
     boolean belowLevel10 = draft.featureLevel() < FeatureLevel.PROJECT_STATE;
     boolean replacesCatalog = belowLevel10 && plan.getEnabled() && !sameRepository;
     if (replacesCatalog
@@ -290,9 +302,9 @@ public record BackupSteps(String id, Phase phase) {
     BackupTarget target = target(draft, operation.build());
     List<Change> changes = new ArrayList<>();
     if (operation.getKind() == Kind.ENABLE) {
-      if (!BackupTargets.isFor(plan.getTarget(), target.getSettings())) {
+      if (!RepositoryIdentity.isSame(plan.getTarget(), target)) {
         changes.addAll(BackupHistory.leave(draft, plan, target));
-        plan.clearDamage().clearExpiredSnapshots();
+        plan.clearDamage().clearExpiredSnapshots().clearEarlierSeries();
         ReadBackRotation.begin(draft, plan, at);
       }
       plan.setEnabled(true).setTarget(target).clearCandidate();
@@ -341,7 +353,7 @@ public record BackupSteps(String id, Phase phase) {
    * @param listed as in {@link BackupJobStatus}
    */
   public Decision<Snapshot> expire(Map<String, Boolean> listed) {
-    return step((draft, context, operation) -> new BackupRetention(draft, listed).apply(context));
+    return step((draft, context, operation) -> new BackupRetention(draft, listed).apply());
   }
 
   public Decision<Snapshot> expired(boolean locked) {
@@ -400,7 +412,12 @@ public record BackupSteps(String id, Phase phase) {
             yield plan.getFailure();
           }
           case ENABLE -> {
-            plan.setCandidate(withoutSettings(plan.getCandidate()));
+            if (RepositoryIdentity.hasMoved(operation.build())) {
+              // A new repository at that address must not get the recovery file's keys.
+              plan.clearCandidate();
+            } else {
+              plan.setCandidate(withoutSettings(plan.getCandidate()));
+            }
             yield "the backup settings are unchanged: " + why;
           }
           case UPDATE -> "the backup settings are unchanged: " + why;

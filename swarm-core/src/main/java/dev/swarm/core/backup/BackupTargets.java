@@ -18,6 +18,7 @@ import dev.swarm.v1.BackupPlan;
 import dev.swarm.v1.BackupRepository;
 import dev.swarm.v1.BackupSettings;
 import dev.swarm.v1.BackupTarget;
+import dev.swarm.v1.BackupWork;
 import dev.swarm.v1.EnableBackupsRequest;
 import dev.swarm.v1.RecoveryKeys;
 import java.time.DateTimeException;
@@ -51,6 +52,9 @@ public final class BackupTargets {
       "the repository must be like s3:https://HOST/BUCKET, sftp:USER@HOST:PATH or"
           + " sftp://USER@HOST:PORT/PATH, without a password";
 
+  static final String FOREIGN_FILE =
+      "the recovery file belongs to another repository or swarm: keep it, and name a new file";
+
   private static final int KEPT_MAX = 120;
   private static final int PAUSE_SECONDS_MAX = 3600;
 
@@ -76,8 +80,10 @@ public final class BackupTargets {
    * repository's earlier targets, then from its recovery file, and last from the defaults.
    *
    * @param fresh has the keys and the series for a new repository
+   * @param work gets the recovery file's address, if the request has another
    */
-  static BackupTarget resolve(Snapshot state, EnableBackupsRequest request, BackupTarget fresh)
+  static BackupTarget resolve(
+      Snapshot state, EnableBackupsRequest request, BackupTarget fresh, BackupWork.Builder work)
       throws RejectedException {
     BackupSettings given = request.getSettings();
     BackupTarget.Builder target = fresh.toBuilder().setSettings(DEFAULTS);
@@ -99,7 +105,12 @@ public final class BackupTargets {
       target.mergeFrom(plan.getCandidate().toBuilder().clearSettings().build());
     }
     if (!request.getRecoveryFile().isEmpty()) {
-      RecoveryKeys keys = ownKeys(state, request.getRecoveryFile(), given.getRepository());
+      RecoveryKeys keys = ownKeys(state, request.getRecoveryFile());
+      Refuse.ifPresent(
+          checkFile(state, keys.getRepository(), given.getRepository()).map(Refuse::invalid));
+      if (!keys.getRepository().getUrl().equals(given.getRepository())) {
+        work.setFormerAddress(keys.getRepository().getUrl());
+      }
       target.mergeFrom(of(state, keys));
       inherited = !BackupCatalog.owns(state, of(keys));
     }
@@ -112,6 +123,30 @@ public final class BackupTargets {
     return target.setGeneration(Generations.of(state)).setForkId(plan.getForkId()).build();
   }
 
+  /** Returns why a recovery file cannot be used to enable backups at {@code url}. */
+  private static Optional<String> checkFile(Snapshot state, BackupRepository filed, String url) {
+    BackupPlan plan = BackupCatalog.plan(state);
+    String present = plan.getTarget().getSettings().getRepository();
+    boolean isOfPresent = filed.getPassword().equals(plan.getTarget().getPassword());
+    // Only an update checks that a copy of the present repository is complete.
+    if (isOfPresent && !present.equals(url)) {
+      return Optional.of(
+          "the recovery file belongs to the repository at %s: if that has moved, %s; for a new repository, keep the file and name a new one"
+              .formatted(present, RepositoryIdentity.moveRemedy(url)));
+    }
+    if (filed.getUrl().equals(url)) {
+      return Optional.empty();
+    }
+    if (plan.getEnabled() && present.equals(url) && !isOfPresent) {
+      return Optional.of(FOREIGN_FILE);
+    }
+    if (state.featureLevel() < FeatureLevel.REPOSITORY_IDS) {
+      return Optional.of(
+          FOREIGN_FILE + "; if the repository has moved, upgrade all managers first");
+    }
+    return Optional.empty();
+  }
+
   /** Returns the present settings with a request's changes, also for a read-only repository. */
   static BackupSettings updated(Snapshot state, EnableBackupsRequest request)
       throws RejectedException {
@@ -122,12 +157,13 @@ public final class BackupTargets {
             "backups are not enabled: run 'swarm backup enable REPOSITORY'; " + REPOSITORY_FORMS));
     BackupSettings old = plan.getTarget().getSettings();
     if (!request.getRecoveryFile().isEmpty()) {
-      var unused = ownKeys(state, request.getRecoveryFile(), old.getRepository());
+      String filed = ownKeys(state, request.getRecoveryFile()).getRepository().getUrl();
+      Refuse.ifPresent(Checks.refuseIf(!filed.equals(old.getRepository()), FOREIGN_FILE));
     }
     return merged(state, old, request.getSettings());
   }
 
-  private static BackupSettings merged(Snapshot state, BackupSettings old, BackupSettings given)
+  static BackupSettings merged(Snapshot state, BackupSettings old, BackupSettings given)
       throws RejectedException {
     BackupSettings.Builder settings = old.toBuilder().mergeFrom(given);
     settings.setImage(DefaultImage.RESTIC.stored(settings.getImage(), state.featureLevel()));
@@ -139,15 +175,10 @@ public final class BackupTargets {
   }
 
   /** Reads a recovery file that the client is about to overwrite. */
-  private static RecoveryKeys ownKeys(Snapshot state, String file, String url)
-      throws RejectedException {
+  static RecoveryKeys ownKeys(Snapshot state, String file) throws RejectedException {
     RecoveryKeys keys = parse(file);
     Refuse.ifPresent(
-        Checks.refuseIf(
-            !keys.getRepository().getUrl().equals(url)
-                || !keys.getRepository().getSwarmId().equals(swarmId(state)),
-            "the recovery file belongs to another repository or swarm: keep it, and name a new"
-                + " file"));
+        Checks.refuseIf(!keys.getRepository().getSwarmId().equals(swarmId(state)), FOREIGN_FILE));
     return keys;
   }
 
@@ -219,7 +250,7 @@ public final class BackupTargets {
             credentials.getS3AccessKeyId().isBlank()
                 || credentials.getS3SecretAccessKey().isBlank(),
             "an S3 repository needs an access key and its secret: set AWS_ACCESS_KEY_ID and"
-                + " AWS_SECRET_ACCESS_KEY")
+                + " AWS_SECRET_ACCESS_KEY, and add --s3-keys to 'swarm backup update'")
         : Checks.refuseIf(
             !credentials.getSshKey().contains("PRIVATE KEY")
                 || credentials.getSshKnownHosts().isBlank(),
@@ -265,6 +296,20 @@ public final class BackupTargets {
             .setStateKey(target.getStateKey())
             .setGeneration(target.getGeneration())
             .setForkId(target.getForkId());
+    return text(keys);
+  }
+
+  /**
+   * Returns an earlier repository's recovery file, of which the swarm has only a part, after a
+   * move.
+   */
+  static String afterMove(String file, BackupRepository moved) {
+    RecoveryKeys.Builder keys = read(file);
+    keys.getRepositoryBuilder().setUrl(moved.getUrl()).setCredentials(moved.getCredentials());
+    return text(keys);
+  }
+
+  private static String text(RecoveryKeys.Builder keys) {
     return HEADER + TextFormat.printer().printToString(keys);
   }
 
@@ -277,11 +322,18 @@ public final class BackupTargets {
     return checkRepository(old.getRepository().getUrl(), given).isPresent()
             || keys.build().equals(old)
         ? Optional.empty()
-        : Optional.of(HEADER + TextFormat.printer().printToString(keys));
+        : Optional.of(text(keys));
   }
 
-  /** Reads a recovery file. No error quotes the file. */
-  public static RecoveryKeys parse(String text) throws RejectedException {
+  /** Returns a recovery file with the address and the credentials that {@code changes} sets. */
+  public static String changed(String file, BackupRepository changes) throws RejectedException {
+    RecoveryKeys.Builder keys = parse(file).toBuilder().mergeRepository(changes);
+    Refuse.ifPresent(
+        checkRepository(keys.getRepository().getUrl(), keys.getRepository().getCredentials()));
+    return text(keys);
+  }
+
+  private static RecoveryKeys.Builder read(String text) {
     RecoveryKeys.Builder keys = RecoveryKeys.newBuilder();
     try {
       if (text.length() <= FILE_BYTES_MAX) {
@@ -290,6 +342,12 @@ public final class BackupTargets {
     } catch (TextFormat.ParseException e) {
       keys.clear();
     }
+    return keys;
+  }
+
+  /** Reads a recovery file. No error quotes the file. */
+  public static RecoveryKeys parse(String text) throws RejectedException {
+    RecoveryKeys.Builder keys = read(text);
     BackupRepository repository = keys.getRepository();
     if (repository.getPassword().isEmpty()
         || !repository.getSwarmId().matches("\\w{1,64}")

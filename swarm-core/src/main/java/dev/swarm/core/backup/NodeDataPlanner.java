@@ -44,7 +44,7 @@ final class NodeDataPlanner {
     this.operation = operation;
     chooser = new BackupChooser(state);
     factory = new RestoreFactory(state, context);
-    notes = new RestoreNotes(state, context.now(), chooser, operation);
+    notes = new RestoreNotes(state, chooser, operation);
   }
 
   /** Gives a lost node's volumes, host paths and project directories to its successor. */

@@ -65,7 +65,9 @@ record PathCopy(
   }
 
   VolumeBackup describe(Snapshot state) {
-    return VolumeBackup.newBuilder()
+    VolumeBackup.Builder backup = VolumeBackup.newBuilder();
+    ProjectPaths.describe(state, this, backup);
+    return backup
         .setName(path)
         .setNodeId(node.value())
         .setNodeName(state.nodeName(node))

@@ -238,8 +238,7 @@ final class PathCoverage {
     return isInDirectory(state, copy.stacks(), copy.path(), copy.node());
   }
 
-  private static boolean isInDirectory(
-      Snapshot state, List<String> stacks, String path, NodeId node) {
+  static boolean isInDirectory(Snapshot state, List<String> stacks, String path, NodeId node) {
     return stacks.stream()
         .map(stack -> ProjectControl.find(state, stack).getDirectory())
         .anyMatch(

@@ -6,6 +6,7 @@ import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.move.VolumeGroup;
 import dev.swarm.core.placement.Filters;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
@@ -24,8 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Explains a restore's plan to the operator, in the notes of its operation. */
-record RestoreNotes(
-    Snapshot state, Instant now, BackupChooser chooser, BackupOperation.Builder operation) {
+record RestoreNotes(Snapshot state, BackupChooser chooser, BackupOperation.Builder operation) {
 
   void add(String note) {
     BackupSteps.note(operation, note);
@@ -44,11 +44,21 @@ record RestoreNotes(
   private String describeSaved(VolumeRestore restore, Node node) {
     VolumeBackup backup = restore.getBackup();
     Instant taken = BackupChooser.time(backup.getTakenAt());
-    String age = DurationAndSizeFormatter.time(Duration.between(taken, now).abs());
+    Instant now = Durations.toJava(operation.getStartedAt());
+    String restoring =
+        "Restoring %s on node %s from the backup of %s"
+            .formatted(HostData.describe(restore.getName()), node.name(), taken);
     List<String> sentences = new ArrayList<>();
-    sentences.add(
-        "Restoring %s on node %s from the backup of %s, which is %s old."
-            .formatted(HostData.describe(restore.getName()), node.name(), taken, age));
+    if (BackupDates.isFuture(taken, now)) {
+      sentences.add(restoring + ". Warning: that date is in the future, so its age is unknown.");
+    } else {
+      String age = DurationAndSizeFormatter.time(Duration.between(taken, now).abs());
+      sentences.add("%s, which is %s old.".formatted(restoring, age));
+    }
+    chooser
+        .formerPath(backup)
+        .filter(path -> !path.equals(restore.getName()))
+        .ifPresent(path -> sentences.add("The path was then at %s.".formatted(path)));
     if (backup.getLacksEarlierData()) {
       sentences.add(
           "That backup lacks the earlier data; see 'swarm backup ls %s'."
@@ -100,6 +110,24 @@ record RestoreNotes(
         add(
             "Volume %s on node %s is not restored, and keeps its present data."
                 .formatted(copy.name(), state.nodeName(copy.node())));
+      }
+    }
+  }
+
+  /** Names the paths that the stack had in the chosen backup, and that are not restored. */
+  void explainFormerPaths(String stack, List<VolumeBackup> chosen) {
+    List<String> present =
+        PathCoverage.all(state).stream()
+            .filter(copy -> !copy.services().isEmpty())
+            .map(PathCopy::path)
+            .toList();
+    for (VolumeBackup other : chooser.savedBeside(chosen)) {
+      if (HostData.isPath(other.getName())
+          && other.getStacksList().contains(stack)
+          && !present.contains(other.getName())) {
+        add(
+            "That backup also has host path %1$s, which the stack no longer uses. To get its files, run 'swarm volume restore --at %2$s --as NAME %1$s'."
+                .formatted(other.getName(), BackupChooser.time(other.getTakenAt())));
       }
     }
   }

@@ -44,7 +44,7 @@ final class RestorePlanner {
     chooser = new BackupChooser(state);
     destinations = new RestoreDestinations(state, context.now());
     factory = new RestoreFactory(state, context);
-    notes = new RestoreNotes(state, context.now(), chooser, operation);
+    notes = new RestoreNotes(state, chooser, operation);
   }
 
   void plan(RestoreVolumeRequest request) throws RejectedException {
@@ -60,6 +60,7 @@ final class RestorePlanner {
     planned.forEach(restore -> notes.describe(restore, nodeOf(restore)));
     if (!request.getStack().isEmpty()) {
       notes.explainOmissions(request.getStack(), planned);
+      notes.explainFormerPaths(request.getStack(), chosen);
     }
     operation.setPhase(Phase.DOWNLOADING).getWorkBuilder().addAllRestores(planned);
   }

@@ -16,6 +16,7 @@ import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Kind;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupTarget;
 import dev.swarm.v1.BackupWork;
 import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.HeldPath;
@@ -57,8 +58,10 @@ public final class SwarmRecovery {
     }
     BackupPlan.Builder plan = BackupCatalog.plan(kept).toBuilder();
     kept.nodes().keys().stream().sorted().forEach(id -> plan.addRestoredNodes(id.value()));
+    BackupTarget filed = BackupTargets.of(kept, keys);
+    BackupHistory.keepCredentials(plan, filed.getSettings());
     plan.getTargetBuilder().getSettingsBuilder().clearCredentials();
-    plan.getTargetBuilder().mergeFrom(BackupTargets.of(kept, keys));
+    plan.getTargetBuilder().mergeFrom(filed);
     return BackupCatalog.after(
         kept,
         List.of(
@@ -133,8 +136,10 @@ public final class SwarmRecovery {
     BackupGaps.note(draft, operation);
     Optional<StoredBackup> backup = BackupCatalog.latest(draft);
     if (backup.isPresent()) {
-      Instant taken = Instant.ofEpochSecond(backup.get().getTakenAt().getSeconds());
-      BackupSteps.note(operation, "Restoring the backup of %s.".formatted(taken));
+      BackupSteps.note(
+          operation, "Restoring the backup of %s.".formatted(BackupDates.of(backup.get())));
+      BackupDates.warnings(draft, backup.get(), Durations.toJava(operation.getStartedAt()))
+          .forEach(warning -> BackupSteps.note(operation, warning));
     }
   }
 

@@ -46,7 +46,7 @@ public final class VolumeRestores {
       Snapshot state, BackupOperation operation, VolumeRestore first) {
     return BackupSteps.job(state, operation).toBuilder()
         .setKind(BackupJob.Kind.RESTORE_VOLUMES)
-        .setRepository(BackupHistory.repositoryOf(state, first.getBackup()))
+        .setRepository(BackupHistory.repositoryAt(state, first.getBackup().getEarlierRepository()))
         .setName("restore/" + first.getName());
   }
 

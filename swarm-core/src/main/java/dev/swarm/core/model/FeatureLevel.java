@@ -131,6 +131,15 @@ public final class FeatureLevel {
   /** The format version that adds changes of routes, wildcard routes and single sign-on. */
   public static final int ROUTE_CHANGES = 11;
 
+  /**
+   * The format version that adds a backup repository's ID and its change of address, a tag for each
+   * backup, and the projects of saved host paths.
+   */
+  public static final int REPOSITORY_IDS = 11;
+
+  /** The format version in which a restore's generation can be lower than its versions imply. */
+  public static final int RESTORE_INDEX = 11;
+
   private static final int KNOWN = RESUBMISSIONS;
 
   private FeatureLevel() {}

@@ -3,6 +3,7 @@ package dev.swarm.core.store;
 import static dev.swarm.core.store.OrchestrationPause.GENERATION_BITS;
 
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -36,8 +37,13 @@ public final class Generations {
    * @param index the Raft index of the first state
    * @param offset the cluster object's index offset; with it, the index is above every {@link
    *     #absolute} index that was issued before
+   * @param restoredAt the index if it does not follow from the generation, otherwise 0
    */
-  public record Start(int generation, long index, long offset) {
+  public record Start(int generation, long index, long offset, long restoredAt) {
+    public Start(int generation, long index, long offset) {
+      this(generation, index, offset, 0);
+    }
+
     Start(int generation, long index) {
       this(generation, index, 0);
     }
@@ -45,7 +51,11 @@ public final class Generations {
     /** Returns the cluster object with these numbers. */
     public Cluster storedIn(Cluster cluster) {
       return cluster.withObject(
-          cluster.object().toBuilder().setGeneration(generation).setIndexOffset(offset).build());
+          cluster.object().toBuilder()
+              .setGeneration(generation)
+              .setIndexOffset(offset)
+              .setRestoredAt(restoredAt)
+              .build());
     }
   }
 
@@ -83,6 +93,10 @@ public final class Generations {
 
   /** Returns the Raft index at which the swarm was last restored, or 0. */
   public static long restoredAt(Snapshot snapshot) {
+    long index = snapshot.cluster().map(cluster -> cluster.object().getRestoredAt()).orElse(0L);
+    if (index != 0) {
+      return index;
+    }
     return (long) of(snapshot) << (stored(snapshot) != 0 ? VERSION_BITS : GENERATION_BITS);
   }
 
@@ -94,7 +108,14 @@ public final class Generations {
     }
     long last = absolute(backup, backup.index());
     long least = (Math.max(last, 1L << GENERATION_BITS) >>> VERSION_BITS) + 1;
-    long second = Math.max(least, Duration.between(ORIGIN, now).toSeconds());
+    long clock = Duration.between(ORIGIN, now).toSeconds();
+    long second = Math.max(least, clock);
+    if (least > clock + 1 && backup.featureLevel() >= FeatureLevel.RESTORE_INDEX) {
+      // The swarm's numbers are ahead of the clock, so all restores of a backup get the same index.
+      long lowest = Math.max(of(backup), 1L << (GENERATION_BITS - VERSION_BITS)) + 1;
+      long index = second << VERSION_BITS;
+      return new Start(Math.clamp(Math.max(lowest, clock), 1, Integer.MAX_VALUE), index, 0, index);
+    }
     int generation = Math.clamp(second, 1, Integer.MAX_VALUE);
     return new Start(generation, second << VERSION_BITS);
   }

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.TaskInstance;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +20,8 @@ class NewSwarmVersionsTest {
   }
 
   private static Snapshot startedWith(Generations.Start start, Instant now) {
-    var cluster = new Cluster("id", Meta.NONE, docker.swarmkit.v1.Cluster.getDefaultInstance());
+    var object = docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known());
+    var cluster = new Cluster("id", Meta.NONE, object.build());
     return Snapshot.EMPTY
         .apply(start.index(), now, List.of(new Change.PutCluster(start.storedIn(cluster))))
         .snapshot();
@@ -47,6 +50,22 @@ class NewSwarmVersionsTest {
 
     assertTrue(Generations.restoredAt(restored) > absoluteIndex(backup));
     assertEquals(restored.index(), absoluteIndex(restored));
+  }
+
+  @Test
+  void restoresOfASwarmThatWasCreatedAtAFutureDateGetRisingGenerations() {
+    Instant future = NOW.plus(Duration.ofDays(365));
+    Snapshot backup = createdAt(future);
+    Snapshot previous = backup;
+    for (Instant now :
+        List.of(NOW, NOW.plusSeconds(1), future.minusSeconds(1), future.plusSeconds(5))) {
+      Snapshot restored = startedWith(Generations.after(backup, now), now);
+      assertTrue(Generations.of(restored) > Generations.of(previous), now.toString());
+      assertTrue(Generations.restoredAt(restored) > absoluteIndex(backup));
+      assertEquals(restored.index(), Generations.restoredAt(restored));
+      assertTrue(Generations.after(restored, NOW).generation() > Generations.of(restored));
+      previous = restored;
+    }
   }
 
   @Test

@@ -35,6 +35,8 @@ import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,6 +58,9 @@ abstract class BackupScenario extends VolumeScenario {
 
   /** Has the counts of the next snapshots. */
   final ResticSnapshot.Builder contents = ResticSnapshot.newBuilder();
+
+  /** How far the leader's clock is ahead. */
+  Duration clockError = Duration.ZERO;
 
   List<String> lostImages = List.of();
   String recoveryFile = "";
@@ -121,7 +126,10 @@ abstract class BackupScenario extends VolumeScenario {
 
   /** Takes the running operation from its start until the backup is recorded. */
   void save() {
-    accept(steps().advance(Phase.SAVING_VOLUMES));
+    Instant clock = cluster.now().plus(clockError);
+    if (operation().getPhase() == Phase.OPENING) {
+      accept(steps().advance(Phase.SAVING_VOLUMES));
+    }
     accept(
         steps()
             .volumesSaved(
@@ -132,19 +140,23 @@ abstract class BackupScenario extends VolumeScenario {
                             volume.getError().isEmpty()
                                 ? volume.toBuilder()
                                     .setSnapshot(snapshot())
-                                    .setTakenAt(Durations.toWire(cluster.now()))
+                                    .setTakenAt(Durations.toWire(clock))
                                     .build()
                                 : volume)
                     .toList()));
     if (operation().getPhase() == Phase.SAVING_STATE) {
-      savedState = steps().stateToSave(cluster.snapshot(), cluster.now());
+      savedState = steps().stateToSave(cluster.snapshot(), clock);
       stateSnapshot = snapshot();
-      accept(steps().stateSaved(cluster.now(), stateSnapshot, lostImages));
+      accept(steps().stateSaved(clock, stateSnapshot, lostImages));
     }
   }
 
   BackupOperation backUp(String... forget) {
     accept(CONTROL.run(RunBackupRequest.newBuilder().addAllForgetVolumes(List.of(forget)).build()));
+    return finishBackup();
+  }
+
+  BackupOperation finishBackup() {
     save();
     accept(steps().verified(BackupJobStatus.getDefaultInstance()));
     accept(steps().expire(Map.copyOf(repository)));

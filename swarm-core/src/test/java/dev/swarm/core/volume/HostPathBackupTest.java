@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupGaps;
+import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.BackupStop;
 import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.backup.SwarmRecovery;
@@ -21,12 +22,14 @@ import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.BackupPathsLabel;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
@@ -49,6 +52,7 @@ import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -455,9 +459,59 @@ class HostPathBackupTest extends BackupScenario {
     return lastMount(bind(spec, path), mount -> mount.setTarget(path));
   }
 
+  /**
+   * Backs up the project, moves its directory, backs it up again, and restores the first backup.
+   */
+  private List<String> restoreStackAfterAMove() {
+    adopt(writing(Way.PROJECT.spec(), "files"));
+    enable();
+    Instant beforeMove = cluster.now();
+    cluster.apply(new Change.RemoveService(service("pg").id()));
+    cluster.run();
+    UpdateProjectRequest.Builder forget = UpdateProjectRequest.newBuilder().setStack("shop");
+    accept(ProjectControl.update(forget.setForgetPaths(true).build()));
+    ServiceSpec moved = lastMount(Way.PROJECT.spec(), mount -> mount.setSource("/data/shop/data"));
+    adopt(writing(moved, "files"), "/data/shop");
+    pass(Duration.ofHours(1));
+    backUp();
+    accept(
+        CONTROL.restoreVolume(
+            RestoreVolumeRequest.newBuilder()
+                .setStack("shop")
+                .setAt(Durations.toWire(beforeMove))
+                .build()));
+    return operation().getWork().getRestoresList().stream().map(VolumeRestore::getName).toList();
+  }
+
+  @Test
+  void stackGetsItsPathsFromBeforeItsDirectoryMoved() {
+    assertEquals(List.of("/data/shop/data", "files"), restoreStackAfterAMove());
+    assertContains("The path was then at " + PATH, allNotes());
+    VolumeBackup former = BackupReport.status(cluster.snapshot(), PATH).getVolumesList().getLast();
+    assertEquals(
+        former.getSnapshot(), operation().getWork().getRestores(0).getBackup().getSnapshot());
+    accept(VolumeRestores.freeze(steps()));
+    install();
+    assertRunOn(a, "pg");
+
+    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName(PATH).build()));
+    assertEquals(PATH, operation().getWork().getRestores(0).getName());
+  }
+
+  @Test
+  void formerPathInABackupFromBeforeLevel11IsNamed() {
+    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
+    assertEquals(List.of("files"), restoreStackAfterAMove());
+    assertContains("--as NAME " + PATH, allNotes());
+  }
+
   private void adopt(ServiceSpec spec) {
+    adopt(spec, "/srv/shop");
+  }
+
+  private void adopt(ServiceSpec spec, String directory) {
     UpdateProjectRequest.Builder request = UpdateProjectRequest.newBuilder().setStack("shop");
-    request.getDirectoryBuilder().setNodeId(a.value()).setPath("/srv/shop");
+    request.getDirectoryBuilder().setNodeId(a.value()).setPath(directory);
     accept(ProjectControl.update(request.build()));
     start(label(spec, ProjectLabels.NODE, a.value()));
   }

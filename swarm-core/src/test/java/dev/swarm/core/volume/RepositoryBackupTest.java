@@ -13,6 +13,7 @@ import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.BackupSteps;
 import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.core.backup.RepositoryIdentity;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.FeatureLevel;
@@ -24,6 +25,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
@@ -135,11 +137,12 @@ class RepositoryBackupTest extends BackupScenario {
             .toByteString()
             .toString(StandardCharsets.ISO_8859_1)
             .contains("the-"));
-    assertContains(
-        "another repository",
-        refusal(
-            CONTROL.enable(
-                request("s3:other/bucket").setRecoveryFile(recoveryFile).build(), FRESH)));
+    accept(CONTROL.enable(request("s3:other/bucket").setRecoveryFile(recoveryFile).build(), FRESH));
+    assertTrue(RepositoryIdentity.hasMoved(operation()), "no repository may be created there");
+    String mismatch =
+        RepositoryIdentity.mismatch(cluster.snapshot(), operation(), "").orElseThrow();
+    assertContains("another repository", mismatch);
+    accept(steps().fail(mismatch));
     EnableBackupsRequest.Builder again =
         request("s3:https://store/bucket").setRecoveryFile(recoveryFile);
     again.getSettingsBuilder().clearCredentials();
@@ -328,21 +331,73 @@ class RepositoryBackupTest extends BackupScenario {
     Snapshot disk = cluster.snapshot();
     String original = tagOfNextRun(disk, "first");
     accept(steps().fail("the store is unreachable"));
-    assertEquals(original, tagOfNextRun(cluster.snapshot(), "retry"));
+    assertNotEquals(original, tagOfNextRun(cluster.snapshot(), "retry"));
+    assertTrue(isOwnTag(original));
     accept(steps().fail("the store is unreachable"));
     assertNotEquals(original, tagOfNextRun(disk, "rolled-back"));
+    assertFalse(isOwnTag(original));
   }
 
-  /** A clone cannot tell this backup from a snapshot that its own timed-out job finished late. */
+  private boolean isOwnTag(String tag) {
+    BackupJob job = BackupSteps.job(cluster.snapshot(), operation());
+    return job.getTag().equals(tag) || job.getEarlierTagsList().contains(tag);
+  }
+
   @Test
-  void cloneKeepsWhatTheOriginalSavesWithTheirSharedTagAfterTheClonesCleanUp() {
+  void runsShareATagUntilTheCleanUpBelowLevel11() {
+    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
     enable();
-    String shared = BackupSteps.job(cluster.snapshot(), operation()).getTag();
-    backUp();
-    repository.put("late", shared.equals(tagOfNextRun(cluster.snapshot(), "next")));
+    String first = tagOfNextRun(cluster.snapshot(), "first");
     accept(steps().fail("the store is unreachable"));
+    assertEquals(first, tagOfNextRun(cluster.snapshot(), "retry"));
+    assertEquals(List.of(), BackupCatalog.plan(cluster.snapshot()).getEarlierSeriesList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void uploadThatEndsAfterTheNextCleanUpIsRemovedLater(boolean wholeRunFailed) {
+    enable();
+    String tag = tagOfNextRun(cluster.snapshot(), "timed-out");
+    if (wholeRunFailed) {
+      accept(steps().fail("no progress"));
+    } else {
+      lose(a);
+      assertContains("incomplete", finishBackup().getMessage());
+    }
     backUp();
-    assertTrue(repository.containsKey("late"));
+
+    repository.put("late", isOwnTag(tag));
+    backUp();
+    assertFalse(repository.containsKey("late"));
+  }
+
+  @Test
+  void onlyTheTagsOfTheLastFailedRunsOutlastACleanUp() {
+    enable();
+    for (int run = 0; run < 120; run++) {
+      assertTrue(isOwnTag(tagOfNextRun(cluster.snapshot(), "failed" + run)));
+      accept(steps().fail("no progress"));
+    }
+    assertTrue(isOwnTag("failed0"));
+    backUp();
+    assertEquals(10, BackupCatalog.plan(cluster.snapshot()).getEarlierSeriesCount());
+    String complete = tagOfNextRun(cluster.snapshot(), "complete");
+    finishBackup();
+    assertFalse(isOwnTag(complete));
+  }
+
+  /** The clone keeps the tags from before the copy, so the original must not use them again. */
+  @Test
+  void cloneKeepsWhatTheOriginalSavesAfterTheCopy() {
+    enable();
+    Snapshot disk = cluster.snapshot();
+    String ofOriginal = tagOfNextRun(disk, "original");
+    accept(steps().fail("the store is unreachable"));
+    assertNotEquals(ofOriginal, tagOfNextRun(disk, "clone"));
+    finishBackup();
+    repository.put("of-the-original", isOwnTag(ofOriginal));
+    backUp();
+    assertTrue(repository.containsKey("of-the-original"));
   }
 
   @Test
@@ -352,7 +407,7 @@ class RepositoryBackupTest extends BackupScenario {
     String tag = BackupSteps.job(cluster.snapshot(), operation()).getTag();
     repository.remove(id);
     backUp();
-    repository.put(id, tag.equals(BackupSteps.job(cluster.snapshot(), operation()).getTag()));
+    repository.put(id, isOwnTag(tag));
     assertEquals(Phase.DONE, backUp().getPhase());
     assertTrue(repository.containsKey(id));
     repository.remove(backupsOfData().getLast().getSnapshot().getId());

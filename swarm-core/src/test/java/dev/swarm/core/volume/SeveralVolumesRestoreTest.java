@@ -113,8 +113,24 @@ class SeveralVolumesRestoreTest extends BackupScenario {
       assertEquals(complete, Durations.toJava(restore.getBackup().getTakenAt()));
     }
     assertContains("Newer backups have only some", allNotes());
+    assertContains("failed for volume data (node a is", allNotes());
     finish();
     assertRunOn(new NodeId(restores.getFirst().getNodeId()), "db");
+  }
+
+  @Test
+  void restoreSaysWhyItUsesAnOlderBackupOfAllVolumes() {
+    deploy(writing(DB, "wal"));
+    enable();
+    plan(shop());
+    assertFalse(allNotes().contains("older backup"), allNotes());
+    finish();
+    lose(a);
+    pass(Duration.ofMinutes(1));
+    backUp();
+    plan(shop());
+    assertContains("failed for volume wal", allNotes());
+    assertContains("so an older backup is used", allNotes());
   }
 
   @Test

@@ -31,7 +31,7 @@ public final class BackupFeature {
 
   public BackupsService newService() {
     return new BackupsService(
-        context.control(), runner::withProgress, context.ids(), context.random());
+        context.control(), runner::withProgress, context.ids(), context.random(), context.clock());
   }
 
   public RecoveryService recovery() {

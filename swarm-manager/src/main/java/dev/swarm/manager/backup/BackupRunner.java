@@ -2,6 +2,7 @@ package dev.swarm.manager.backup;
 
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupControl;
+import dev.swarm.core.backup.BackupDates;
 import dev.swarm.core.backup.BackupSteps;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Requests;
@@ -99,6 +100,9 @@ public final class BackupRunner implements CommitListener {
     stop();
     if (running.isPresent()) {
       start(running.get(), state);
+    } else if (leads && BackupDates.isScheduleAhead(state, clock.now())) {
+      requests.submit(BackupDates.rewindSchedule(clock.now()));
+      timer = events.schedule(RETRY_DELAY, this::check);
     } else if (leads && BackupCatalog.plan(state).getEnabled()) {
       Duration left =
           BackupControl.due(state)

@@ -2,10 +2,12 @@ package dev.swarm.manager.backup;
 
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupControl;
+import dev.swarm.core.backup.BackupDates;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.api.Replies;
@@ -35,16 +37,19 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase {
   private final UnaryOperator<BackupOperation> withProgress;
   private final IdSource ids;
   private final SecureRandom random;
+  private final Clock clock;
 
   public BackupsService(
       Requests requests,
       UnaryOperator<BackupOperation> withProgress,
       IdSource ids,
-      SecureRandom random) {
+      SecureRandom random,
+      Clock clock) {
     this.requests = requests;
     this.withProgress = withProgress;
     this.ids = ids;
     this.random = random;
+    this.clock = clock;
   }
 
   private static BackupControl control() {
@@ -78,13 +83,17 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase {
   @Override
   public void restoreVolume(
       RestoreVolumeRequest request, StreamObserver<BackupOperation> observer) {
-    Replies.answer(requests.submit(control().restoreVolume(request)), observer);
+    Replies.answer(
+        requests.submit(BackupDates.byClock(clock.now(), control().restoreVolume(request))),
+        observer);
   }
 
   @Override
   public void continueRestore(
       ContinueRestoreRequest request, StreamObserver<BackupOperation> observer) {
-    Replies.answer(requests.submit(control().continueRestore(request)), observer);
+    Replies.answer(
+        requests.submit(BackupDates.byClock(clock.now(), control().continueRestore(request))),
+        observer);
   }
 
   @Override

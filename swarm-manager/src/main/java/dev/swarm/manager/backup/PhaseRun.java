@@ -5,6 +5,8 @@ import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupGaps;
 import dev.swarm.core.backup.BackupSteps;
 import dev.swarm.core.backup.LeftoverVolumes;
+import dev.swarm.core.backup.RepositoryIdentity;
+import dev.swarm.core.backup.RepositoryMove;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.model.NodeId;
@@ -158,11 +160,51 @@ final class PhaseRun {
 
   private CompletionStage<?> open() {
     if (operation.getKind() == BackupOperation.Kind.UPDATE) {
-      return here(job(BackupCatalog.isReadOnly(start) ? Kind.TRY_READING : Kind.TRY_WRITING))
-          .thenCompose(done -> record(steps.updated()));
+      return RepositoryIdentity.hasMoved(operation)
+          ? identify().thenCompose(this::move)
+          : tryCredentials().thenCompose(done -> record(steps.updated()));
     }
-    return here(job(isFirst() ? Kind.CREATE : Kind.OPEN))
-        .thenCompose(done -> record(steps.advance(Phase.SAVING_VOLUMES)));
+    CompletionStage<String> id;
+    if (isFirst() && !RepositoryIdentity.hasMoved(operation)) {
+      id = here(job(Kind.CREATE)).thenCompose(done -> identify());
+    } else {
+      Kind opening = isFirst() ? Kind.TRY_WRITING : Kind.OPEN;
+      id = identify().thenCompose(found -> here(job(opening)).thenApply(done -> found));
+    }
+    return id.thenCompose(found -> record(RepositoryIdentity.opened(steps, found)));
+  }
+
+  private CompletionStage<BackupJobStatus> tryCredentials() {
+    return here(
+        job(RepositoryMove.onlyReads(start, operation) ? Kind.TRY_READING : Kind.TRY_WRITING));
+  }
+
+  /** Returns the repository's ID, or fails if the address does not have the expected repository. */
+  private CompletionStage<String> identify() {
+    return here(job(Kind.IDENTIFY))
+        .thenApply(BackupJobStatus::getRepositoryId)
+        .thenCompose(
+            id ->
+                RepositoryIdentity.mismatch(start, operation, id)
+                    .map(PhaseRun::<String>failed)
+                    .orElse(CompletableFuture.completedStage(id)));
+  }
+
+  private CompletionStage<Snapshot> move(String id) {
+    return tryCredentials()
+        .thenCompose(done -> checkStructure())
+        .thenCompose(
+            check ->
+                here(job(Kind.LIST))
+                    .thenApply(list -> new RepositoryMove(id, list.getListedMap(), check)))
+        .thenCompose(move -> record(move.finish(steps)));
+  }
+
+  /** A check locks the repository, which a swarm that only reads it must not do. */
+  private CompletionStage<BackupJobStatus> checkStructure() {
+    return RepositoryMove.onlyReads(start, operation)
+        ? CompletableFuture.completedStage(BackupJobStatus.getDefaultInstance())
+        : here(job(Kind.VERIFY));
   }
 
   /** Starts with the groups whose tasks an earlier leader has stopped. */

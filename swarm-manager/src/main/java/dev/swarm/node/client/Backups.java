@@ -62,9 +62,48 @@ public final class Backups {
   public EnableBackupsResponse update(BackupSettings changes) {
     Arguments.notNull("changes", changes);
     if (!changes.getRepository().isEmpty()) {
-      throw new IllegalArgumentException("an update cannot change the repository: call enable");
+      throw new IllegalArgumentException(
+          "an update cannot change the repository: call updateRepository if it has moved, or enable for a new one");
     }
     return enable(EnableBackupsRequest.newBuilder().setSettings(changes).build());
+  }
+
+  /**
+   * Starts to use the repository at the address in {@code changes}, to which its files have been
+   * copied. The operation fails unless that address has the same repository with all its backups.
+   * Otherwise like {@link #update}; store the new recovery file.
+   *
+   * @throws IllegalArgumentException if {@code changes} names no repository
+   */
+  public EnableBackupsResponse updateRepository(BackupSettings changes) {
+    return updateRepository(changes, false);
+  }
+
+  /**
+   * Like {@link #updateRepository(BackupSettings)}.
+   *
+   * @param force accepts a copy that is damaged or lacks backups, and forgets those
+   */
+  public EnableBackupsResponse updateRepository(BackupSettings changes, boolean force) {
+    Arguments.notNull("changes", changes);
+    String address = changes.getRepository();
+    if (address.isEmpty()) {
+      throw new IllegalArgumentException("the settings must name the repository's new address");
+    }
+    EnableBackupsResponse response =
+        enable(
+            EnableBackupsRequest.newBuilder()
+                .setSettings(changes.toBuilder().clearRepository())
+                .setNewAddress(address)
+                .setForce(force)
+                .build());
+    // An older leader ignores the address.
+    if (response.getOperation().getPhase() != BackupOperation.Phase.FAILED
+        && !response.getRecoveryFile().contains('"' + address + '"')) {
+      throw new SwarmException(
+          "cannot change the repository's address, although any other changes are applied: upgrade all managers");
+    }
+    return response;
   }
 
   /** Stops taking backups, and forgets the credentials. The repository stays. */

@@ -1,9 +1,11 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.backup.BackupDates;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 
 /** Formats the backups in a repository. Reads JSON, so that {@code swarm health} starts quickly. */
 public final class BackupFormatter {
@@ -56,6 +58,7 @@ public final class BackupFormatter {
                       ? "Complete"
                       : "Lacks %d %s".formatted(failed, failed == 1 ? "volume" : "volumes"))));
     }
+    warnOfFutureDates(text, status.path("Backups"), now);
     addCoverage(text, status, now);
     return ColumnAligner.align(text.toString());
   }
@@ -66,16 +69,12 @@ public final class BackupFormatter {
       text.line("").line("VOLUME\tNODE\tLAST BACKUP\tSIZE\tNOTE");
     }
     for (JsonNode volume : status.path("Volumes")) {
-      String age =
-          volume.has("TakenAt")
-              ? TableValueFormatter.ago(TableValueFormatter.time(volume.path("TakenAt")), now)
-              : "Never";
       text.line(
           String.join(
               "\t",
               cell(volume.path("Name")),
               cell(volume.path("NodeName")),
-              age,
+              age(volume, now),
               bytes(volume.at("/Snapshot/SizeBytes")),
               note(volume)));
     }
@@ -86,7 +85,7 @@ public final class BackupFormatter {
   }
 
   /** Formats one volume's backups. */
-  public static String ofVolume(JsonNode status) {
+  public static String ofVolume(JsonNode status, Instant now) {
     TerminalTextBuilder text = new TerminalTextBuilder().line("TAKEN\tNODE\tSNAPSHOT\tSIZE\tNOTE");
     for (JsonNode volume : status.path("Volumes")) {
       text.line(
@@ -98,7 +97,38 @@ public final class BackupFormatter {
               bytes(volume.at("/Snapshot/SizeBytes")),
               withRepository(volume, note(volume))));
     }
+    warnOfFutureDates(text, status.path("Volumes"), now);
     return ColumnAligner.align(text.toString());
+  }
+
+  private static void warnOfFutureDates(TerminalTextBuilder text, JsonNode backups, Instant now) {
+    List<String> dates =
+        backups
+            .valueStream()
+            .filter(one -> isFuture(one, now))
+            .map(one -> time(one.path("TakenAt")))
+            .toList();
+    if (!dates.isEmpty()) {
+      text.line("")
+          .line(
+              "Warning: %s in the future, so a clock is or was wrong. The list starts with the backup that was taken last."
+                  .formatted(
+                      dates.size() == 1 ? dates.getFirst() + " is" : dates.size() + " dates are"));
+    }
+  }
+
+  private static boolean isFuture(JsonNode backup, Instant now) {
+    return backup.has("TakenAt")
+        && BackupDates.isFuture(TableValueFormatter.time(backup.path("TakenAt")), now);
+  }
+
+  private static String age(JsonNode volume, Instant now) {
+    if (!volume.has("TakenAt")) {
+      return "Never";
+    }
+    return isFuture(volume, now)
+        ? "Dated in the future"
+        : TableValueFormatter.ago(TableValueFormatter.time(volume.path("TakenAt")), now);
   }
 
   private static String withRepository(JsonNode backup, String text) {

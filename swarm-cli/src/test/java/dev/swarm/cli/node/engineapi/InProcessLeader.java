@@ -136,7 +136,7 @@ final class InProcessLeader implements AutoCloseable {
                     new NetworkProxyHost("", new SecureRandom(), clock, Runnable::run),
                     clock))
             .addService(
-                new BackupsService(control, operation -> operation, ids, new SecureRandom()))
+                new BackupsService(control, operation -> operation, ids, new SecureRandom(), clock))
             .addService(
                 new AlertsService(
                     control,

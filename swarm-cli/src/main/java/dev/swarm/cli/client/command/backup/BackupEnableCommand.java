@@ -51,13 +51,21 @@ public final class BackupEnableCommand {
   public static Command update() {
     Flag keys =
         Flag.toggle("s3-keys", "Use the keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+    Flag repository =
+        Flag.value(
+                "repository",
+                "address",
+                "New address of the repository, after you have copied its files there")
+            .notEmpty();
+    Flag force =
+        Flag.toggle("force", "With --repository: accept a copy that is damaged or lacks backups");
     return Command.of(
         "backup update",
         "",
         0,
         0,
         "Change some backup settings or credentials, and keep the others",
-        Stream.concat(flags(_ -> ""), Stream.of(keys))
+        Stream.concat(flags(_ -> ""), Stream.of(keys, repository, force))
             .sorted(Comparator.comparing(Flag::name))
             .toList(),
         (context, flags, _) -> runUpdate(context, flags));
@@ -115,10 +123,16 @@ public final class BackupEnableCommand {
     if (settings.getRepository().startsWith("s3:")) {
       settings.mergeCredentials(S3Variables.read(context));
     }
-    return store(context, settings, Path.of(flags.text("recovery-file")));
+    return store(
+        context,
+        EnableBackupsRequest.newBuilder().setSettings(settings),
+        Path.of(flags.text("recovery-file")));
   }
 
   private static int runUpdate(CommandContext context, ParsedFlags flags) throws IOException {
+    if (flags.has("force") && !flags.has("repository")) {
+      throw UsageError.conflict("--force requires --repository");
+    }
     BackupSettings.Builder settings = settings(context, flags);
     if (flags.on("s3-keys")) {
       BackupCredentials keys = S3Variables.read(context);
@@ -126,31 +140,34 @@ public final class BackupEnableCommand {
         throw UsageError.conflict("--s3-keys needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
       }
       settings.mergeCredentials(keys);
-    } else if (flags(_ -> "").map(Flag::name).noneMatch(flags::has)) {
+    } else if (!flags.has("repository") && flags(_ -> "").map(Flag::name).noneMatch(flags::has)) {
       throw UsageError.conflict("'swarm backup update' requires a setting to change");
     }
     if (!flags.has("recovery-file")
-        && (flags.has("image")
+        && (flags.hasAny("image", "repository")
             || !settings.getCredentials().equals(BackupCredentials.getDefaultInstance()))) {
       throw UsageError.conflict(
-          "a restore needs the new credentials or image too: specify --recovery-file");
+          "a restore needs the new address, credentials or image too: specify --recovery-file");
     }
     context.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "update the backup settings");
-    if (flags.has("recovery-file")) {
-      return store(context, settings, Path.of(flags.text("recovery-file")));
+    if (flags.has("repository")) {
+      context.requireFeatureLevel(FeatureLevel.REPOSITORY_IDS, "change the repository's address");
     }
-    context.line(new OperationFollower(context).await(start(context, settings, "").getOperation()));
+    EnableBackupsRequest.Builder request =
+        EnableBackupsRequest.newBuilder()
+            .setSettings(settings)
+            .setNewAddress(flags.text("repository"))
+            .setForce(flags.on("force"));
+    if (flags.has("recovery-file")) {
+      return store(context, request, Path.of(flags.text("recovery-file")));
+    }
+    context.line(
+        new OperationFollower(context).await(start(context, request.build()).getOperation()));
     return 0;
   }
 
-  private static EnableBackupsResponse start(
-      CommandContext context, BackupSettings.Builder settings, String recoveryFile)
+  private static EnableBackupsResponse start(CommandContext context, EnableBackupsRequest request)
       throws IOException {
-    EnableBackupsRequest request =
-        EnableBackupsRequest.newBuilder()
-            .setSettings(settings)
-            .setRecoveryFile(recoveryFile)
-            .build();
     return BackupJsonMappings.ENABLED.readResponse(
         EnableBackupsResponse.class,
         context
@@ -161,7 +178,7 @@ public final class BackupEnableCommand {
   }
 
   /** Sends the settings, and writes the recovery file if they take effect. */
-  private static int store(CommandContext context, BackupSettings.Builder settings, Path file)
+  private static int store(CommandContext context, EnableBackupsRequest.Builder request, Path file)
       throws IOException {
     String present = Files.exists(file) ? read(file) : "";
     // An interrupted command leaves the keys in this file.
@@ -171,7 +188,7 @@ public final class BackupEnableCommand {
     OperationFollower follower = new OperationFollower(context);
     BackupOperation last;
     try {
-      EnableBackupsResponse started = start(context, settings, present);
+      EnableBackupsResponse started = start(context, request.setRecoveryFile(present).build());
       write(unfinished, started.getRecoveryFile());
       last = follower.follow(started.getOperation());
       if (last.getPhase() == BackupOperation.Phase.DONE) {
@@ -227,12 +244,16 @@ public final class BackupEnableCommand {
     flags
         .value("pause-limit", DurationParser::parseNanos)
         .ifPresent(nanos -> settings.setPauseLimit(Durations.toWire(Duration.ofNanos(nanos))));
-    settings
-        .getCredentialsBuilder()
+    return settings.setCredentials(credentials(flags));
+  }
+
+  /** Reads the files that the flags name. */
+  static BackupCredentials credentials(ParsedFlags flags) throws IOException {
+    return BackupCredentials.newBuilder()
         .setCaCertificates(read(flags, "ca-file"))
         .setSshKey(read(flags, "ssh-key"))
-        .setSshKnownHosts(read(flags, "known-hosts"));
-    return settings;
+        .setSshKnownHosts(read(flags, "known-hosts"))
+        .build();
   }
 
   static int count(String text) {

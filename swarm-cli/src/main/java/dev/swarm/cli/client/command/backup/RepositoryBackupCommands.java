@@ -20,7 +20,6 @@ import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -91,7 +90,7 @@ public final class RepositoryBackupCommands {
         0,
         1,
         "List the backups in the repository, or those of one volume",
-        List.of(
+        RecoveryFileFlags.with(
             Flag.value("at", "time", "With --from: omit the backups after this time").notEmpty(),
             Flag.value("format", "string", "\"json\" or a Go template"),
             Flag.value("from", "file", "Recovery file of the repository to list; needs no swarm")
@@ -107,7 +106,8 @@ public final class RepositoryBackupCommands {
             context.print(
                 BackupFormatter.render(status, context.clientEnvironment().clock().instant()));
           } else {
-            context.print(BackupFormatter.ofVolume(status));
+            context.print(
+                BackupFormatter.ofVolume(status, context.clientEnvironment().clock().instant()));
           }
           return 0;
         });
@@ -118,13 +118,14 @@ public final class RepositoryBackupCommands {
     if (flags.has("from")) {
       return S3Variables.withFallback(
           context,
-          Path.of(flags.text("from")),
+          flags,
           file ->
               readRepository(
                   context,
                   RequestTarget.of("swarm", "backups", "from"),
                   RecordJson.write(new BackupsFrom(file, at(context, flags), volume))));
     }
+    RecoveryFileFlags.requireFrom(flags);
     if (flags.has("at")) {
       throw UsageError.conflict("--at requires --from");
     }

@@ -14,7 +14,6 @@ import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.ContinueRestoreRequest;
 import java.io.IOException;
-import java.nio.file.Path;
 
 /** Implements {@code swarm restore --from}. Each of its requests may be repeated. */
 final class RepositoryRestore {
@@ -27,8 +26,7 @@ final class RepositoryRestore {
         .values("map", RepositoryRestore::pair)
         .forEach(pair -> nodes.putNodeMap(pair.key(), pair.value()));
     String id =
-        S3Variables.withFallback(
-            context, Path.of(flags.text("from")), file -> restoreState(context, flags, file));
+        S3Variables.withFallback(context, flags, file -> restoreState(context, flags, file));
     OperationFollower follower = new OperationFollower(context);
     BackupOperation started =
         OperationFollower.parse(

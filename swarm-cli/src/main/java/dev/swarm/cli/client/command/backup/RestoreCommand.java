@@ -42,7 +42,7 @@ public final class RestoreCommand {
         0,
         1,
         "Restore the swarm from a backup, with this node as its only manager",
-        List.of(
+        RecoveryFileFlags.with(
             Flag.value(
                 "advertise-addr",
                 "string",
@@ -89,6 +89,7 @@ public final class RestoreCommand {
       }
       return RepositoryRestore.run(commandContext, parsedFlags);
     }
+    RecoveryFileFlags.requireFrom(parsedFlags);
     if (parsedFlags.hasAny("at", "drill", "map", "nodes")) {
       throw UsageError.conflict("--at, --drill, --map and --nodes require --from");
     }

@@ -1,12 +1,12 @@
 package dev.swarm.cli.client.command.backup;
 
+import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.core.backup.BackupTargets;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.port.Reason;
 import dev.swarm.v1.BackupCredentials;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
@@ -39,9 +39,9 @@ final class S3Variables {
    * Sends a request with a recovery file. The variables may be for another store, so they replace
    * the file's keys only after those have failed.
    */
-  static <R> R withFallback(CommandContext context, Path file, Request<R> request)
+  static <R> R withFallback(CommandContext context, ParsedFlags flags, Request<R> request)
       throws IOException {
-    String text = BackupEnableCommand.read(file);
+    String text = RecoveryFileFlags.read(context, flags);
     try {
       return request.send(text);
     } catch (IOException failure) {

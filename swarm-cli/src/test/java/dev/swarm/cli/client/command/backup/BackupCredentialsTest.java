@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the backup commands use the {@code AWS_*} variables and the recovery file. */
 class BackupCredentialsTest {
@@ -28,11 +29,15 @@ class BackupCredentialsTest {
   private final Map<String, String> variables =
       new HashMap<>(Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "new-secret"));
 
+  private int featureLevel = 10;
+
   private Outcome run(String line, String reply) throws IOException {
     return new CommandRunner(
             folder,
             request ->
-                request.method().equals("GET") ? FakeDaemon.ok("{\"FeatureLevel\":10}") : reply)
+                request.method().equals("GET")
+                    ? FakeDaemon.ok("{\"FeatureLevel\":%d}".formatted(featureLevel))
+                    : reply)
         .withEnvironment(variables)
         .run(line.replace("FILE", folder + "/recovery").split(" "));
   }
@@ -72,6 +77,11 @@ class BackupCredentialsTest {
   @CsvSource({
     "backup update, '', requires a setting",
     "backup update --s3-keys, '', specify --recovery-file",
+    "backup update --repository s3:new/bucket, '', specify --recovery-file",
+    "backup update --repository s3:new/bucket --recovery-file FILE, '', feature level 11",
+    "backup update --force, '', requires --repository",
+    "backup ls --ssh-key FILE, '', --ssh-key requires --from",
+    "restore --known-hosts FILE, '', --known-hosts requires --from",
     "backup update --image restic, '', specify --recovery-file",
     "backup update --s3-keys --recovery-file FILE, token, AWS_SESSION_TOKEN",
     "backup enable s3:store/bucket --recovery-file FILE, token, AWS_SESSION_TOKEN"
@@ -108,5 +118,55 @@ class BackupCredentialsTest {
         bodies(run("restore --from FILE", FakeDaemon.error(500, error))).stream()
             .map(body -> body.replaceAll("(?s).*(old|new)-secret.*", "$1"))
             .toList());
+  }
+
+  @Test
+  void moveSendsTheAddressAndReplacesTheRecoveryFile() throws IOException {
+    featureLevel = 11;
+    Files.writeString(folder.resolve("recovery"), "old");
+    String line = "backup update --repository s3:new/bucket --force --recovery-file FILE";
+    String body = bodies(run(line, FakeDaemon.ok(STORED.formatted(false)))).getFirst();
+    assertTrue(
+        body.contains("\"NewAddress\":\"s3:new/bucket\"") && body.contains("\"Force\":true"), body);
+    assertEquals("keys", Files.readString(folder.resolve("recovery")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"restore", "backup ls"})
+  void flagsReplaceWhatHasChangedSinceTheRecoveryFileWasWritten(String command) throws IOException {
+    String file =
+        """
+        state_key: "key"
+        repository {
+          url: "sftp:backup@vault:shop" password: "password" image: "restic" swarm_id: "swarm"
+          credentials { ssh_key: "old PRIVATE KEY" ssh_known_hosts: "old host" }
+        }
+        """;
+    Files.writeString(folder.resolve("recovery"), file);
+    Files.writeString(folder.resolve("recovery.key"), "new PRIVATE KEY");
+    Files.writeString(folder.resolve("recovery.hosts"), "new host");
+    String line = command + " --from FILE ";
+    String failure = FakeDaemon.error(500, "no engine");
+
+    String body =
+        bodies(run(line + "--ssh-key FILE.key --known-hosts FILE.hosts", failure)).getFirst();
+    assertTrue(body.contains("new PRIVATE KEY") && body.contains("new host"), body);
+    assertFalse(body.contains("old "), body);
+    body = bodies(run(line + "--repository s3:store/bucket", failure)).getFirst();
+    assertTrue(body.contains("s3:store/bucket") && body.contains("new-secret"), body);
+    Outcome notAKey = run(line + "--ssh-key FILE.hosts", failure);
+    assertTrue(notAKey.err().contains("needs a private SSH key"), notAKey.err());
+    assertEquals(List.of(), bodies(notAKey));
+    assertEquals(file, Files.readString(folder.resolve("recovery")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"backup ls", "backup ls data"})
+  void listWarnsOfAFutureDate(String line) throws IOException {
+    String entry = "[{\"Name\":\"data\",\"TakenAt\":\"2999-01-01T00:00:00Z\"}]";
+    String status = "{\"FeatureLevel\":11,\"Backups\":%s,\"Volumes\":%s}".formatted(entry, entry);
+    String text = new CommandRunner(folder, _ -> FakeDaemon.ok(status)).run(line.split(" ")).out();
+    assertTrue(text.contains("2999-01-01T00:00:00Z is in the future"), text);
+    assertFalse(text.contains(" ago"), text);
   }
 }
