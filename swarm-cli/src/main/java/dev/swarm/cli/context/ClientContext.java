@@ -4,12 +4,14 @@ import dev.swarm.cli.http.ClientTls;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.FailoverEndpoint;
 import dev.swarm.cli.http.SshEndpoint;
+import dev.swarm.cli.http.SwarmIdentity;
 import dev.swarm.cli.http.TlsEndpoint;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.host.TextFileReader;
 import dev.swarm.host.tls.UserCredential;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,13 +27,15 @@ import java.util.stream.Stream;
  * @param user the user's name, if the certificate came from a credential file; otherwise empty
  * @param userPort the managers' port for users, to which an {@code ssh://} host tunnels TLS
  * @param logins the SSH logins by node ID
+ * @param swarmId the ID that {@code swarm setup} has stored; empty if any swarm may answer
  */
 public record ClientContext(
     List<String> hosts,
     Optional<ClientTls> tls,
     String user,
     int userPort,
-    Map<String, SshLogin> logins) {
+    Map<String, SshLogin> logins,
+    String swarmId) {
   public static final int USER_PORT = 2376;
   public static final ClientContext EMPTY =
       new ClientContext(List.of(), Optional.empty(), "", USER_PORT);
@@ -39,7 +43,7 @@ public record ClientContext(
   private static final int CREDENTIAL_BYTES_MAX = 128 * 1024;
 
   public ClientContext(List<String> hosts, Optional<ClientTls> tls, String user, int userPort) {
-    this(hosts, tls, user, userPort, Map.of());
+    this(hosts, tls, user, userPort, Map.of(), "");
   }
 
   /** Reads a credential file from {@code swarm user create}. */
@@ -60,7 +64,9 @@ public record ClientContext(
 
   /** Returns this context with {@code others} as its hosts, if there are any. */
   public ClientContext at(List<String> others) {
-    return others.isEmpty() ? this : new ClientContext(others, tls, user, userPort, logins);
+    return others.isEmpty()
+        ? this
+        : new ClientContext(others, tls, user, userPort, logins, swarmId);
   }
 
   /**
@@ -79,7 +85,46 @@ public record ClientContext(
       }
       newHosts.add(login.target().url());
     }
-    return new ClientContext(List.copyOf(newHosts), tls, user, userPort, newLogins);
+    return new ClientContext(List.copyOf(newHosts), tls, user, userPort, newLogins, swarmId);
+  }
+
+  /**
+   * Returns this context for the swarm {@code id}, without the hosts and logins of an earlier
+   * swarm. A context with TLS needs no ID, because its CA identifies the swarm.
+   */
+  public ClientContext forSwarm(String id) {
+    if (tls.isPresent()) {
+      return this;
+    }
+    return swarmId.isEmpty() || swarmId.equals(id)
+        ? new ClientContext(hosts, tls, user, userPort, logins, id)
+        : new ClientContext(List.of(), tls, user, userPort, Map.of(), id);
+  }
+
+  /**
+   * Returns this context without the logins of former nodes, and without the hosts of former
+   * managers. The hosts stay if none would be left.
+   */
+  public ClientContext retaining(Set<String> nodeIds, Set<String> managerIds) {
+    Map<String, SshLogin> newLogins = new HashMap<>(logins);
+    newLogins.keySet().retainAll(nodeIds);
+    List<String> newHosts = new ArrayList<>(hosts);
+    logins.forEach(
+        (nodeId, login) -> {
+          if (tls.isEmpty() && !managerIds.contains(nodeId)) {
+            newHosts.remove(login.target().url());
+          }
+        });
+    return newHosts.isEmpty()
+        ? this
+        : new ClientContext(List.copyOf(newHosts), tls, user, userPort, newLogins, swarmId);
+  }
+
+  /** Whether the daemon is one of the hosts, or is on the host of a login. */
+  boolean knows(Endpoint daemon) {
+    return Stream.concat(
+            hosts.stream(), logins.values().stream().map(login -> login.target().url()))
+        .anyMatch(host -> Endpoint.parse(host).toString().equals(daemon.toString()));
   }
 
   /**
@@ -99,6 +144,9 @@ public record ClientContext(
       throw new IllegalArgumentException("no manager's address is known: give one with --host");
     }
     List<Endpoint> all = hosts.stream().distinct().map(host -> endpoint(host, onHosts)).toList();
+    if (!swarmId.isEmpty()) {
+      return new FailoverEndpoint(all, Optional.of(new SwarmIdentity(swarmId, logins.keySet())));
+    }
     return all.size() == 1 ? all.getFirst() : new FailoverEndpoint(all);
   }
 

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,8 @@ public final class ContextStore {
   private final @Nullable Path root;
 
   /** A context without its keys. */
-  public record Description(List<String> hosts, String user, boolean tls, int userPort) {}
+  public record Description(
+      List<String> hosts, String user, boolean tls, int userPort, String swarmId) {}
 
   public ContextStore(Map<String, String> environment) {
     root = rootIn(environment);
@@ -101,7 +103,8 @@ public final class ContextStore {
           hosts,
           json.path("User").asText(),
           json.path("TLS").asBoolean(),
-          json.path("UserPort").asInt(ClientContext.USER_PORT));
+          json.path("UserPort").asInt(ClientContext.USER_PORT),
+          json.path("SwarmID").asText());
     } catch (IOException e) {
       throw new IOException(
           "cannot read " + file + ": " + Reason.of(e) + "; create the context again with --force",
@@ -123,7 +126,8 @@ public final class ContextStore {
       }
       tls = Optional.of(ClientTls.read(files));
     }
-    return new ClientContext(stored.hosts(), tls, stored.user(), stored.userPort(), logins(name));
+    return new ClientContext(
+        stored.hosts(), tls, stored.user(), stored.userPort(), logins(name), stored.swarmId());
   }
 
   /** Returns a context's SSH logins by node ID. */
@@ -146,14 +150,21 @@ public final class ContextStore {
   /** Stores a node's login. A manager's login creates the context if it does not exist. */
   public void addNode(String name, String nodeId, SshLogin login, boolean manager)
       throws IOException {
-    if (Files.exists(directory(name))) {
-      ClientContext stored = load(name);
-      ClientContext changed = stored.withNode(nodeId, login, manager);
-      if (!changed.equals(stored)) {
-        update(name, changed);
-      }
-    } else if (manager) {
-      save(name, ClientContext.EMPTY.withNode(nodeId, login, true), false);
+    change(name, context -> context.withNode(nodeId, login, manager));
+  }
+
+  /** Changes or creates a context. A result without hosts is not stored. */
+  public void change(String name, UnaryOperator<ClientContext> change) throws IOException {
+    boolean exists = Files.exists(directory(name));
+    ClientContext stored = exists ? load(name) : ClientContext.EMPTY;
+    ClientContext changed = change.apply(stored);
+    if (changed.hosts().isEmpty() || changed.equals(stored)) {
+      return;
+    }
+    if (exists) {
+      update(name, changed);
+    } else {
+      save(name, changed, false);
     }
   }
 
@@ -169,6 +180,9 @@ public final class ContextStore {
     json.set("Hosts", Json.strings(context.hosts()));
     json.put("User", context.user()).put("TLS", context.tls().isPresent());
     json.put("UserPort", context.userPort());
+    if (!context.swarmId().isEmpty()) {
+      json.put("SwarmID", context.swarmId());
+    }
     return Json.pretty(json) + "\n";
   }
 

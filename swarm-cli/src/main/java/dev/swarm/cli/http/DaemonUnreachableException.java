@@ -19,6 +19,10 @@ public final class DaemonUnreachableException extends IOException {
     super("Cannot connect to the swarm daemon at " + endpoint + ": " + why, cause);
   }
 
+  DaemonUnreachableException(String message) {
+    super(message);
+  }
+
   DaemonUnreachableException(String message, IOException cause) {
     super(message, cause);
   }

@@ -98,6 +98,11 @@ public sealed interface Endpoint
     return 0;
   }
 
+  /** Returns the only host, without the check of its swarm's identity. */
+  default Endpoint direct() {
+    return this;
+  }
+
   /** Checks with a harmless request whether an idle connection still works. */
   default boolean isUsable(HttpConnection connection) {
     return connection.passes(HttpConnection.PING, Duration.ofSeconds(10));

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,5 +45,36 @@ final class ContextLoginsTest {
     store().addNode("prod", "two", login("ssh://b"), true);
     assertEquals(List.of("ssh://b"), store().describe("prod").hosts());
     assertEquals(Map.of("two", login("ssh://b")), store().logins());
+  }
+
+  @Test
+  void formerNodesLoseTheirLoginsAndFormerManagersTheirHosts() throws IOException {
+    store().save("prod", ClientContext.EMPTY.at(List.of("ssh://by-hand")), false);
+    for (String node : List.of("removed", "demoted", "manager")) {
+      store().addNode("prod", node, login("ssh://" + node), true);
+    }
+    store()
+        .change(
+            "prod", context -> context.retaining(Set.of("demoted", "manager"), Set.of("manager")));
+    assertEquals(List.of("ssh://by-hand", "ssh://manager"), store().describe("prod").hosts());
+    assertEquals(Set.of("demoted", "manager"), store().logins().keySet());
+  }
+
+  @Test
+  void onlyAnotherSwarmsIdDropsTheStoredNodes() throws IOException {
+    store().addNode("prod", "one", login("ssh://a"), true);
+    store().change("prod", context -> context.forSwarm("first"));
+    store()
+        .change(
+            "prod", context -> context.forSwarm("first").withNode("two", login("ssh://b"), true));
+    assertEquals(List.of("ssh://a", "ssh://b"), store().describe("prod").hosts());
+
+    store()
+        .change(
+            "prod",
+            context -> context.forSwarm("second").withNode("three", login("ssh://b"), true));
+    assertEquals("second", store().load("prod").swarmId());
+    assertEquals(List.of("ssh://b"), store().describe("prod").hosts());
+    assertEquals(Set.of("three"), store().logins().keySet());
   }
 }

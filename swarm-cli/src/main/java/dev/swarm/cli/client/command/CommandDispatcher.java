@@ -9,9 +9,12 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.stack.ComposeCompatibility;
 import dev.swarm.cli.client.command.stack.ComposeInvocation;
 import dev.swarm.cli.config.Build;
+import dev.swarm.cli.context.ContextRenewal;
+import dev.swarm.cli.context.ContextStore;
 import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.http.FailoverEndpoint;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPageFormatter;
@@ -22,6 +25,7 @@ import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,10 +36,13 @@ import java.util.Set;
 /** Parses the client's command line, runs the named command and prints any error. */
 public final class CommandDispatcher {
   private static final String COMPLETE = "__complete";
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   /** The commands that change the node that answers, which failover must not choose. */
   private static final Set<String> FOR_ONE_NODE =
       Set.of("init", "join", "leave", "adopt", "restore", "unlock");
+
+  private static final Set<String> CREATES_SWARM = Set.of("init", "restore");
 
   private final CommandContext.ClientEnvironment clientEnvironment;
   private final String local;
@@ -192,14 +199,7 @@ public final class CommandDispatcher {
       }
       checkCount(command, parsedArguments.operands().size());
       checkEmpty(command, parsedArguments.operands());
-      try (ApiClient api = new ApiClient(endpoint(command))) {
-        return command
-            .action()
-            .run(
-                new CommandContext(api, clientEnvironment),
-                parsedArguments.flags(),
-                parsedArguments.operands());
-      }
+      return execute(command, parsedArguments);
     } catch (UsageError e) {
       report(command, e);
       return e.exitCode();
@@ -215,6 +215,30 @@ public final class CommandDispatcher {
     } catch (UncheckedIOException e) {
       clientEnvironment.err().print(Printable.lines(String.valueOf(e.getMessage())) + "\n");
       return 1;
+    }
+  }
+
+  private int execute(Command command, CommandLineParser.ParsedArguments arguments)
+      throws IOException {
+    Endpoint selected = endpoint(command);
+    // These commands change the host's swarm, so a context can check it only beforehand.
+    boolean checkedOnce =
+        FOR_ONE_NODE.contains(command.path()) && selected instanceof FailoverEndpoint;
+    if (checkedOnce) {
+      selected.open(CONNECT_TIMEOUT).close();
+    }
+    try (ApiClient api = new ApiClient(checkedOnce ? selected.direct() : selected)) {
+      CommandContext context = new CommandContext(api, clientEnvironment);
+      try {
+        return command.action().run(context, arguments.flags(), arguments.operands());
+      } finally {
+        // A restore can fail after it has created the swarm.
+        if (checkedOnce && CREATES_SWARM.contains(command.path())) {
+          Map<String, String> environment = clientEnvironment.environment();
+          String name = new EndpointSelector(globalFlags, environment).contextName();
+          ContextRenewal.renew(new ContextStore(environment), name, api).ifPresent(context::warn);
+        }
+      }
     }
   }
 

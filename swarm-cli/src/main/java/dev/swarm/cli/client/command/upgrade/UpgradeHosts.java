@@ -76,7 +76,7 @@ final class UpgradeHosts implements Closeable {
     DaemonPoller poller = new DaemonPoller(context, "the managers");
     boolean servesClient =
         node.isManager() && poller.retry(context::localNode).nodeId().equals(node.id());
-    if (servesClient && context.api().endpoint() instanceof SshEndpoint ssh) {
+    if (servesClient && context.api().endpoint().direct() instanceof SshEndpoint ssh) {
       return UpgradeHost.connect(options.override(new SshLogin(ssh.target(), ssh.identity())));
     }
     if (servesClient
@@ -93,7 +93,7 @@ final class UpgradeHosts implements Closeable {
   private SshLogin withDefaults(SshTarget target) {
     String user = either(target.user(), options.user());
     String identity = options.identity();
-    if (context.api().endpoint() instanceof SshEndpoint ssh && !named.contains(target)) {
+    if (context.api().endpoint().direct() instanceof SshEndpoint ssh && !named.contains(target)) {
       user = either(user, ssh.target().user());
       identity = either(identity, ssh.identity());
     }
