@@ -10,8 +10,10 @@ import java.util.stream.Collectors;
  *
  * @param name its name for messages
  * @param glibcMinor N if its binaries need glibc 2.N
+ * @param sizeMib the size of its unpacked files
  */
-public record Distribution(String name, Format format, String version, String cpu, int glibcMinor) {
+public record Distribution(
+    String name, Format format, String version, String cpu, int glibcMinor, long sizeMib) {
   /** How a distribution is packed. */
   public enum Format {
     TAR(".tar.gz"),

@@ -20,12 +20,14 @@ public record HostFacts(
    *
    * @param formats the archives that the host can install
    * @param missingPackages the Debian packages of the required programs that the host lacks
+   * @param disks the file systems that an installation writes to
    */
   public record Software(
       HostPlatform platform,
       Set<Distribution.Format> formats,
       boolean hasApt,
-      List<String> missingPackages) {}
+      List<String> missingPackages,
+      List<HostDisk> disks) {}
 
   /**
    * Docker Engine.

@@ -12,7 +12,7 @@ final class HostRefusals {
     Optional<String> occupied = daemon(host, swarm).or(() -> engine(host));
     return occupied.isPresent()
         ? List.of(occupied.get())
-        : Stream.of(packages(host, request), missingArchive(host, request))
+        : Stream.of(packages(host, request), missingArchive(host, request), disks(host, request))
             .flatMap(Optional::stream)
             .toList();
   }
@@ -71,6 +71,16 @@ final class HostRefusals {
     return Optional.of(
         Distribution.explainMismatch(
             request.archives(), host.software().platform(), host.software().formats()));
+  }
+
+  private static Optional<String> disks(HostFacts host, SetupRequest request) {
+    return request
+        .archiveFor(host)
+        .flatMap(
+            archive ->
+                host.software().disks().stream()
+                    .flatMap(disk -> disk.obstacle(archive).stream())
+                    .findFirst());
   }
 
   static Optional<String> versionConflict(HostFacts host, SetupRequest request, SwarmFacts swarm) {

@@ -8,10 +8,15 @@ import java.util.Optional;
  * The changes that make hosts the nodes of one swarm. A plan with refusals has no steps.
  *
  * @param steps one for each host of the request, in its order
+ * @param formerMembers the nodes that the hosts were before; the plan demotes the managers
  * @param pool the address pool, if the plan creates the swarm
  */
 public record SetupPlan(
-    List<Step> steps, Optional<Subnet> pool, List<String> warnings, List<String> refusals) {
+    List<Step> steps,
+    List<FormerMember> formerMembers,
+    Optional<Subnet> pool,
+    List<String> warnings,
+    List<String> refusals) {
   /** A change of a host's membership. */
   public enum Action {
     INIT,
@@ -43,7 +48,11 @@ public record SetupPlan(
     }
   }
 
+  public List<FormerMember> demotions() {
+    return formerMembers.stream().filter(former -> former.node().isManager()).toList();
+  }
+
   public boolean changesNothing() {
-    return steps.stream().allMatch(step -> step.action == Action.NONE);
+    return demotions().isEmpty() && steps.stream().allMatch(step -> step.action == Action.NONE);
   }
 }

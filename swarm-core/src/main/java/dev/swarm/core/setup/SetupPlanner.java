@@ -14,14 +14,15 @@ import java.util.stream.Stream;
 
 /**
  * Plans {@code swarm setup} and {@code swarm node add} from the hosts' current state, so that a
- * repeated command does only what is left. A plan never removes or demotes a node, and creates a
- * swarm only if every host is certain to be in none.
+ * repeated command does only what is left. A plan never removes a node, demotes only a {@link
+ * FormerMember}, and creates a swarm only if every host is certain to be in none.
  */
 public final class SetupPlanner {
   private final SetupRequest request;
   private final SwarmFacts swarm;
   private final List<HostFacts> newHosts;
   private final Map<HostFacts, String> addresses = new HashMap<>();
+  private final List<FormerMember> formerMembers = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private final List<String> refusals = new ArrayList<>();
 
@@ -33,7 +34,9 @@ public final class SetupPlanner {
 
   public static SetupPlan setup(SetupRequest request, SwarmFacts swarm) {
     SetupPlanner planner = new SetupPlanner(request, swarm);
+    planner.formerMembers.addAll(FormerMember.find(request.hosts(), swarm));
     planner.checkHosts();
+    planner.warnOfLostManagers();
     planner.refusals.addAll(planner.hostnameConflicts());
     planner.refusals.addAll(planner.versionConflicts());
     planner.chooseAddresses();
@@ -48,6 +51,7 @@ public final class SetupPlanner {
   public static SetupPlan nodeAdd(SetupRequest request, SwarmFacts swarm) {
     SetupPlanner planner = new SetupPlanner(request, swarm);
     planner.checkHosts();
+    planner.warnOfLostManagers();
     planner.warnings.addAll(planner.hostnameConflicts());
     planner.warnings.addAll(planner.versionConflicts());
     return planner.plan(Optional.empty());
@@ -56,7 +60,8 @@ public final class SetupPlanner {
   private SetupPlan plan(Optional<Subnet> pool) {
     List<Step> steps =
         refusals.isEmpty() ? request.hosts().stream().map(this::step).toList() : List.of();
-    return new SetupPlan(steps, pool, List.copyOf(warnings), List.copyOf(refusals));
+    return new SetupPlan(
+        steps, List.copyOf(formerMembers), pool, List.copyOf(warnings), List.copyOf(refusals));
   }
 
   private Step step(HostFacts host) {
@@ -149,9 +154,28 @@ public final class SetupPlanner {
     return conflicts;
   }
 
+  private List<Member> remainingManagers() {
+    List<Member> managers = new ArrayList<>(swarm.managers());
+    formerMembers.forEach(former -> managers.remove(former.node()));
+    return managers;
+  }
+
+  /** A named host's own node gets its warning from {@link #checkMember}. */
+  private void warnOfLostManagers() {
+    for (Member manager : remainingManagers()) {
+      if (!manager.ready()
+          && request.hosts().stream()
+              .noneMatch(host -> host.daemon().nodeId().equals(manager.id()))) {
+        warnings.add(
+            "manager %s (%s) is not ready, but still counts toward the quorum; see 'swarm health'"
+                .formatted(manager.hostname(), manager.id()));
+      }
+    }
+  }
+
   private void checkManagerCount() {
     long added = request.managers().stream().filter(host -> !isManager(host)).count();
-    long count = swarm.managers().size() + added;
+    long count = remainingManagers().size() + added;
     if (count == 0) {
       refusals.add("a new swarm needs a manager: name a host without --worker");
     } else if (added > 0 && count % 2 == 0) {

@@ -12,13 +12,27 @@ public record SwarmFacts(List<Member> members) {
    *
    * @param version empty if the node does not report its version of Swarm
    * @param managerIp empty for a worker
+   * @param lastHost where the node last ran
    */
   public record Member(
-      String id, String hostname, String version, boolean ready, String managerIp) {
-    boolean isManager() {
+      String id,
+      String hostname,
+      String version,
+      boolean ready,
+      String managerIp,
+      LastHost lastHost) {
+    public boolean isManager() {
       return !managerIp.isEmpty();
     }
   }
+
+  /**
+   * What is known about a node's host.
+   *
+   * @param name the {@link HostFacts#name} of the node's stored login; empty if there is none
+   * @param volumes the volumes on the host's own disk; read only for a node that is not ready
+   */
+  public record LastHost(String name, String ip, List<String> volumes) {}
 
   public boolean exists() {
     return !members.isEmpty();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.setup.Distribution.Format;
 import dev.swarm.core.setup.HostFacts.State;
+import dev.swarm.core.setup.SwarmFacts.LastHost;
 import dev.swarm.core.setup.SwarmFacts.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ final class SetupPlannerTest {
   private final Machine worker = new Machine(3);
   private final List<Member> members = new ArrayList<>();
   private final List<Distribution> archives =
-      new ArrayList<>(List.of(new Distribution("a.tar.gz", Format.TAR, "0.3.0", "amd64", 17)));
+      new ArrayList<>(List.of(new Distribution("a.tar.gz", Format.TAR, "0.3.0", "amd64", 17, 300)));
   private List<String> interfaces = List.of();
   private boolean installDocker;
 
@@ -31,6 +32,7 @@ final class SetupPlannerTest {
     String engine = "inactive";
     boolean hasApt = true;
     List<String> missing = List.of();
+    List<String> disks = List.of();
     HostFacts.Daemon daemon = new HostFacts.Daemon(State.ABSENT, "", "");
 
     Machine(int number) {
@@ -46,7 +48,11 @@ final class SetupPlannerTest {
           "host" + number,
           hostname,
           new HostFacts.Software(
-              HostPlatform.parse(platform).orElseThrow(), Set.of(Format.TAR), hasApt, missing),
+              HostPlatform.parse(platform).orElseThrow(),
+              Set.of(Format.TAR),
+              hasApt,
+              missing,
+              disks.stream().map(disk -> HostDisk.parse(disk).orElseThrow()).toList()),
           new HostFacts.Engine(engine, List.of()),
           daemon,
           network);
@@ -63,7 +69,14 @@ final class SetupPlannerTest {
             machine.hostname,
             version,
             true,
-            state == State.MANAGER ? "10.0.0." + machine.number : ""));
+            state == State.MANAGER ? "10.0.0." + machine.number : "",
+            new LastHost("", "10.0.0." + machine.number, List.of())));
+  }
+
+  /** Adds a node that is not ready, with the hostname of the first machine. */
+  private Member lose(String id, String managerIp, LastHost lastHost) {
+    members.add(new Member(id, one.hostname, "0.3.0", false, managerIp, lastHost));
+    return members.getLast();
   }
 
   private SetupRequest request() {
@@ -95,7 +108,7 @@ final class SetupPlannerTest {
   }
 
   @Test
-  void eachRepeatPlansOnlyWhatIsLeftAndNeverDemotes() {
+  void eachRepeatPlansOnlyWhatIsLeftAndNeverDemotesANamedHost() {
     assertSteps("INIT 10.0.0.1", "JOIN 10.0.0.2", "JOIN 10.0.0.3");
     join(two, State.MANAGER, "0.3.0");
     assertSteps("JOIN 10.0.0.1", "NONE", "JOIN 10.0.0.3");
@@ -126,9 +139,9 @@ final class SetupPlannerTest {
   void eachHostNeedsAnArchiveThatItCanRun() {
     worker.platform = "Linux aarch64 glibc 2.36";
     assertRefused("a.tar.gz is for amd64");
-    archives.add(new Distribution("b.tar.gz", Format.TAR, "0.3.0", "arm64", 38));
+    archives.add(new Distribution("b.tar.gz", Format.TAR, "0.3.0", "arm64", 38, 300));
     assertRefused("b.tar.gz needs glibc 2.38");
-    archives.add(new Distribution("c.deb", Format.DEB, "0.3.0", "arm64", 17));
+    archives.add(new Distribution("c.deb", Format.DEB, "0.3.0", "arm64", 17, 300));
     assertRefused("c.deb is a Debian package");
     worker.platform = "Linux aarch64";
     assertRefused("another C library");
@@ -177,5 +190,74 @@ final class SetupPlannerTest {
     interfaces = List.of("203.0.113.0/24");
     assertSteps("INIT 203.0.113.1", "JOIN 203.0.113.2", "JOIN 203.0.113.3");
     assertTrue(plan().warnings().toString().contains("not encrypted"));
+  }
+
+  @Test
+  void theFormerManagerOfAReinstalledHostIsFoundByItsAddressOrLoginAndIsDemoted() {
+    join(two, State.MANAGER, "0.3.0");
+    join(worker, State.MANAGER, "0.3.0");
+    Member old = lose("old", "10.0.0.1", new LastHost("", "10.0.0.1", List.of("shop_data")));
+    assertSteps("JOIN 10.0.0.1", "NONE", "NONE");
+    assertEquals(List.of(new FormerMember(old, "host1")), plan().demotions());
+    assertFalse(plan().warnings().toString().contains("4 managers"), plan().warnings()::toString);
+
+    members.remove(old);
+    old = lose("old", "10.0.0.9", new LastHost("host1", "10.0.0.9", List.of()));
+    assertEquals(List.of(new FormerMember(old, "host1")), plan().demotions());
+  }
+
+  @Test
+  void aFormerManagerIsAlsoDemotedAfterItsHostHasJoinedAgain() {
+    List.of(one, two, worker).forEach(machine -> join(machine, State.MANAGER, "0.3.0"));
+    Member old = lose("old", "10.0.0.1", new LastHost("", "10.0.0.1", List.of()));
+    assertFalse(plan().changesNothing());
+
+    members.remove(old);
+    old = lose("old", "", old.lastHost());
+    assertTrue(plan().changesNothing());
+    assertEquals(List.of(new FormerMember(old, "host1")), plan().formerMembers());
+  }
+
+  @Test
+  void aManagerThatMayReturnOnlyGetsAWarning() {
+    join(two, State.MANAGER, "0.3.0");
+    lose("elsewhere", "10.0.0.9", new LastHost("host9", "10.0.0.9", List.of()));
+    lose("unready", "10.0.0.3", new LastHost("host3", "10.0.0.3", List.of()));
+    worker.daemon = new HostFacts.Daemon(State.MANAGER, "0.3.0", "unready");
+    members.add(
+        new Member(
+            "ready",
+            "other",
+            "0.3.0",
+            true,
+            "10.0.0.8",
+            new LastHost("host1", "10.0.0.8", List.of())));
+    assertSteps("JOIN 10.0.0.1", "NONE", "NONE");
+    assertEquals(List.of(), plan().formerMembers());
+    assertTrue(plan().warnings().toString().contains("(elsewhere) is not ready"));
+  }
+
+  @Test
+  void anInstallationNeedsFreeSpaceAndADiskThatCanRunPrograms() {
+    two.disks = List.of("/opt 855 rw,relatime");
+    assertRefused("host2: /opt has 855 MiB free, but the installation needs 856 MiB");
+    two.disks = List.of("/opt 856 rw,nosuid,noexec,relatime");
+    assertRefused("host2: /opt is mounted with noexec");
+    two.disks = List.of("/opt 856", "/usr/lib 0 ro,noexec", "/var/lib 255 rw");
+    assertRefused("host2: /var/lib has 255 MiB free");
+    two.disks = List.of("/opt 856", "/usr/lib 0 ro,noexec", "/var/lib 256 rw,noexec");
+    assertEquals(List.of(), plan().refusals());
+
+    two.disks = List.of("/opt 0 rw,noexec");
+    two.daemon = new HostFacts.Daemon(State.INACTIVE, "0.3.0", "");
+    assertEquals(List.of(), plan().refusals());
+  }
+
+  @Test
+  void aPackageIsOnlyStagedInOpt() {
+    Distribution deb = new Distribution("a.deb", Format.DEB, "0.3.0", "amd64", 17, 300);
+    assertEquals(Optional.empty(), new HostDisk("/opt", 856, true).obstacle(deb));
+    assertTrue(new HostDisk("/opt", 855, false).obstacle(deb).isPresent());
+    assertTrue(new HostDisk("/usr/lib", 855, false).obstacle(deb).isPresent());
   }
 }

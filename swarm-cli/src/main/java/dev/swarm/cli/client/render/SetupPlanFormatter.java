@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.render;
 
+import dev.swarm.core.setup.FormerMember;
 import dev.swarm.core.setup.SetupPlan;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,33 @@ public final class SetupPlanFormatter {
       text.append(
           "  %s (%s): %s\n".formatted(step.host().name(), step.host().hostname(), changes(step)));
     }
+    for (FormerMember former : plan.formerMembers()) {
+      text.append(
+          "  %s: %s; %s\n"
+              .formatted(
+                  describe(former),
+                  former.node().isManager() ? "demote, but keep as a worker" : "keep",
+                  volumes(former)));
+    }
     return text + "Firewalls must allow TCP 2377 and UDP 4789 between the nodes.\n\n";
+  }
+
+  /** Returns the warning about a node that only the user may remove. */
+  public static String remainder(FormerMember former) {
+    return "WARNING: the %s is still in the swarm; %s. Run 'swarm health' for the steps that restore its data and remove it."
+        .formatted(describe(former), volumes(former));
+  }
+
+  private static String describe(FormerMember former) {
+    return "former node %s (%s) of %s"
+        .formatted(former.node().id(), former.node().hostname(), former.host());
+  }
+
+  private static String volumes(FormerMember former) {
+    List<String> volumes = former.node().lastHost().volumes();
+    return volumes.isEmpty()
+        ? "it has no known volume"
+        : "it had the volumes " + String.join(", ", volumes);
   }
 
   private static String changes(SetupPlan.Step step) {

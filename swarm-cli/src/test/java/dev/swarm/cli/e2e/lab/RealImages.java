@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Builds images from the Caddy, Traefik, nginx, Postgres, Python and restic installed on this
@@ -93,7 +94,21 @@ public final class RealImages {
       cp "$(command -v restic)" "$root/bin/"
       """;
 
+  /**
+   * The engines that get an image.
+   *
+   * @param scratch a directory that the engines' clients can read
+   * @param docker runs the Docker CLI with the given arguments, for each engine
+   */
+  public record Engines(Path scratch, Consumer<List<String>> docker) {}
+
   private RealImages() {}
+
+  private static Engines into(List<Host> hosts) {
+    return new Engines(
+        hosts.getFirst().lab().directory(),
+        words -> hosts.forEach(host -> host.docker(words.toArray(String[]::new)).ok()));
+  }
 
   /** Gets the name of the proxy's default image, and {@code caddy:2.11.2} for backends. */
   public static void caddy(List<Host> hosts) {
@@ -109,9 +124,13 @@ public final class RealImages {
 
   /** Gets the name of the default image for backups. */
   public static void restic(List<Host> hosts) {
+    restic(into(hosts));
+  }
+
+  public static void restic(Engines engines) {
     build(
         "restic/restic:0.18.1",
-        hosts,
+        engines,
         RESTIC,
         "",
         "ENV PATH=/bin:/usr/bin",
@@ -152,10 +171,14 @@ public final class RealImages {
 
   /** Initializes an empty data directory with the password in {@code POSTGRES_PASSWORD_FILE}. */
   public static void postgres(String tag, List<Host> hosts) {
+    postgres(tag, into(hosts));
+  }
+
+  public static void postgres(String tag, Engines engines) {
     Path home = postgresServer().resolve("../..").normalize();
     build(
         tag,
-        hosts,
+        engines,
         POSTGRES,
         home.toString(),
         "ENV PATH=/bin:" + home + "/bin PGDATA=/var/lib/postgresql/data TZ=UTC",
@@ -165,7 +188,12 @@ public final class RealImages {
 
   private static void build(
       String tag, List<Host> hosts, String script, String argument, String... instructions) {
-    String root = hosts.getFirst().lab().directory().resolve("real-image").toString();
+    build(tag, into(hosts), script, argument, instructions);
+  }
+
+  private static void build(
+      String tag, Engines engines, String script, String argument, String... instructions) {
+    String root = engines.scratch().resolve("real-image").toString();
     String tar = root + ".tar";
     ExternalCommands.run(List.of("sh", "-c", PROLOGUE + script, "build", root, argument)).ok();
     ExternalCommands.run(List.of("tar", "-C", root, "--numeric-owner", "-cf", tar, ".")).ok();
@@ -174,7 +202,7 @@ public final class RealImages {
       words.addAll(List.of("-c", instruction));
     }
     words.addAll(List.of(tar, tag));
-    hosts.forEach(host -> host.docker(words.toArray(String[]::new)).ok());
+    engines.docker().accept(words);
     ExternalCommands.run(List.of("rm", "-rf", root, tar)).ok();
   }
 }

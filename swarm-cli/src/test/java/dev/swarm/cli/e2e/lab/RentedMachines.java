@@ -85,9 +85,34 @@ public final class RentedMachines implements AutoCloseable {
   }
 
   public void addMachine() throws IOException {
-    DisposableDebian machine = DisposableDebian.bootCloudImage(log);
-    machines.add(machine);
-    int number = machines.size();
+    machines.add(DisposableDebian.bootCloudImage(log));
+    connect(machines.size());
+  }
+
+  /** Cuts a machine's power, and replaces it with a fresh system that has the same addresses. */
+  public void reinstall(int number) throws IOException {
+    onLaptop("for net in public private; do ip link delete ${net}" + number + "; done").ok();
+    DisposableDebian fresh = DisposableDebian.bootCloudImage(log);
+    machines.set(number - 1, fresh).close();
+    connect(number);
+  }
+
+  /** Returns the engines of some machines, for {@link RealImages}. */
+  public RealImages.Engines engines(Path scratch, int... numbers) {
+    return new RealImages.Engines(
+        scratch,
+        arguments -> {
+          for (int number : numbers) {
+            String host = "--host=unix://" + machine(number).file("/run/docker.sock");
+            ExternalCommands.run(
+                    Stream.concat(Stream.of("docker", host), arguments.stream()).toList())
+                .ok();
+          }
+        });
+  }
+
+  private void connect(int number) throws IOException {
+    DisposableDebian machine = machine(number);
     machine.link("eth0", laptop, "public" + number);
     machine.link("eth1", laptop, "private" + number);
     onLaptop("for net in public private; do ip link set ${net}" + number + " master $net up; done")

@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -152,6 +154,67 @@ final class SetupIT {
     assertEquals(List.of("node1 ready manager 10.0.0.1", "node2 ready manager 10.0.0.2"), nodes());
     assertEquals(
         "a", machines.onLaptop("swarm node inspect -f {{.Spec.Labels.zone}} node2").line());
+  }
+
+  @Test
+  void aContextSkipsAHostThatHasMovedAndFollowsOnlyTheSwarmsCreatedThroughIt() throws IOException {
+    String staging = "swarm setup staging --yes" + ARCHIVE + " ";
+    String inStaging = "swarm --context staging ";
+
+    log.step("a full disk and noexec");
+    machines.on(2, "mount -t tmpfs -o size=9m tmpfs /opt").ok();
+    assertRefused(staging + url(1) + " " + url(2), "/opt has 9 MiB free");
+    machines.on(2, "mount -o remount,size=2g,noexec /opt").ok();
+    assertRefused(staging + url(1) + " " + url(2), "/opt is mounted with noexec");
+    assertFalse(Files.exists(machines.machine(1).file("/opt/swarm")));
+    machines.on(2, "umount /opt").ok();
+    machines.onLaptop(staging + url(1) + " " + url(2)).ok();
+    machines.onLaptop("echo x | swarm config create of-staging -").ok();
+
+    log.step("the first host moves to another swarm");
+    machines.on(2, "swarm node demote node1").ok();
+    Poller.await("the host leaves", LIMIT, () -> machines.on(1, "swarm leave").succeeded());
+    machines
+        .onLaptop("swarm setup prod --yes " + url(1) + "; echo x | swarm config create of-prod -")
+        .ok();
+    assertEquals(
+        "of-staging", machines.onLaptop(inStaging + "config ls --format {{.Name}}").line());
+    assertRefused(inStaging + "--host " + url(1) + " leave --force", "in another swarm");
+    assertRefused(staging + url(1), "in another swarm");
+    machines.onLaptop(staging + url(2)).ok();
+    assertEquals(
+        url(2), machines.onLaptop("swarm context ls --format {{.Hosts}} | tail -n 1").line());
+
+    log.step("init and setup renew the context");
+    machines
+        .onLaptop(inStaging + "leave --force; " + inStaging + "init --advertise-addr eth1")
+        .ok();
+    assertEquals("", machines.onLaptop(inStaging + "config ls -q").ok());
+    machines.on(2, "swarm leave --force; swarm init --advertise-addr eth1").ok();
+    assertRefused(inStaging + "config ls", "in another swarm");
+    machines.onLaptop(staging + url(2) + "; " + inStaging + "leave --force").ok();
+    machines.onLaptop(staging + url(2) + "; " + inStaging + "config ls").ok();
+    assertEquals("of-prod", machines.onLaptop("swarm -c prod config ls --format {{.Name}}").line());
+
+    log.step("the manual's steps uninstall Swarm");
+    machines.onLaptop(inStaging + "leave --force").ok();
+    machines.on(2, uninstallCommands()).ok();
+    assertEquals(
+        "",
+        machines
+            .on(
+                2,
+                "find /etc /opt /usr/bin /var/lib -maxdepth 4 -name 'swarm*' ! -path '/var/lib/docker/*'")
+            .ok());
+    machines.onLaptop(staging + url(2)).ok();
+  }
+
+  private static String uninstallCommands() throws IOException {
+    Matcher block =
+        Pattern.compile("(?s)## Uninstall.*?```sh\n(.*?)```")
+            .matcher(Files.readString(Path.of("../docs/installation.md")));
+    assertTrue(block.find());
+    return block.group(1);
   }
 
   private void assertRefused(String command, String message) {

@@ -41,6 +41,7 @@ final class ArchiveScanner {
   private String version = "";
   private String cpu = "";
   private int glibcMinor;
+  private long bytes;
 
   private ArchiveScanner() {}
 
@@ -114,6 +115,7 @@ final class ArchiveScanner {
   /** Returns the number of bytes that it has read. */
   private int scanFile(String path, InputStream content, long size) throws IOException {
     missing.remove(path);
+    bytes += size;
     Matcher jar = DAEMON_JAR.matcher(path);
     if (jar.matches()) {
       version = jar.group(1);
@@ -151,7 +153,7 @@ final class ArchiveScanner {
     if (version.isEmpty() || cpu.isEmpty()) {
       throw new IOException("it lacks the daemon or its Java runtime");
     }
-    return new Distribution(name, format, version, cpu, glibcMinor);
+    return new Distribution(name, format, version, cpu, glibcMinor, Math.ceilDiv(bytes, 1 << 20));
   }
 
   private static String read(InputStream in, int length) throws IOException {

@@ -8,6 +8,7 @@ import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.SwarmBodies.LocalNode;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.setup.HostDisk;
 import dev.swarm.core.setup.HostFacts;
 import dev.swarm.core.setup.HostFacts.State;
 import dev.swarm.core.setup.HostNetwork;
@@ -37,7 +38,7 @@ final class HostSession implements Closeable {
   HostSession(CommandContext context, SshLogin login, UUID run) throws IOException {
     this.context = context;
     this.login = login;
-    String name = login.target().url().substring("ssh://".length());
+    String name = nameOf(login);
     context.line("Checking " + name + " …");
     String script =
         HostInstaller.functions() + HostInstaller.script(HostSession.class, "add-node.sh");
@@ -52,6 +53,10 @@ final class HostSession implements Closeable {
     }
   }
 
+  static String nameOf(SshLogin login) {
+    return login.target().url().substring("ssh://".length());
+  }
+
   String name() {
     return session.name();
   }
@@ -64,9 +69,11 @@ final class HostSession implements Closeable {
     session.sendLine("inspect");
     String hostname = text("hostname");
     boolean hasApt = !text("apt").isEmpty();
+    List<String> missing = list("missing", " ");
+    List<HostDisk> disks =
+        list("disks", ";").stream().flatMap(disk -> HostDisk.parse(disk).stream()).toList();
     var software =
-        new HostFacts.Software(
-            installer.platform(), installer.formats(), hasApt, list("missing", " "));
+        new HostFacts.Software(installer.platform(), installer.formats(), hasApt, missing, disks);
     var engine = new HostFacts.Engine(text("engine"), list("projects", " "));
     HostNetwork network = HostNetwork.parse(list("addresses", ";"), list("routes", ";"));
     String version = text("version");

@@ -56,7 +56,7 @@ public final class NodeAddCommand {
     Archives archives = Archives.read(flags);
     try (HostSession host = HostSessions.openOne(context, login)) {
       SetupRequest request = request(host.inspect(), flags, archives);
-      SwarmFacts swarm = NodeEnrollment.readSwarm(context);
+      SwarmFacts swarm = SwarmFactsReader.read(context, Map.of());
       SetupPlan plan = SetupPlanner.nodeAdd(request, swarm);
       SetupCommand.accept(context, plan);
       SetupPlan.Step step = plan.steps().getFirst();

@@ -8,9 +8,7 @@ import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews.NewJoinToken;
 import dev.swarm.cli.json.SwarmBodies.CreatedJoinToken;
-import dev.swarm.core.net.HostPort;
 import dev.swarm.core.setup.SetupPlan;
-import dev.swarm.core.setup.SwarmFacts;
 import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
@@ -41,20 +39,7 @@ final class NodeEnrollment {
     id = step.addsNode() ? "" : step.host().daemon().nodeId();
   }
 
-  static SwarmFacts readSwarm(CommandContext manager) throws IOException {
-    return new SwarmFacts(ApiObjects.nodes(manager).stream().map(NodeEnrollment::member).toList());
-  }
-
-  private static SwarmFacts.Member member(Node node) {
-    return new SwarmFacts.Member(
-        node.getId(),
-        node.getDescription().getHostname(),
-        node.getDescription().getProgram(),
-        isReady(node),
-        node.hasManagerStatus() ? HostPort.manager(node.getManagerStatus().getAddr()).host() : "");
-  }
-
-  private static boolean isReady(Node node) {
+  static boolean isReady(Node node) {
     return node.getStatus().getState() == NodeStatus.State.READY;
   }
 

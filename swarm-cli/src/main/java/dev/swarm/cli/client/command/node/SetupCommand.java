@@ -87,7 +87,12 @@ public final class SetupCommand {
               pool);
       SetupPlan plan = SetupPlanner.setup(request, runner.findSwarm(facts));
       accept(context, plan);
-      if (plan.changesNothing()) {
+      if (runner.replacesContext()) {
+        context.warn(
+            "WARNING: no host of context %s is in its swarm any more, so the context will refer to another swarm; to recover the former swarm instead, use 'swarm restore'"
+                .formatted(name));
+      }
+      if (plan.changesNothing() && !runner.replacesContext()) {
         context.line("All hosts are already nodes of the swarm.");
       } else {
         context.print(SetupPlanFormatter.render(name, plan));
@@ -99,9 +104,10 @@ public final class SetupCommand {
         throw new IOException(
             Reason.of(e) + "\nFix the cause, and repeat the command to continue.", e);
       }
+      ContextCommands.select(context, name);
+      context.line("The swarm is set up, and the current context is " + name + ".");
+      plan.formerMembers().forEach(former -> context.warn(SetupPlanFormatter.remainder(former)));
     }
-    ContextCommands.select(context, name);
-    context.line("The swarm is set up, and the current context is " + name + ".");
     return 0;
   }
 

@@ -1,29 +1,44 @@
 package dev.swarm.cli.client.command.node;
 
+import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.context.ClientContext;
 import dev.swarm.cli.context.ContextStore;
+import dev.swarm.cli.context.SshLogin;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.setup.FormerMember;
 import dev.swarm.core.setup.HostFacts;
 import dev.swarm.core.setup.SetupPlan;
 import dev.swarm.core.setup.SetupPlan.Action;
 import dev.swarm.core.setup.SetupPlan.Step;
 import dev.swarm.core.setup.SwarmFacts;
+import docker.swarmkit.v1.Node;
+import docker.swarmkit.v1.NodeRole;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** Finds the swarm of {@code swarm setup}, executes the plan, and records each node's login. */
 final class SetupRunner implements Closeable {
+  private static final Duration DEMOTION_TIMEOUT = Duration.ofMinutes(1);
+
   private final CommandContext terminal;
   private final HostSessions hosts;
   private final ContextStore contexts;
   private final String name;
   private Optional<CommandContext> manager = Optional.empty();
+
+  /** Whether the stored context must forget its swarm, because none of its hosts is in it. */
+  private boolean replacesContext;
 
   SetupRunner(CommandContext terminal, HostSessions hosts, ContextStore contexts, String name) {
     this.terminal = terminal;
@@ -34,26 +49,21 @@ final class SetupRunner implements Closeable {
 
   /** Returns the swarm of the stored context or, without one, that of the named managers. */
   SwarmFacts findSwarm(List<HostFacts> facts) throws IOException {
-    boolean stored = contexts.names().contains(name);
-    ClientContext named = ClientContext.EMPTY;
-    for (HostFacts host : facts) {
-      String id = host.daemon().nodeId();
-      if (host.daemon().state() == HostFacts.State.MANAGER
-          && (!stored || contexts.logins(name).containsKey(id))) {
-        named = named.withNode(id, hosts.of(host).login(), true);
-      }
+    if (!contexts.names().contains(name)) {
+      return swarmOf(managers(facts, _ -> true), Map.of());
     }
-    if (!named.hosts().isEmpty()) {
-      connect(named);
-      return NodeEnrollment.readSwarm(manager.orElseThrow());
-    }
-    if (!stored) {
-      return SwarmFacts.NONE;
+    ClientContext stored = contexts.load(name);
+    ClientContext known = managers(facts, stored.logins()::containsKey);
+    if (!known.hosts().isEmpty()) {
+      return swarmOf(known, stored.logins());
     }
     try {
-      connect(contexts.load(name));
-      return NodeEnrollment.readSwarm(manager.orElseThrow());
+      return swarmOfContext(stored);
     } catch (IOException | IllegalArgumentException e) {
+      if (hasLostAllHosts(stored, facts)) {
+        replacesContext = true;
+        return swarmOf(managers(facts, _ -> true), Map.of());
+      }
       throw new IOException(
           ("context %1$s already exists, but its swarm does not answer: %2$s\n"
                   + "To create a new swarm, choose another name, or run 'swarm context rm --force"
@@ -63,12 +73,64 @@ final class SetupRunner implements Closeable {
     }
   }
 
+  boolean replacesContext() {
+    return replacesContext;
+  }
+
+  private ClientContext managers(List<HostFacts> facts, Predicate<String> nodeIds) {
+    ClientContext named = ClientContext.EMPTY;
+    for (HostFacts host : facts) {
+      String id = host.daemon().nodeId();
+      if (host.daemon().state() == HostFacts.State.MANAGER && nodeIds.test(id)) {
+        named = named.withNode(id, hosts.of(host).login(), true);
+      }
+    }
+    return named;
+  }
+
+  private SwarmFacts swarmOf(ClientContext managers, Map<String, SshLogin> logins)
+      throws IOException {
+    close();
+    if (managers.hosts().isEmpty()) {
+      return SwarmFacts.NONE;
+    }
+    connect(managers);
+    return SwarmFactsReader.read(manager.orElseThrow(), logins);
+  }
+
+  /** An older client's context has no ID, so only its nodes show whose manager has answered. */
+  private SwarmFacts swarmOfContext(ClientContext stored) throws IOException {
+    SwarmFacts swarm = swarmOf(stored, stored.logins());
+    if (stored.swarmId().isEmpty()
+        && stored.tls().isEmpty()
+        && !stored.logins().isEmpty()
+        && stored.logins().keySet().stream().allMatch(id -> swarm.member(id).isEmpty())) {
+      throw new IOException("a host of another swarm has answered: name one of the managers");
+    }
+    return swarm;
+  }
+
+  /** Whether the command names every host of the context, and none is the node that it was. */
+  private boolean hasLostAllHosts(ClientContext stored, List<HostFacts> facts) {
+    return stored.tls().isEmpty()
+        && !stored.logins().isEmpty()
+        && facts.stream()
+            .filter(host -> !stored.logins().containsKey(host.daemon().nodeId()))
+            .map(host -> hosts.of(host).login().target().url())
+            .toList()
+            .containsAll(stored.hosts());
+  }
+
   private void connect(ClientContext swarm) {
     ApiClient api = new ApiClient(swarm.endpoint());
     manager = Optional.of(new CommandContext(api, terminal.clientEnvironment()));
   }
 
   void execute(SetupPlan plan, Archives archives) throws IOException {
+    // A dead voter could deny the quorum that a promotion needs.
+    for (FormerMember former : plan.demotions()) {
+      demote(former.node());
+    }
     String settings = manager.isEmpty() ? "" : HostInstaller.swarmSettings(manager.get());
     hosts.forEach(
         plan.steps().stream().filter(Step::addsNode).toList(),
@@ -87,6 +149,34 @@ final class SetupRunner implements Closeable {
     for (Step step : steps(plan, Action.PROMOTE, Action.JOIN)) {
       enroll(step);
     }
+    forgetFormerMembers();
+  }
+
+  private void demote(SwarmFacts.Member node) throws IOException {
+    terminal.line("Demoting the former manager " + node.hostname() + " (" + node.id() + ") …");
+    CommandContext swarm = manager.orElseThrow();
+    NodeUpdateCommand.change(
+        swarm, node.id(), swarm.node(node.id()), spec -> spec.setDesiredRole(NodeRole.WORKER));
+    DaemonPoller poller = new DaemonPoller(swarm, "the demotion");
+    if (!poller
+        .deadline(DEMOTION_TIMEOUT)
+        .await(() -> !poller.retry(() -> ApiObjects.node(swarm, node.id())).hasManagerStatus())) {
+      throw new IOException(
+          "node %s did not leave the Raft group within %d s: see 'swarm health'"
+              .formatted(node.id(), DEMOTION_TIMEOUT.toSeconds()));
+    }
+  }
+
+  private void forgetFormerMembers() throws IOException {
+    Set<String> nodeIds = new HashSet<>();
+    Set<String> managerIds = new HashSet<>();
+    for (Node node : ApiObjects.nodes(manager.orElseThrow())) {
+      nodeIds.add(node.getId());
+      if (node.hasManagerStatus()) {
+        managerIds.add(node.getId());
+      }
+    }
+    contexts.change(name, context -> context.retaining(nodeIds, managerIds));
   }
 
   /** Returns the steps with one of the actions, managers first. */
@@ -100,8 +190,9 @@ final class SetupRunner implements Closeable {
   private void init(Step step, SetupPlan plan) throws IOException {
     HostSession first = hosts.of(step.host());
     terminal.line("Initializing the swarm on " + first.name() + " …");
-    remember(step, first.init(step.address(), plan.pool().orElseThrow()));
-    connect(contexts.load(name));
+    String nodeId = first.init(step.address(), plan.pool().orElseThrow());
+    connect(ClientContext.EMPTY.withNode(nodeId, first.login(), true));
+    remember(step, nodeId);
     String settings = HostInstaller.swarmSettings(manager.orElseThrow());
     try {
       hosts.forEach(steps(plan, Action.JOIN), (host, _) -> host.checkConnection(settings));
@@ -125,13 +216,23 @@ final class SetupRunner implements Closeable {
   }
 
   private void remember(Step step, String nodeId) throws IOException {
-    contexts.addNode(name, nodeId, hosts.of(step.host()).login(), step.manager());
+    String swarmId = manager.orElseThrow().swarm().path("ID").asText();
+    SshLogin login = hosts.of(step.host()).login();
+    boolean replaces = replacesContext;
+    contexts.change(
+        name,
+        stored ->
+            (replaces ? ClientContext.EMPTY : stored)
+                .forSwarm(swarmId)
+                .withNode(nodeId, login, step.manager()));
+    replacesContext = false;
   }
 
   @Override
   public void close() throws IOException {
     if (manager.isPresent()) {
       manager.get().api().close();
+      manager = Optional.empty();
     }
   }
 }

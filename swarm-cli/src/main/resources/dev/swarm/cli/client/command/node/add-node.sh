@@ -51,10 +51,19 @@ inspect_daemon() {
   fi
 }
 
+# Prints the directory $1, its free MiB and its mount options.
+describe_disk() {
+  existing=$1
+  [ -d "$existing" ] || existing=/
+  free=$(df -Pm "$existing" | awk 'NR == 2 { print $4 }')
+  echo "$1 $free $(findmnt --noheadings --output VFS-OPTIONS --target "$existing/" | tail -n 1);"
+}
+
 inspect() {
   say "hostname $(uname -n)"
   say "apt $(command -v apt-get)"
   say "missing $(missing_packages)"
+  say "disks $(for directory in /opt /usr/lib /var/lib; do describe_disk $directory; done)"
   say "engine $(engine_state)"
   say "projects $(timeout 30 docker ps --format '{{.Label "com.docker.compose.project"}}' | sort -u)"
   say "addresses $(ip -o address show up scope global | tr '\n' ';')"

@@ -69,7 +69,7 @@ receive_archive() {
 # Unpacks the .tar.gz file $1 in the existing directory $2.
 unpack_archive() {
   why=$(tar -xzf "$1" --strip-components=1 --no-same-owner --no-same-permissions -C "$2" 2>&1) ||
-    fail "cannot unpack Swarm in $2: $why"
+    fail "cannot unpack Swarm in $2: $(printf '%s\n' "$why" | head -n 1)"
 }
 
 describe() {

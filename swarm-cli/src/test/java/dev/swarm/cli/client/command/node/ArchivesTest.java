@@ -78,8 +78,8 @@ final class ArchivesTest {
     Archives archives = read(tar("swarm", "1.2.3"), deb);
     assertEquals(
         List.of(
-            new Distribution("file0", Format.TAR, "1.2.3", "arm64", 38),
-            new Distribution("file1", Format.DEB, "1.2.3", "arm64", 38)),
+            new Distribution("file0", Format.TAR, "1.2.3", "arm64", 38, 1),
+            new Distribution("file1", Format.DEB, "1.2.3", "arm64", 38, 1)),
         archives.distributions());
     assertEquals(
         Optional.of(HexFormat.of().formatHex(Sha256.of(deb.getBytes(ISO_8859_1)))),

@@ -1,0 +1,57 @@
+package dev.swarm.cli.client.command.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.ApiObjects;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.context.SshLogin;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.VolumeJsonMappings;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.setup.SwarmFacts;
+import dev.swarm.core.text.Printable;
+import dev.swarm.v1.VolumeCopy;
+import docker.swarmkit.v1.Node;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Asks a manager for the input of {@code SetupPlanner}. */
+final class SwarmFactsReader {
+  private SwarmFactsReader() {}
+
+  /** {@code logins} are the stored logins by node ID. */
+  static SwarmFacts read(CommandContext manager, Map<String, SshLogin> logins) throws IOException {
+    List<SwarmFacts.Member> members = new ArrayList<>();
+    for (Node node : ApiObjects.nodes(manager)) {
+      boolean ready = NodeEnrollment.isReady(node);
+      String managerIp =
+          node.hasManagerStatus() ? HostPort.manager(node.getManagerStatus().getAddr()).host() : "";
+      SshLogin login = logins.get(node.getId());
+      members.add(
+          new SwarmFacts.Member(
+              node.getId(),
+              Printable.of(node.getDescription().getHostname()),
+              node.getDescription().getProgram(),
+              ready,
+              managerIp,
+              new SwarmFacts.LastHost(
+                  login == null ? "" : HostSession.nameOf(login),
+                  managerIp.isEmpty() ? node.getStatus().getAddr() : managerIp,
+                  ready ? List.of() : volumes(manager, node.getId()))));
+    }
+    return new SwarmFacts(members);
+  }
+
+  private static List<String> volumes(CommandContext manager, String nodeId) throws IOException {
+    if (!manager.hasFeatureLevel(FeatureLevel.DEPLOYS)) {
+      return List.of();
+    }
+    JsonNode listing = manager.api().get(RequestTarget.of("swarm", "volumes").with("node", nodeId));
+    return VolumeJsonMappings.readList(listing).getCopiesList().stream()
+        .filter(copy -> copy.getState() != VolumeCopy.State.SHARED)
+        .map(copy -> Printable.of(copy.getName()))
+        .toList();
+  }
+}
