@@ -195,7 +195,7 @@ public final class ProjectEjection {
     if (!moves.isEmpty()) {
       throw refusal(
           "other nodes have its volumes %s; run 'swarm volume move %s %s', which also moves the volumes that are used with it, and try again"
-              .formatted(String.join(", ", moves), moves.getFirst(), node.name()));
+              .formatted(String.join(", ", moves), moves.getFirst(), node.idText()));
     }
   }
 

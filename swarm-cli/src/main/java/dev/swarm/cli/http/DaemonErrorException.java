@@ -42,6 +42,11 @@ public final class DaemonErrorException extends IOException {
     return verbatim.contains("will continue in the background");
   }
 
+  /** Whether a node cannot be removed yet, because it is still leaving the Raft group. */
+  public boolean isDemotionUnfinished() {
+    return WireMarker.DEMOTION_UNFINISHED.isIn(verbatim);
+  }
+
   public boolean isAlreadyInSwarm() {
     return verbatim.contains("already part of a swarm");
   }

@@ -10,8 +10,10 @@ import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.HostPathRule;
+import dev.swarm.core.volume.VolumeRemedy;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.PendingTask;
@@ -140,7 +142,7 @@ public final class DrainRisks {
           "%s would stay pending: %s"
               .formatted(
                   summary(pending.stream().map(PendingTask::getTask).toList()),
-                  pending.getFirst().getReason()));
+                  predictedReason(pending.getFirst())));
     }
     List<String> separations = separations();
     problems.addAll(separations);
@@ -165,6 +167,12 @@ public final class DrainRisks {
                 .formatted(snapshot.nodeName(node), String.join("; ", problems)));
     return Optional.of(
         new Rejection(refused.kind(), refused.message() + ". Use " + String.join("; ", remedies)));
+  }
+
+  /** The prediction assumes the drain, so it advises activating a node that is still active. */
+  private String predictedReason(PendingTask task) {
+    String activate = VolumeRemedy.ACTIVATE_NODE.suffix(NodeNames.argument(snapshot, node));
+    return task.getReason().replace(activate, "");
   }
 
   private boolean isAccepted(PendingTask task) {

@@ -8,6 +8,8 @@ import java.time.Instant;
 
 /** Formats the health message for tasks that are not rescheduled although their node is Down. */
 final class DownNodeMessageFormatter {
+  private static final String RECOVER = "recover its data with the steps for that Down node";
+
   private DownNodeMessageFormatter() {}
 
   /**
@@ -15,9 +17,6 @@ final class DownNodeMessageFormatter {
    * commands.
    */
   static void describe(Wait wait, String node, String restore, Instant now, ProblemList problems) {
-    String drain =
-        "to reschedule now, without the node's local volumes, run 'swarm node update --availability drain %s'"
-            .formatted(node);
     String nextStep =
         switch (wait.kind()) {
           case DELAY ->
@@ -35,11 +34,20 @@ final class DownNodeMessageFormatter {
                 wait.tasks() == 1 ? "task waits" : "tasks wait",
                 node,
                 nextStep),
-        wait.kind() == NodeWaits.Kind.NO_OTHER_NODE
-            ? restore.isEmpty()
-                ? "bring the node back, or add a suitable node"
-                : "bring the node back; " + restore + "the service also needs a suitable node"
-            : "bring the node back; " + restore + drain);
+        remedy(wait, node, !restore.isEmpty()));
+  }
+
+  private static String remedy(Wait wait, String node, boolean recoverable) {
+    boolean stranded = wait.kind() == NodeWaits.Kind.NO_OTHER_NODE;
+    if (recoverable) {
+      return "bring the node back, or "
+          + RECOVER
+          + (stranded ? "; the service also needs a suitable node" : "");
+    }
+    return stranded
+        ? "bring the node back, or add a suitable node"
+        : "bring the node back; to reschedule now, without the node's local volumes, run 'swarm node update --availability drain %s'"
+            .formatted(node);
   }
 
   /** Neither a drain nor a timeout releases tasks from a project's host path. */
@@ -49,8 +57,9 @@ final class DownNodeMessageFormatter {
         wait.serviceName(),
         "service %s waits for Down node %s, which has host path %s"
             .formatted(wait.serviceName(), wait.nodeName(), path),
-        (restore.isEmpty() ? "" : restore + "otherwise ")
-            + "bring the node back, or restore the path on another node and give its services the"
-            + " constraint node.hostname==NODE");
+        restore.isEmpty()
+            ? "bring the node back, or restore the path on another node and give its services the"
+                + " constraint node.hostname==NODE"
+            : "bring the node back, or " + RECOVER);
   }
 }

@@ -38,8 +38,8 @@ final class ManagerHealthRules {
             name,
             "%s (%s) does not respond: %s".formatted(who, manager.address(), manager.silence()),
             ". ",
-            "Start its daemon, or run 'swarm info' on its node for the cause; if the manager is permanently lost, demote and remove it: run 'swarm node demote %s' and 'swarm node rm --force %s', then add a new manager"
-                .formatted(name, name));
+            "Start its daemon, or run 'swarm info' on its node for the cause; if the manager is permanently lost, "
+                + replacement(manager, name, facts));
       }
       return;
     }
@@ -58,6 +58,18 @@ final class ManagerHealthRules {
                   DurationAndSizeFormatter.bytes(answer.disk().logBytes())),
           "free up space in its --data-dir; a manager stops if it cannot write the log");
     }
+  }
+
+  /** A removal is advised only for a Down node, together with the restore of its data. */
+  private static String replacement(ManagerHealth manager, String name, HealthFacts facts) {
+    boolean down =
+        facts.nodes().stream()
+            .anyMatch(
+                node ->
+                    node.id().value().equals(manager.id()) && NodeHealthRules.isReportedDown(node));
+    return down
+        ? "follow the steps for Down node " + name
+        : "demote it: run 'swarm node demote %s', then add a new manager".formatted(name);
   }
 
   private static void check(String name, String who, Answer answer, ProblemList problems) {

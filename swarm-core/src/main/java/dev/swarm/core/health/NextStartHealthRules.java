@@ -11,6 +11,7 @@ import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
 import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.HostPathLimits;
@@ -103,7 +104,7 @@ final class NextStartHealthRules {
                           other.volume(),
                           state.nodeName(other.node())),
                   "bring them together, for example with 'swarm volume move %s %s'"
-                      .formatted(other.volume(), node.name())));
+                      .formatted(other.volume(), NodeNames.argument(state, node.id()))));
     }
     // A node's outage is a problem of its own, unless the node is drained.
     if (!node.isDrained() && (!node.isReady() || node.lacksItsEngine())) {
@@ -130,7 +131,8 @@ final class NextStartHealthRules {
                 "change the node or the service's placement" + move)
             : new Obstacle(
                 where + (node.isDrained() ? "is drained" : "is paused"),
-                "run 'swarm node update --availability active %s'%s".formatted(node.name(), move)));
+                "run 'swarm node update --availability active %s'%s"
+                    .formatted(NodeNames.argument(state, node.id()), move)));
   }
 
   private static Optional<Obstacle> hostPathObstacle(Snapshot state, Service service) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.backup.NodeData;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
@@ -9,6 +10,7 @@ import dev.swarm.core.text.DurationAndSizeFormatter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 
 /** Reports a node's problems, such as downtime, an expiring certificate or clock skew. */
 final class NodeHealthRules {
@@ -24,20 +26,23 @@ final class NodeHealthRules {
 
   /**
    * Adds the node's problems; {@code nodeReference} is the name or ID to use in suggested commands.
-   * {@code rejoin} is the node's {@link #rejoinRemedy}.
+   * {@code downRemedy} is the node's {@link #rejoinRemedy}.
    */
   static void check(
-      NodeHealth node, String nodeReference, String rejoin, Instant now, ProblemList problems) {
+      NodeHealth node,
+      String nodeReference,
+      Function<String, String> downRemedy,
+      Instant now,
+      ProblemList problems) {
     String who = "node " + node.name();
     String age = DurationAndSizeFormatter.time(Duration.between(node.since(), now));
     boolean down = node.state() == Node.State.DOWN;
-    if (down && !node.drained()) {
+    if (isReportedDown(node)) {
       problems.add(
           ProblemKind.NODE_DOWN,
           nodeReference,
           who + " has been down for " + age,
-          "start its daemon%s; if the node is permanently gone, remove it: run 'swarm node rm %s'; if the downtime is planned, drain it"
-              .formatted(rejoin, nodeReference));
+          downRemedy.apply(nodeReference));
     }
     if (node.state() == Node.State.DISCONNECTED && !node.drained()) {
       problems.add(
@@ -83,11 +88,32 @@ final class NodeHealthRules {
                     "enable time synchronization on both (chrony, systemd-timesyncd)"));
   }
 
+  /** Whether the node has the problem that lists the steps to replace it. */
+  static boolean isReportedDown(NodeHealth node) {
+    return node.state() == Node.State.DOWN && !node.drained();
+  }
+
+  /** Returns the remedy for a Down node, given the word that selects the node in a command. */
+  static Function<String, String> rejoinRemedy(
+      NodeHealth node, List<ManagerHealth> managers, Snapshot state) {
+    return nodeReference -> {
+      NodeData data = NodeData.of(state, node.id());
+      boolean manager =
+          node.manager() || managers.stream().anyMatch(one -> one.id().equals(node.id().value()));
+      return "start its daemon%s; if the node is permanently gone, %s%s"
+          .formatted(
+              rejoin(node, managers, state),
+              LostNodeRemedy.of(state, nodeReference, manager, data),
+              // A drain would let the tasks start without their data.
+              data.isEmpty() ? "; if the downtime is planned, drain it" : "");
+    };
+  }
+
   /**
    * Returns a further remedy for a Down worker that may know none of the present managers, or else
    * an empty string. A promotion and a new address both change the manager's node.
    */
-  static String rejoinRemedy(NodeHealth node, List<ManagerHealth> managers, Snapshot state) {
+  static String rejoin(NodeHealth node, List<ManagerHealth> managers, Snapshot state) {
     Instant lastContact = node.since().minus(DOWN_DELAY_MAX);
     boolean allAreNew =
         managers.stream()

@@ -136,7 +136,7 @@ final class VolumeHealthRules {
                         "volume %s and its tasks stay on drained node %s, because the move failed (%s)"
                             .formatted(copy.name(), node.name(), move.message()),
                         "to try again, run 'swarm node drain --move-volumes %s'; to stop the tasks, use --stop-pinned instead"
-                            .formatted(node.name())));
+                            .formatted(NodeNames.argument(state, node.id()))));
       }
     }
   }

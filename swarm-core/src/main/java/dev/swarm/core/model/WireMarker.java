@@ -16,6 +16,8 @@ public enum WireMarker {
   /** In a warning or a failed check: the engine is part of a Docker swarm. */
   ADOPTION_HINT("swarm adopt --check", Position.ANYWHERE),
   NETWORK_USED_BY_TASK("in use by task", Position.ANYWHERE),
+  /** In the refusal to remove a node: a later attempt can succeed. */
+  DEMOTION_UNFINISHED("its demotion has not finished", Position.ANYWHERE),
   /** Some nodes did not deliver their logs. */
   INCOMPLETE_LOGS("warning: incomplete log stream", Position.START),
   UNKNOWN_GRPC_METHOD("unknown gRPC method", Position.ANYWHERE);

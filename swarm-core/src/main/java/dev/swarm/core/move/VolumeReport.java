@@ -6,6 +6,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.VolumeKind;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.volume.VolumeConflict;
@@ -167,7 +168,7 @@ public final class VolumeReport {
         .setId(move.id())
         .setName(name)
         .setSourceNodeId(move.source().value())
-        .setSourceNodeName(snapshot.nodeName(move.source()))
+        .setSourceNodeName(NodeNames.argument(snapshot, move.source()))
         .setDestinationNodeId(move.destination().value())
         .setDestinationNodeName(
             move.destination().isNone() ? "" : snapshot.nodeName(move.destination()))

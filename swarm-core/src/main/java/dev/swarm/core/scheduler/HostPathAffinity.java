@@ -3,6 +3,7 @@ package dev.swarm.core.scheduler;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.placement.Room;
 import dev.swarm.core.scheduler.VolumeAffinity.Choice;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.volume.HostPathLimits;
@@ -48,13 +49,16 @@ record HostPathAffinity(Snapshot snapshot, HostPathLimits limits) {
       return waitFor(
           "%s, and node %s, which has volume %s"
                   .formatted(where, snapshot.nodeName(apart.get().node()), volume)
-              + VolumeRemedy.MOVE_TO_PATH.suffix(volume, node.name()));
+              + VolumeRemedy.MOVE_TO_PATH.suffix(volume, NodeNames.argument(snapshot, node.id())));
     }
     if (byVolumes instanceof Choice.Return(Room room) && room.node().id().equals(node.id())) {
       return byVolumes;
     }
     if (node.isDrained()) {
-      return waitFor(where + " but is drained" + VolumeRemedy.ACTIVATE_NODE.suffix(node.name()));
+      return waitFor(
+          where
+              + ", to become active"
+              + VolumeRemedy.ACTIVATE_NODE.suffix(NodeNames.argument(snapshot, node.id())));
     }
     // The remedies for a volume's node would not release the task from its path.
     Choice byPath =

@@ -454,7 +454,9 @@ final class VolumeAffinity {
     }
     if ((node.isDrained() || node.drain().filter(Drain::keepVolumes).isPresent())
         && !service.isSystem()) {
-      String remedy = ", to become active" + VolumeRemedy.ACTIVATE_NODE.suffix(node.name());
+      String remedy =
+          ", to become active"
+              + VolumeRemedy.ACTIVATE_NODE.suffix(NodeNames.argument(snapshot, node.id()));
       return new Choice.Wait(describe(task, node) + remedy, Instant.MAX);
     }
     return place(task, node, needs, problem -> await(task, node, problem));
@@ -585,7 +587,7 @@ final class VolumeAffinity {
                 takesAlong
                     ? "drain --allow-pending --leave-volumes"
                     : "update --availability drain",
-                node.name());
+                NodeNames.argument(snapshot, node.id()));
     return timeouts.waitForData(task, node, homes(task), reason);
   }
 

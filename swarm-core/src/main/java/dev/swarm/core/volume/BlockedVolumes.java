@@ -4,6 +4,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.State;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
@@ -53,7 +54,8 @@ final class BlockedVolumes {
       if (former.isPresent()) {
         return Optional.of(
             "whose new host name changes volume %s to %s".formatted(former.get().name(), name)
-                + VolumeRemedy.KEEP_NAME.suffix(former.get().name(), node.name()));
+                + VolumeRemedy.KEEP_NAME.suffix(
+                    former.get().name(), NodeNames.argument(snapshot, node.id())));
       }
     }
     return Optional.empty();

@@ -365,10 +365,9 @@ class HealthRulesTest {
     ManagerHealth known = manager("m1", WELL);
     ManagerHealth promoted = manager("m2", WELL);
 
-    assertEquals(
-        "", NodeHealthRules.rejoinRemedy(down, List.of(known, promoted), cluster.snapshot()));
+    assertEquals("", NodeHealthRules.rejoin(down, List.of(known, promoted), cluster.snapshot()));
     assertTrue(
-        NodeHealthRules.rejoinRemedy(down, List.of(promoted), cluster.snapshot())
+        NodeHealthRules.rejoin(down, List.of(promoted), cluster.snapshot())
             .contains("run 'swarm join --rejoin m2:2377'"));
   }
 

@@ -225,6 +225,6 @@ class VolumeConflictTest extends MarkedVolumeScenario {
 
     assertContains(
         "swarm volume resolve --keep", Diagnoses.of(cluster).problems().getFirst().getRemedy());
-    assertContains("--keep %s data'; to reschedule now".formatted(again.value()), health());
+    assertContains("--keep %s data'; then remove it".formatted(again.value()), health());
   }
 }

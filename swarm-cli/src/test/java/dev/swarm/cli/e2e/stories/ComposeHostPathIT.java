@@ -89,7 +89,7 @@ final class ComposeHostPathIT {
     lab.journal().step("a drain does not move the tasks");
     expectFailure("which has host path " + MEDIA, manager.swarm("node", "drain", worker.name()));
     manager.swarm("node", "drain", "--stop-pinned", worker.name()).ok();
-    awaitHealth("which has host path " + MEDIA + " but is drained");
+    awaitHealth("which has host path " + MEDIA + ", to become active");
     manager.swarm("node", "update", "--availability=active", worker.name()).ok();
     up().ok();
 

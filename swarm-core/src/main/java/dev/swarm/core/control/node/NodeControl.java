@@ -17,6 +17,7 @@ import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
@@ -216,11 +217,17 @@ public final class NodeControl {
   }
 
   private static Optional<Rejection> irremovable(Node node, boolean force) {
-    if (node.spec().getDesiredRole() == NodeRole.MANAGER || node.role() == NodeRole.MANAGER) {
+    if (node.spec().getDesiredRole() == NodeRole.MANAGER) {
       return Optional.of(
           Refuse.precondition(
               "node %s is a cluster manager: it must be demoted to worker before removal"
                   .formatted(node.name())));
+    }
+    if (node.role() == NodeRole.MANAGER) {
+      return Optional.of(
+          Refuse.precondition(
+              "node %s is a cluster manager, because %s: try again later"
+                  .formatted(node.name(), WireMarker.DEMOTION_UNFINISHED.text())));
     }
     // After an election all nodes are Unknown for a while, and most of them are alive.
     boolean maybeAlive =

@@ -12,6 +12,7 @@ import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
@@ -234,7 +235,7 @@ public final class DataGate {
           home,
           false,
           "the latest copy of volume %2$s is gone, so the tasks of service %1$s start without that"
-              + " data. To use the older copy on node %3$s, run 'swarm volume resolve --keep %3$s"
+              + " data. To use the older copy on node %3$s, run 'swarm volume resolve --keep %4$s"
               + " %2$s'.",
           service);
     }
@@ -322,7 +323,12 @@ public final class DataGate {
   }
 
   private void add(Home home, boolean unmounted, String format, Service service) {
-    String text = format.formatted(service.name(), home.volume(), before.nodeName(home.node()));
+    String text =
+        format.formatted(
+            service.name(),
+            home.volume(),
+            before.nodeName(home.node()),
+            NodeNames.argument(before, home.node()));
     losses.add(new Loss(home.volume(), unmounted, text));
   }
 }

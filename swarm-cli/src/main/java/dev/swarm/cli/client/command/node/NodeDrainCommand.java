@@ -14,12 +14,14 @@ import dev.swarm.cli.json.ApiTimeFormatter;
 import dev.swarm.cli.json.DrainJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.progress.DrainProgress;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainedTask;
+import dev.swarm.v1.Progress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -76,7 +78,7 @@ public final class NodeDrainCommand {
     NodeDrainWatcher.parse(status).getWarningsList().forEach(context::warn);
 
     if (format.isEmpty()) {
-      status = follow(context, status, flags.on("wait"));
+      status = follow(context, operands.getFirst(), status, flags.on("wait"));
     } else {
       status = flags.on("wait") ? new NodeDrainWatcher(context, _ -> {}).await(status) : status;
       context.print(
@@ -112,9 +114,12 @@ public final class NodeDrainCommand {
     return request.build();
   }
 
-  /** Prints the drain's progress, and returns the last status. */
-  private static JsonNode follow(CommandContext context, JsonNode first, boolean wait)
-      throws IOException {
+  /**
+   * Prints the drain's progress, and returns the last status. Advised commands repeat the user's
+   * {@code reference} to the node, because another node may have the same host name.
+   */
+  private static JsonNode follow(
+      CommandContext context, String reference, JsonNode first, boolean wait) throws IOException {
     DrainStatus status = NodeDrainWatcher.parse(first);
     String node = Printable.of(status.getHostname());
     NodeDrainWatcher watcher = new NodeDrainWatcher(context, context::line);
@@ -128,10 +133,11 @@ public final class NodeDrainCommand {
     var _ = watcher.show(status);
     JsonNode last = wait ? watcher.await(first) : first;
     context.line(
-        wait || status.getComplete()
+        wait || DrainProgress.of(status).getState() == Progress.State.DONE
             ? "Node %s is drained. To use it again, run 'swarm node update --availability active %s'."
-                .formatted(node, node)
-            : "To follow the drain, run 'swarm node drain --status --wait %s'.".formatted(node));
+                .formatted(node, reference)
+            : "To follow the drain, run 'swarm node drain --status --wait %s'."
+                .formatted(reference));
     return last;
   }
 
