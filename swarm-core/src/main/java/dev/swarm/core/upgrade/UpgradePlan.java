@@ -1,5 +1,6 @@
 package dev.swarm.core.upgrade;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.spec.UpgradePin;
 import dev.swarm.core.upgrade.UpgradeFacts.Operations;
@@ -127,6 +128,28 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
                     .formatted(stack, stack));
   }
 
+  /**
+   * Describes the last step, if the swarm has a proxy: each version writes its own configuration.
+   */
+  public Optional<String> proxyReplacement(String version) {
+    if (order().stream().noneMatch(UpgradeNode::isManager)
+        || facts.services().stream()
+            .map(Replicas::service)
+            .noneMatch(ProxyObject.SERVICE::equals)) {
+      return Optional.empty();
+    }
+    boolean sameVersion =
+        facts.managers().stream().allMatch(node -> node.version().equals(version));
+    boolean drains = facts.swarm().getFeatureLevel() >= FeatureLevel.PROJECT_STATE;
+    return Optional.of(
+        "The leader then %s the HTTPS proxy's tasks, and starts the new ones first. %s"
+            .formatted(
+                sameVersion ? "may replace" : "replaces",
+                drains
+                    ? "The old tasks finish their connections, for up to an hour."
+                    : "Open connections, such as WebSockets, end within 30 s. That happens again after 'swarm upgrade --finish'."));
+  }
+
   /** Returns the side effects of the daemons' restarts. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
@@ -135,10 +158,6 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
         warnings.add(
             "with fewer than three managers, the swarm accepts no changes while a manager"
                 + " restarts; tasks keep running");
-      }
-      if (facts.services().stream().map(Replicas::service).anyMatch(ProxyObject.SERVICE::equals)) {
-        warnings.add(
-            "the leader may replace the HTTPS proxy's tasks, and starts the new ones first");
       }
       if (isAutolocked()) {
         warnings.add(

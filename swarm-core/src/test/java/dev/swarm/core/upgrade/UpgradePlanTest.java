@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.spec.UpgradePin;
 import dev.swarm.core.upgrade.UpgradeFacts.Operations;
 import dev.swarm.core.upgrade.UpgradeFacts.Replicas;
@@ -228,5 +230,20 @@ class UpgradePlanTest {
     services = List.of(new Replicas("web", desired, running, crashing, fenced));
     assertEquals(worse, regression(before).isPresent());
     assertEquals(fenced, before.warnings().getLast().endsWith(": web"));
+  }
+
+  @Test
+  void thePlanNamesTheReplacementOfTheProxyAndWhatHappensToItsConnections() {
+    managers(1);
+    node("worker");
+    assertEquals(Optional.empty(), plan().proxyReplacement("0.4.0"));
+
+    services = List.of(new Replicas(ProxyObject.SERVICE, 2, 2, false, false));
+    assertReason("then replaces the HTTPS proxy's tasks", plan().proxyReplacement("0.4.0"));
+    assertReason("again after 'swarm upgrade --finish'", plan().proxyReplacement("0.4.0"));
+    assertReason("may replace", plan().proxyReplacement("0.2.0"));
+    assertEquals(Optional.empty(), plan("m1").proxyReplacement("0.4.0"));
+    swarm.setFeatureLevel(FeatureLevel.PROJECT_STATE);
+    assertReason("finish their connections", plan().proxyReplacement("0.4.0"));
   }
 }

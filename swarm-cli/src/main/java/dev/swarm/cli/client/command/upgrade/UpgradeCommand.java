@@ -108,6 +108,7 @@ public final class UpgradeCommand {
           "  %s (%s, runs %s)"
               .formatted(node.name(), node.role().name().toLowerCase(Locale.ROOT), node.version()));
     }
+    plan.proxyReplacement(version).ifPresent(context::line);
     plan.exclusions().forEach(exclusion -> context.warn("Not included: " + exclusion));
     plan.warnings().forEach(warning -> context.warn("WARNING: " + warning));
     if (DataPrompt.of(context, flags).mayAsk()
