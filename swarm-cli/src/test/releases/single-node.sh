@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2154 # record-data sets the variables
 # The part of record-data that records a swarm of one node. Backups in a repository need a manager
 # with an engine, and a swarm whose volumes are all reachable.
 
@@ -53,6 +54,7 @@ create_route_options() {
   swarm manager secret create wild-key "$dir/input/wild.key"
   post swarm/proxy/certificate \
     '{"Domain": "*.wild.example", "CertificateSecret": "wild-chain", "KeySecret": "wild-key"}'
+  # shellcheck disable=SC2016 # a bcrypt hash
   printf 'ann:$2y$05$%053d\n' 0 | swarm manager secret create staff -
   local options=(
     access-log=true allow=198.51.100.0/24 basic-auth@www.wild.example/admin=staff compress=true
@@ -75,7 +77,7 @@ run_java() {
 create_versioned_declarations() {
   for version in 1 2; do
     background "copy-$version" run_java DeclareVersion.java $version "$dir/input/copy-$version" \
-      "$(api manager swarm | jq -r .JoinTokens.Manager)" $address
+      "$(api manager swarm | jq -r .JoinTokens.Manager)" "$address"
     await api manager nodes/copy
     await grep -qx declared "$dir/copy-$version.log"
     await holds services/billing ".Spec.Labels.build == \"$version\""
@@ -99,7 +101,7 @@ create_declaration() {
 # The project has a sent directory, a sent file and an anonymous volume. A task has written to each.
 create_edited_project() {
   mkdir -p "$dir/wiki/pages"
-  for page in home about; do printf "$page 1" >"$dir/wiki/pages/$page"; done
+  for page in home about; do printf %s "$page 1" >"$dir/wiki/pages/$page"; done
   printf 'settings 1' >"$dir/wiki/settings"
   cat >"$dir/wiki/compose.yaml" <<'YAML'
 services:
@@ -177,7 +179,7 @@ create_database() {
     --no-resolve-image app:1
   printf upload >"$dir/manager-volumes/uploads/_data/file"
   (
-    cd "$dir/manager-volumes/rows/_data"
+    cd "$dir/manager-volumes/rows/_data" || exit
     printf 'row 1' >file
     mkdir -m 700 empty 'sub directory'
     printf '\0\377' >'sub directory/binary'

@@ -90,7 +90,7 @@ public final class JoinBootScriptGenerator {
 
   private static String install(String url) {
     return """
-    for attempt in $(seq 60); do
+    for _ in $(seq 60); do
       [ -x /usr/bin/swarm ] && break
       curl -fsSL --retry 10 -o /var/cache/swarm.deb '%s' && apt-get install -y /var/cache/swarm.deb
       sleep 5
@@ -106,7 +106,7 @@ public final class JoinBootScriptGenerator {
     # Lets this machine join its swarm.
     %s\
     joined() { [ "$(%s --format '{{.Swarm.LocalNodeState}}')" = active ]; }
-    for attempt in $(seq 60); do
+    for _ in $(seq 60); do
       for manager in %s; do
         joined || %s join --token %s "$manager"
         joined && rm -f %s && exit

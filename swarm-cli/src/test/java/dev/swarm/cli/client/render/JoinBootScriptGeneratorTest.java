@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.NeedsShellCheck;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -93,5 +96,16 @@ class JoinBootScriptGeneratorTest {
     assertTrue(
         script.indexOf("'https://example.org/swarm.deb'") < script.indexOf("swarm join --token"),
         script);
+  }
+
+  @Test
+  @NeedsShellCheck
+  void scriptsPassShellCheck() throws IOException {
+    for (String text :
+        List.of(ignitionScript(), cloudScript(Optional.of("https://example.org/swarm.deb")))) {
+      Path script = Files.writeString(folder.resolve("join"), text);
+      CommandResult result = ExternalCommands.run(List.of("shellcheck", script.toString()));
+      assertTrue(result.succeeded(), result::out);
+    }
   }
 }

@@ -36,8 +36,9 @@ state() {
 run_switch() {
   scope="systemd-run --scope --quiet"
   [ -d /run/systemd/system ] && $scope true </dev/null || scope=
+  # shellcheck disable=SC2086 # $scope is a command line, or empty
   if printf '%s\n' "$key" |
-    setsid -w $scope sh -c "$switch" switch "$1" >/dev/null 2>/run/swarm-adopt.log 3>&-; then
+    setsid -w $scope sh -c "${switch:?}" switch "$1" >/dev/null 2>/run/swarm-adopt.log 3>&-; then
     say switched
   else
     say "failed $(tail -n 12 /run/swarm-adopt.log)"

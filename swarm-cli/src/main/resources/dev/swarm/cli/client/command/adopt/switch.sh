@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Switches this machine between Docker's swarm mode and the Swarm daemon. $1 is the operation, and
 # standard input has the unlock key or an empty line. Whatever fails, Docker Engine runs afterwards.
 IFS= read -r key || exit 1
@@ -7,7 +8,7 @@ phase() { swarm adopt --status --format '{{.Phase}}'; }
 
 # Only the last attempt prints its errors.
 retry() {
-  for attempt in $(seq 30); do
+  for _ in $(seq 30); do
     "$@" 2>/dev/null && return
     sleep 1
   done
@@ -29,7 +30,7 @@ can_adopt() {
 
 # An engine that learns of its demotion after an unlock creates no overlay network until it restarts.
 restart_if_demoted() {
-  for attempt in $(seq 8); do
+  for _ in $(seq 8); do
     timeout 3 docker node ls 2>/dev/null && return
     if (key='' && can_adopt worker 2>/dev/null); then
       start_docker restart

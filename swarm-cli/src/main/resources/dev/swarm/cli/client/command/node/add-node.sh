@@ -5,6 +5,7 @@ lock=/run/swarm-install.lock
 
 # A new run ends an earlier one, because a closed laptop's session can stay open for hours. The
 # earlier script first completes its current command, and undoes an incomplete installation.
+# shellcheck disable=SC3013 # dash, bash and BusyBox have -ef
 take_lock() {
   until [ /proc/$$/fd/9 -ef $lock ]; do # each holder deletes the file
     umask 077 && exec 9>>$lock && umask 022
@@ -121,6 +122,7 @@ serve() {
   say locked
   set -f
   while read -r request arguments; do
+    # shellcheck disable=SC2086 # the arguments are words, and globbing is off
     case $request in
       inspect) inspect </dev/null ;;
       packages) install_packages $arguments ;;
@@ -130,7 +132,7 @@ serve() {
       inactive) require_inactive </dev/null && say inactive ;;
       init) init_swarm $arguments </dev/null ;;
       join) join_swarm $arguments </dev/null ;;
-      keep) touched= joined= && say kept ;;
+      keep) touched='' joined='' && say kept ;;
       *) exit 1 ;;
     esac
   done

@@ -42,10 +42,10 @@ offer() {
   clean
   rm -f $work/archive
   copies=2
-  [ $layout != package ] || copies=5
+  [ "$layout" != package ] || copies=5
   # The rest is for the Raft log, which may be on the same disk.
   needed=$(($(du -smc "$home/lib" "$home/runtime" | tail -n 1 | cut -f 1) * copies + 256))
-  mkdir -p $work && chmod 700 $work || fail "cannot create $work"
+  { mkdir -p $work && chmod 700 $work; } || fail "cannot create $work"
   for directory in $work "$home"; do
     free=$(df -Pm "$directory" | awk 'NR == 2 { print $4 }')
     [ "$free" -ge $needed ] || fail "$directory has $free MiB free, but the upgrade needs $needed MiB: free some space"
@@ -56,19 +56,19 @@ offer() {
 }
 
 unpack() {
-  if [ $layout = package ]; then
+  if [ "$layout" = package ]; then
     why=$(dpkg-deb --raw-extract $upload $upload.package 2>&1) || fail "cannot unpack the package: $why"
     mv $upload.package/usr/lib/swarm $upload.tree
   else
     mkdir $upload.tree
     unpack_archive $upload $upload.tree
   fi
-  why=$(timeout 60 $upload.tree/bin/swarm --version 2>&1) && [ "${why##* }" = "$version" ] ||
+  { why=$(timeout 60 $upload.tree/bin/swarm --version 2>&1) && [ "${why##* }" = "$version" ]; } ||
     fail "version $version does not run: 'swarm --version' prints: $(echo "$why" | head -n 3)"
-  [ $layout != package ] || { mv $upload $work/staged.deb && mv $upload.package $work/staged.package; }
+  [ "$layout" != package ] || { mv $upload $work/staged.deb && mv $upload.package $work/staged.package; }
   rm -f $upload
   build=$(fingerprint $upload.tree)
-  mv $upload.tree $work/staged && sync -f $work && echo "$checksum $build" >$work/archive ||
+  { mv $upload.tree $work/staged && sync -f $work && echo "$checksum $build" >$work/archive; } ||
     fail "cannot write to $work: free some space"
 }
 
@@ -104,6 +104,7 @@ stage() {
 # Rebuilds the installed package, whose file may be gone. It gets the new package's configuration
 # files: with the host's, dpkg would take edits for the defaults, and overwrite them the next time.
 save_package() {
+  # shellcheck disable=SC2046 # dpkg-query prints several paths, which have no spaces
   mkdir $work/previous/DEBIAN &&
     dpkg-query --listfiles swarm | grep -E '^/(usr|lib)' |
     tar -c --no-recursion --ignore-failed-read -T - | tar -x -C $work/previous &&
@@ -111,7 +112,7 @@ save_package() {
     cp -a $work/staged.package/etc $work/previous/ &&
     cp $work/staged.package/DEBIAN/conffiles $work/previous/DEBIAN/ &&
     cp $(dpkg-query --control-path swarm) $work/previous/DEBIAN/ || return
-  for file in $work/previous/DEBIAN/swarm.*; do
+  for file in "$work"/previous/DEBIAN/swarm.*; do
     mv "$file" "$work/previous/DEBIAN/${file##*.}" || return
   done
   dpkg-query --status swarm | grep -vE '^(Status:|Config-Version:|Conffiles:| /)' >$work/previous/DEBIAN/control &&
@@ -121,7 +122,7 @@ save_package() {
 
 save_previous() {
   rm -rf $work/swap.sh $work/returned $work/previous* && mkdir $work/previous || return
-  if [ $layout = package ]; then
+  if [ "$layout" = package ]; then
     save_package
     return
   fi
@@ -135,10 +136,11 @@ settings() {
   for name in PATH LC_ALL entries program socket node init pid layout home link link_suffix \
     destination new_directory role limit; do
     eval "value=\$$name"
-    printf '%s=%s\n' $name "$(printf '%s\0' "$value" | quote)" || return
+    printf '%s=%s\n' $name "$(printf '%s\0' "${value?}" | quote)" || return
   done
 }
 
+# shellcheck disable=SC2034 # 'settings' reads the variables by their names
 prepare() {
   role=$1 limit=$2
   find_process
@@ -149,7 +151,7 @@ prepare() {
   destination=$home new_directory=
   [ -z "$link" ] || destination=/opt/swarm-$version
   [ -e "$destination" ] || new_directory=yes
-  settings >$work/settings && printf '%s\n' "$swap" >$work/swap.sh && sync -f $work ||
+  { settings >$work/settings && printf '%s\n' "${swap:?}" >$work/swap.sh && sync -f $work; } ||
     fail "cannot write to $work: free some space"
   say prepared
 }
@@ -158,7 +160,8 @@ prepare() {
 # connection and the terminal. Its own scope protects it from systemd's KillUserProcesses.
 run_swap() {
   scope="systemd-run --scope --quiet"
-  [ $init = systemd ] && $scope true || scope=
+  [ "$init" = systemd ] && $scope true || scope=
+  # shellcheck disable=SC2086 # $scope is a command line, or empty
   printf '%s\n' "$2" | setsid -w $scope sh $work/swap.sh "$1" --read-key >/run/swarm-upgrade.log 2>&1 3>&- ||
     fail "$(tail -n 1 /run/swarm-upgrade.log)"
   say "done"
@@ -194,7 +197,7 @@ while read -r request first second third; do
     prepare) prepare "$first" "$second" </dev/null ;;
     swap | revert) run_swap "$request" "$first" </dev/null ;;
     check) check </dev/null ;;
-    clean) clean && say cleaned || fail "cannot delete the files in $work" ;;
+    clean) { clean && say cleaned; } || fail "cannot delete the files in $work" ;;
     *) exit 1 ;;
   esac
   exec 9>&-

@@ -38,20 +38,21 @@ find_process() {
 }
 
 # Sets home and layout. If home is named after its version, link is the symbolic link that selects it.
+# shellcheck disable=SC2034 # 'settings' in host.sh reads link_suffix by its name
 find_layout() {
   home=$(readlink -f "$program")
   home=${home%/bin/swarm}
   running=$(sed -zn 's/^-Dswarm\.home=//p' "/proc/$pid/cmdline" | tr -d '\0')
   [ "$(readlink -f "$running")" = "$home" ] ||
     fail "the daemon runs from $running, but $program belongs to $home: restart the daemon, or $by_hand"
-  layout=archive link= link_suffix=
+  layout=archive link='' link_suffix=''
   case $home in
     /usr/lib/swarm)
       layout=package
       state=$(dpkg-query --show --showformat '${Status}' swarm)
       [ "${state##* }" = installed ] || [ ! -e $work/swap.sh ] ||
         fail "an upgrade left the package swarm with the status '$state': run 'sh $work/swap.sh revert' on the host"
-      [ "$state" = "install ok installed" ] && [ $init = systemd ] ||
+      { [ "$state" = "install ok installed" ] && [ $init = systemd ]; } ||
         fail "the package swarm has the status '$state': release its hold or run 'dpkg --configure -a', or $by_hand"
       ;;
     /opt/swarm-[0-9]*)
@@ -84,6 +85,7 @@ fingerprint() { cat "$1/bin/swarm" "$1/runtime/release" "$1"/lib/daemon/*.jar | 
 quote() { sed -z "s/'/'\\\\''/g; s/.*/'&'/" | tr '\0' ' '; }
 
 # Prints a script that starts the program $1 with the running daemon's variables and arguments.
+# shellcheck disable=SC2016 # the printed script expands its own arguments
 launch_script() {
   printf 'cd %s\n' "$(readlink -z "/proc/$pid/cwd" | quote)"
   printf 'export PATH %s\n' "$(grep -zE '^[A-Za-z_][A-Za-z0-9_]*=' "/proc/$pid/environ" |

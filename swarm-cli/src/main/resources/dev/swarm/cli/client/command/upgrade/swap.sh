@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Replaces this host's Swarm installation and restarts the daemon. Needs no client.
 #
 #   swap.sh swap      installs 'staged', and reinstalls 'previous' if the node does not return
@@ -12,7 +13,11 @@ set -u
 umask 022
 trap '' HUP PIPE
 work=${0%/*}
+# shellcheck source=/dev/null
 . "$work/settings"
+# Stop before any change if a setting is missing.
+: "${entries?}" "${program?}" "${socket?}" "${node?}" "${init?}" "${pid?}" "${layout?}" "${home?}" \
+  "${link?}" "${link_suffix?}" "${destination?}" "${new_directory?}" "${role?}" "${limit?}"
 cd /
 dpkg_ran=
 key=
