@@ -116,9 +116,10 @@ final class ReinstalledManagerIT {
 
     log.step("run the commands that health prints");
     CommandResult health = machines.onLaptop("swarm health");
-    assertFalse(health.succeeded(), health::toString);
-    for (String command :
-        COMMAND.matcher(health.out()).results().map(found -> found.group(1)).toList()) {
+    List<String> commands =
+        COMMAND.matcher(health.out()).results().map(found -> found.group(1)).toList();
+    assertFalse(health.succeeded() || commands.isEmpty(), health::toString);
+    for (String command : commands) {
       machines.onLaptop(command).ok();
     }
 
