@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,10 +74,15 @@ final class ReinstalledManagerIT {
   @AutoClose private RentedMachines machines;
   @TempDir Path scratch;
 
-  @Test
-  void setupAndTheCommandsThatHealthPrintsRestoreThreeVotersAndTheLastBackup() throws IOException {
+  @BeforeEach
+  void boot() throws IOException {
     machines = RentedMachines.boot(log, 3);
     loadImages(1, 2, 3);
+  }
+
+  @Test
+  void setupAndTheCommandsThatHealthPrintsRestoreThreeVotersAndTheLastBackup() throws IOException {
+
     machines.onLaptop(SETUP).ok();
     machines.onLaptop(PROJECT).ok();
     awaitRows("create table orders as select 'first backup' as item");
