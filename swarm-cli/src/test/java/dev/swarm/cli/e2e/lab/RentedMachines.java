@@ -95,6 +95,9 @@ public final class RentedMachines implements AutoCloseable {
     DisposableDebian fresh = DisposableDebian.bootCloudImage(log);
     machines.set(number - 1, fresh).close();
     connect(number);
+    // The machine has new MAC addresses, and so may the bridges.
+    onLaptop("ip neighbour flush all").ok();
+    machines.forEach(machine -> machine.run(shell("ip neighbour flush all")).ok());
   }
 
   /** Returns the engines of some machines, for {@link RealImages}. */

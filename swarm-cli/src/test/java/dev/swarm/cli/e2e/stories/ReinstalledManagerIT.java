@@ -122,8 +122,7 @@ final class ReinstalledManagerIT {
 
     log.step("run the commands that health prints");
     CommandResult health = machines.onLaptop("swarm health");
-    List<String> commands =
-        COMMAND.matcher(health.out()).results().map(found -> found.group(1)).toList();
+    List<String> commands = commandsForALostNode(health.out());
     assertFalse(health.succeeded() || commands.isEmpty(), health::toString);
     for (String command : commands) {
       machines.onLaptop(command).ok();
@@ -135,6 +134,19 @@ final class ReinstalledManagerIT {
         "the swarm is healthy", LIMIT, () -> machines.onLaptop("swarm health").succeeded());
     assertThreeVoters();
     assertEquals(3, machines.onLaptop("swarm node ls -q").ok().lines().count());
+  }
+
+  /**
+   * Reads the problems, which are the first paragraph, without the remedy for a node that returns.
+   */
+  private static List<String> commandsForALostNode(String health) {
+    return health
+        .lines()
+        .takeWhile(line -> !line.isBlank())
+        .map(line -> line.replaceFirst("start its daemon.*; if the node is permanently gone", ""))
+        .flatMap(line -> COMMAND.matcher(line).results())
+        .map(found -> found.group(1))
+        .toList();
   }
 
   /** Stands in for a registry. */
