@@ -288,7 +288,7 @@ class ArchitectureTest {
                   "store",
                   "text")),
           Map.entry("update", Set.of("control", "model", "orchestrator", "plan", "spec", "store")),
-          Map.entry("stats", Set.of("model", "plan", "spec", "store", "text")),
+          Map.entry("stats", Set.of("health", "model", "plan", "spec", "store", "text")),
           Map.entry(
               "drain",
               Set.of(

@@ -2,7 +2,6 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthFacts;
-import dev.swarm.core.health.HealthRules;
 import dev.swarm.core.health.ManagerHealth;
 import dev.swarm.core.health.NodeHealth;
 import dev.swarm.core.maintenance.MaintenanceFacts;
@@ -147,7 +146,7 @@ final class SimApi {
   }
 
   Diagnosis diagnose(Predicate<SimManager> reachable) {
-    return HealthRules.diagnose(health(reachable), process.control().snapshot(), Optional.empty());
+    return SimHostReports.diagnose(health(reachable), process);
   }
 
   /** Returns the input of a health report. Certificates, disks and clocks are not simulated. */

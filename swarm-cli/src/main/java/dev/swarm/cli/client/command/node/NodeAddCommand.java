@@ -80,6 +80,12 @@ public final class NodeAddCommand {
       remember(context, swarm, node.id(), login, step.manager());
       node.printReady();
     }
+    try {
+      OverlayPathCheck.run(context);
+    } catch (IOException e) {
+      // The node stays, and the failed path may be between two others.
+      context.warn("WARNING: " + Reason.of(e));
+    }
     return 0;
   }
 

@@ -150,6 +150,7 @@ final class SetupRunner implements Closeable {
       enroll(step);
     }
     forgetFormerMembers();
+    OverlayPathCheck.run(manager.orElseThrow());
   }
 
   private void demote(SwarmFacts.Member node) throws IOException {
