@@ -41,7 +41,13 @@ record ObjectCommands(SimClient client) {
           create(SecretSpec.newBuilder().setAnnotations(named).setData(data).build());
       case "swarm config create" ->
           create(ConfigSpec.newBuilder().setAnnotations(named).setData(data).build());
-      case "swarm network create" -> create(NetworkSpec.newBuilder().setAnnotations(named).build());
+      case "swarm network create" -> {
+        NetworkSpec.Builder spec =
+            NetworkSpec.newBuilder().setAnnotations(named).setIngress(line.has("ingress"));
+        line.value("subnet")
+            .ifPresent(subnet -> spec.getIpamBuilder().addConfigsBuilder().setSubnet(subnet));
+        yield create(spec.build());
+      }
       case "swarm secret rotate" -> rotate(rotation.setKind(DataKind.DATA_KIND_SECRET));
       case "swarm config rotate" -> rotate(rotation.setKind(DataKind.DATA_KIND_CONFIG));
       case "swarm secret rm" ->

@@ -53,6 +53,9 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
               Result outcome = error == null ? result : failure(error);
               simulation.note(
                   operation + ": " + outcome + (error == null ? "" : ", " + error.getMessage()));
+              if (error != null) {
+                operation.setError(String.valueOf(error.getMessage()));
+              }
               operation.end(outcome, simulation.elapsed());
             });
   }

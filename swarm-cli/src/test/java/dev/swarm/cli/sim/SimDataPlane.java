@@ -24,10 +24,18 @@ final class SimDataPlane implements DataPlane {
   private int generation;
   private boolean busy;
 
+  /** The host's own addresses, with their prefix lengths. */
+  List<String> hostNetworks = List.of();
+
   SimDataPlane(Simulation simulation, SimWorkerHost host, SimRandom simRandom) {
     this.simulation = simulation;
     this.host = host;
     this.simRandom = simRandom;
+  }
+
+  @Override
+  public List<String> hostNetworks() {
+    return hostNetworks;
   }
 
   NetworkView applied() {

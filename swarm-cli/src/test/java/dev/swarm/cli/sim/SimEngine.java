@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,8 @@ final class SimEngine implements Engine {
   private final SimVolumeMarks marks =
       new SimVolumeMarks(volumes, new HashMap<>(), new HashMap<>());
   private Runnable changed = () -> {};
+  private UnaryOperator<EngineOffer> defect = UnaryOperator.identity();
+  private boolean ignoresStops;
 
   private enum Phase {
     MAKING,
@@ -254,6 +257,23 @@ final class SimEngine implements Engine {
     changed = listener;
   }
 
+  /** Changes what the node reports about itself, for example by adding a condition. */
+  void setDefect(UnaryOperator<EngineOffer> report) {
+    defect = report;
+    changed.run();
+  }
+
+  /** Makes the requests to stop a container hang, until {@link #killContainers}. */
+  void ignoreStops() {
+    ignoresStops = true;
+  }
+
+  /** Kills all containers, as an operator on the node can. */
+  void killContainers() {
+    ignoresStops = false;
+    containers.values().forEach(container -> container.exit(137));
+  }
+
   boolean hasData(String volume) {
     return !volumes.getOrDefault(volume, Set.of()).isEmpty();
   }
@@ -354,7 +374,7 @@ final class SimEngine implements Engine {
             Platform.newBuilder().setOs("linux").setArchitecture("x86_64").build(),
             resources,
             engine.build());
-    return later(simRandom.millis(0, 10), () -> offer);
+    return later(simRandom.millis(0, 10), () -> defect.apply(offer));
   }
 
   @Override
@@ -541,6 +561,9 @@ final class SimEngine implements Engine {
       simulation.note(container.observed() + " gets a stop signal");
       container.observed().end(Container.End.STOPPED, simulation.elapsed());
       write(container);
+    }
+    if (ignoresStops && container.phase == Phase.RUNNING) {
+      return await(task).thenApply(_ -> container.unit());
     }
     if (simulation.has(Feature.ENGINES_FAIL) && simulation.faultsAreOn() && simRandom.oneIn(20)) {
       return later(

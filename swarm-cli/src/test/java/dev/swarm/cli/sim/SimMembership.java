@@ -132,6 +132,18 @@ final class SimMembership {
     }
   }
 
+  /** Joins a retired machine as a new node with an empty disk, and keeps its former node. */
+  void reinstall(SimWorkerHost host) {
+    NodeId id = new NodeId(simulation.ids().next());
+    RootCA root = state().cluster().orElseThrow().object().getRootCa();
+    simulation.submit(
+        NodeAdmission.join(
+            id, NodeRole.WORKER, Availability.ACTIVE, FakeCertificateAuthority.issued(root)));
+    simulation.runFor(Duration.ofSeconds(1));
+    host.begin(id, root, Optional.empty());
+    simulation.history().joined(id.value(), simulation.elapsed());
+  }
+
   /** Removes a machine's former node, once the machine has been back for a while. */
   private void removeFormer(SimWorkerHost host, NodeId former, int readySeconds) {
     if (!state().nodes().contains(former)) {

@@ -178,7 +178,7 @@ final class SimMoveRunner implements CommitListener {
     }
 
     void after(long millisMax, Runnable next) {
-      boolean fails = simulation.faultsAreOn() && simRandom.oneIn(15);
+      boolean fails = simulation.faultsAreOn() && simulation.moveFails.test(simRandom);
       loop.schedule(
           simRandom.millis(1, millisMax),
           () -> (fails || isOver() ? (Runnable) this::end : next).run());

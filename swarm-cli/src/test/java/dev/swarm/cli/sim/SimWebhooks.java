@@ -30,6 +30,9 @@ final class SimWebhooks implements AlertSender {
   @Override
   public CompletionStage<Response> send(
       ReceiverSpec receiver, List<Alert> alerts, AlertOutbox outbox) {
+    if (simulation.receiversFail) {
+      return CompletableFuture.completedStage(Response.of(503, Duration.ZERO));
+    }
     if (receiver.getUrl().endsWith("flaky")) {
       refused = !refused;
       if (refused) {

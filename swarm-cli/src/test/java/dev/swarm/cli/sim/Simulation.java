@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,12 @@ final class Simulation {
   private boolean calm;
   private boolean drillBegun;
   private @Nullable AssertionError failure;
+
+  /** Decides, while the faults last, whether the next step of a volume move fails. */
+  Predicate<SimRandom> moveFails = dice -> dice.oneIn(15);
+
+  /** Whether all alert receivers refuse their requests. */
+  boolean receiversFail;
 
   Simulation(Setup setup, InjectedBug... bugs) {
     this.setup = setup;

@@ -2,7 +2,9 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.progress.MoveProgress;
+import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.ExportVolumeRequest;
 import dev.swarm.v1.ImportVolumeRequest;
 import dev.swarm.v1.MoveVolumeRequest;
@@ -11,6 +13,7 @@ import dev.swarm.v1.ResolveVolumeRequest;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeReference;
 import dev.swarm.v1.VolumesGrpc;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Runs the {@code swarm volume} commands. */
@@ -20,7 +23,7 @@ record VolumeCommands(SimClient client) {
     VolumeReference volume =
         VolumeReference.newBuilder()
             .setName(line.target())
-            .setNode(line.value("from").or(() -> line.value("node")).orElse(""))
+            .setNode(line.value("from").or(() -> line.value("node")).orElseGet(this::defaultSource))
             .build();
     return switch (line.name()) {
       case "swarm volume move" ->
@@ -68,5 +71,13 @@ record VolumeCommands(SimClient client) {
                   .build());
       default -> throw client.unknownCommand();
     };
+  }
+
+  /** Like the real service, finds a volume without a node if only one node has its data. */
+  private String defaultSource() {
+    List<NodeVolume> copies = Volumes.withData(client.state(), client.line().target());
+    return client.line().name().equals("swarm volume move") && copies.size() == 1
+        ? client.state().nodeName(copies.getFirst().node())
+        : "";
   }
 }

@@ -12,6 +12,7 @@ import dev.swarm.core.text.DurationAndSizeFormatter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -68,8 +69,14 @@ public final class DateHealthRules {
                                 ProblemKind.JOIN_TOKEN_EXPIRING,
                                 token.id(),
                                 "join token %s %s".formatted(token.id(), expiry(until, now)),
-                                "if machines still join with it, replace it with 'swarm join-token create'; then run 'swarm join-token rm %s'"
-                                    .formatted(token.id()))));
+                                "if machines still join with it, replace it with 'swarm join-token create %s'; then run 'swarm join-token rm %s'"
+                                    .formatted(
+                                        token
+                                            .node()
+                                            .getDesiredRole()
+                                            .name()
+                                            .toLowerCase(Locale.ROOT),
+                                        token.id()))));
   }
 
   private static String expiry(Instant until, Instant now) {

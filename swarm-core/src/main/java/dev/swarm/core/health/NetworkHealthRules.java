@@ -36,9 +36,9 @@ final class NetworkHealthRules {
         "subnet %s of network %s overlaps %s, which node %s uses, so %s"
             .formatted(overlap.subnet(), name, overlap.hostNetwork(), overlap.node(), effect),
         overlap.ingress()
-            ? "remove all published ports with 'swarm service update --publish-rm', run 'swarm network rm %1$s' and 'swarm network create --ingress --subnet UNUSED_SUBNET %1$s', then publish the ports again"
+            ? "remove each published port with 'swarm service update --publish-rm PORT SERVICE', run 'swarm network rm %1$s' and 'swarm network create --ingress --subnet UNUSED_SUBNET %1$s', then publish the ports again"
                 .formatted(name)
-            : "create a network with an unused --subnet, move the services with 'swarm service update --network-add NEW --network-rm %s', and remove the old network"
+            : "run 'swarm network create --subnet UNUSED_SUBNET NEW', move each service with 'swarm service update --network-add NEW --network-rm %1$s SERVICE', and run 'swarm network rm %1$s'"
                 .formatted(name));
   }
 }

@@ -80,7 +80,7 @@ final class NextStartHealthRules {
                     service.name(),
                     "service %s cannot start on a new node, because no reachable manager has its image %s"
                         .formatted(service.name(), image.name()),
-                    "push the same image again with 'swarm image push%s', or deploy a new one"
+                    "push the same image again with 'swarm image push%s IMAGE', or deploy a new one"
                         .formatted(image.stack().isEmpty() ? "" : " --stack " + image.stack())));
   }
 

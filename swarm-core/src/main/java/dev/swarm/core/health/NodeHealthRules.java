@@ -144,7 +144,7 @@ final class NodeHealthRules {
               nodeReference,
               "%s has a local bridge network, left by an earlier Swarm version, in place of overlay network %s, so traffic on that network does not reach other nodes"
                   .formatted(who, condition.detail()),
-              "to drain the node and then activate it, run 'swarm node update --availability drain %s', wait until its tasks have stopped, disconnect any other containers from the network, then run 'swarm node update --availability active %s'"
+              "to stop its tasks, which keeps their volumes on the node, run 'swarm node drain --stop-pinned --allow-pending --wait %s'; disconnect any other containers from the network, then run 'swarm node update --availability active %s'"
                   .formatted(nodeReference, nodeReference));
       case NETWORK_FAILED ->
           problems.add(

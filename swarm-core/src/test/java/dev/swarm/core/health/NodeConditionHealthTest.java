@@ -34,7 +34,7 @@ class NodeConditionHealthTest {
 
   @ParameterizedTest
   @CsvSource({
-    "LEGACY_NETWORK, blue, in place of overlay network blue, --availability drain w1",
+    "LEGACY_NETWORK, blue, in place of overlay network blue, --wait w1",
     "NETWORK_FAILED, nft not found, cannot apply its overlay network configuration (nft not found),"
         + " daemon log",
     "ADDRESS_GONE, 192.0.2.7, uses the address 192.0.2.7, swarm update --advertise-addr",

@@ -96,6 +96,11 @@ final class NodeApiFixture implements AutoCloseable {
             Optional.empty());
   }
 
+  /** Returns the value for the client's {@code --host}. */
+  String host() {
+    return "unix://" + socket;
+  }
+
   /** Sends a request, and returns its error status and message, or an empty string on success. */
   String errorOf(String command) throws IOException {
     String[] words = command.split(" ", 3);

@@ -58,6 +58,7 @@ public final class Operation {
   private final Set<String> warnings = new LinkedHashSet<>();
   private Duration ended = RunHistory.NEVER;
   private Result result = Result.UNKNOWN;
+  private String error = "";
 
   Operation(ScriptLine line, Duration began) {
     this.line = line;
@@ -81,6 +82,15 @@ public final class Operation {
 
   public Result result() {
     return result;
+  }
+
+  /** Returns the message of the error that ended the command; empty if there was none. */
+  public String error() {
+    return error;
+  }
+
+  public void setError(String message) {
+    error = message;
   }
 
   public boolean hasEnded() {
@@ -131,7 +141,7 @@ public final class Operation {
         .toList();
   }
 
-  Stream<String> warnings() {
+  public Stream<String> warnings() {
     return warnings.stream();
   }
 

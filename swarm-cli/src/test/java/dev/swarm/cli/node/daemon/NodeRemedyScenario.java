@@ -1,0 +1,197 @@
+package dev.swarm.cli.node.daemon;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.client.command.AdvisedCommand;
+import dev.swarm.cli.client.command.CommandDispatcher;
+import dev.swarm.cli.client.command.framework.CommandContext.ClientEnvironment;
+import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
+import dev.swarm.cli.remedy.RemedyScenario;
+import dev.swarm.cli.terminal.Sleeper;
+import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthFacts;
+import dev.swarm.core.health.HealthRules;
+import dev.swarm.core.health.ProblemKind;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.Problem;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+
+/** Follows remedies with the real client, against real nodes in this JVM. */
+@Timeout(120)
+abstract class NodeRemedyScenario extends RemedyScenario {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  InProcessNodes nodes;
+  TestNode manager;
+
+  /** The node on which the operator runs the next commands. */
+  private TestNode shell;
+
+  private String lastOutput = "";
+  private Duration later = Duration.ZERO;
+
+  record Outcome(int code, String text) {}
+
+  @BeforeEach
+  final void startSwarm() throws IOException {
+    nodes = new InProcessNodes(folder.resolve("nodes"));
+    manager = nodes.initialized("m1");
+    shell = manager;
+  }
+
+  @AfterEach
+  final void stopSwarm() {
+    nodes.close();
+  }
+
+  final void logInTo(TestNode node) {
+    shell = node;
+  }
+
+  /** Makes the health checks judge the state, except the nodes, as if this time had passed. */
+  final void checkHealthIn(Duration time) {
+    later = time;
+  }
+
+  final String lastOutput() {
+    return lastOutput;
+  }
+
+  final void succeeds(String line) {
+    execute(AdvisedCommand.parse(line));
+  }
+
+  final Outcome swarm(String line) {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
+    try (NodeApiFixture api = new NodeApiFixture(shell)) {
+      int code =
+          CommandDispatcher.run(
+              List.of(line.split(" ")),
+              api.host(),
+              new ClientEnvironment(
+                  both,
+                  both,
+                  InputStream.nullInputStream(),
+                  Map.of(),
+                  InstantSource.system(),
+                  Sleeper.real(),
+                  false));
+      return new Outcome(code, output.toString(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  final Snapshot state() {
+    return manager.node().manager().orElseThrow().requests().snapshot();
+  }
+
+  /** Edits the swarm's state, which stands in for the passing of time. */
+  final void store(Function<Snapshot, Change> edit) {
+    Decision<Boolean> decision =
+        (draft, _) -> Verdict.accept(List.of(edit.apply(draft)), _ -> true);
+    assertTrue(
+        manager
+            .node()
+            .manager()
+            .orElseThrow()
+            .requests()
+            .submit(decision)
+            .toCompletableFuture()
+            .join());
+  }
+
+  /** Stops a node, and skips the minute after which a gracefully stopped node is Down. */
+  final void powerOff(TestNode node) {
+    NodeId id = new NodeId(node.id());
+    node.close();
+    assertTrue(await(() -> !state().nodes().find(id).orElseThrow().isReady()));
+    markDown(id);
+  }
+
+  final void markDown(NodeId id) {
+    store(
+        state ->
+            new Change.PutNode(
+                state
+                    .nodes()
+                    .find(id)
+                    .orElseThrow()
+                    .withStatus(new Node.Status(Node.State.DOWN, "", "", state.at()))));
+  }
+
+  static void start(TestNode node) {
+    try {
+      node.restart();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  protected final List<Problem> problems() {
+    return Stream.concat(diagnose().problems().stream(), manager.node().advice().stream())
+        // These depend on the machine that runs the test.
+        .filter(
+            problem ->
+                !ProblemKind.COMMITS_SLOW.matches(problem)
+                    && !ProblemKind.MANAGER_DISK_FULL.matches(problem))
+        .toList();
+  }
+
+  @Override
+  protected final boolean await(BooleanSupplier condition) {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() > deadline) {
+        return false;
+      }
+      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+    }
+    return true;
+  }
+
+  @Override
+  protected final void execute(AdvisedCommand command) {
+    Outcome outcome = swarm(String.join(" ", command.words()));
+    assertEquals(0, outcome.code(), command + ": " + outcome.text());
+    lastOutput = outcome.text();
+  }
+
+  private Diagnosis diagnose() {
+    Diagnosis now = manager.node().diagnose();
+    if (later.isZero()) {
+      return now;
+    }
+    HealthFacts facts = now.report().facts();
+    Snapshot state = state();
+    return HealthRules.diagnose(
+        HealthFacts.of(facts.at().plus(later), state, facts.managers(), List.of(), List.of(), true),
+        state,
+        Optional.empty());
+  }
+}
