@@ -53,7 +53,7 @@ public record MaintenanceRules(Snapshot state, MaintenanceFacts facts, Instant n
     }
     if (isUnfinished(run())) {
       throw refused(
-          "cannot start maintenance: an earlier run is unfinished at node %s; continue it with 'swarm node maintain --resume', or end it with --abort"
+          "cannot start maintenance: an earlier run is unfinished at node %s; continue it with 'swarm node maintain --resume --run COMMAND', or end it with --abort"
               .formatted(currentName(state, run())));
     }
     List<String> ids =

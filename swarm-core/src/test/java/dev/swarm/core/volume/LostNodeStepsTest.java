@@ -5,12 +5,14 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.volume.HostPathBackupTest.Way;
 import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathsResponse;
+import dev.swarm.v1.RestoreVolumeRequest;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Collections;
@@ -30,13 +32,13 @@ class LostNodeStepsTest extends BackupScenario {
     start(way.saved());
     enable();
     lose(a);
-    assertContains("'swarm volume restore " + PATH + "'", steps());
+    assertContains("'swarm volume restore " + PATH + "'", remedy());
 
     beginRestore(PATH);
     install();
     cluster.run();
 
-    assertFalse(steps().contains(PATH), steps());
+    assertFalse(remedy().contains(PATH), remedy());
   }
 
   @ParameterizedTest
@@ -46,7 +48,7 @@ class LostNodeStepsTest extends BackupScenario {
     enable();
     lose(a);
 
-    assertTrue(steps().matches(".*gives up its copy of [^:]*host path " + PATH + ".*"), steps());
+    assertTrue(remedy().matches(".*gives up its copy of [^:]*host path " + PATH + ".*"), remedy());
   }
 
   @Test
@@ -56,11 +58,11 @@ class LostNodeStepsTest extends BackupScenario {
     enable();
     lose(a);
 
-    assertContains("gives up its copy of volume cache", steps());
-    assertFalse(steps().contains("restore cache"), steps());
+    assertContains("gives up its copy of volume cache", remedy());
+    assertFalse(remedy().contains("restore cache"), remedy());
   }
 
-  private String steps() {
+  private String remedy() {
     return Diagnoses.of(cluster).problems().stream()
         .filter(ProblemKind.NODE_DOWN::matches)
         .findFirst()
@@ -86,5 +88,10 @@ class LostNodeStepsTest extends BackupScenario {
           survey.record(
               survey.nodes().stream().collect(Collectors.toMap(node -> node, node -> answer))));
     }
+  }
+
+  private void beginRestore(String name) {
+    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName(name).build()));
+    accept(VolumeRestores.freeze(steps()));
   }
 }
