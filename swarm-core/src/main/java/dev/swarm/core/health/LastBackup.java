@@ -1,6 +1,8 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupControl;
+import dev.swarm.core.backup.BackupDates;
 import dev.swarm.core.backup.BackupTargets;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.FeatureLevel;
@@ -15,6 +17,7 @@ import dev.swarm.v1.BackupSettings;
 import dev.swarm.v1.RecordBackupResponse;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Records when the swarm was last backed up, and reports a backup that is too old. */
@@ -69,6 +72,16 @@ public final class LastBackup {
   }
 
   static void check(Snapshot state, Instant now, ProblemList problems) {
+    of(state)
+        .filter(at -> BackupDates.isFuture(at, now) && BackupControl.due(state).isPresent())
+        .ifPresent(
+            at ->
+                problems.add(
+                    ProblemKind.BACKUP_OLD,
+                    "",
+                    "the last backup of the swarm has the future date %s, so its age is unknown"
+                        .formatted(at.truncatedTo(ChronoUnit.SECONDS)),
+                    "correct the managers' clocks, and run 'swarm backup run'"));
     of(state)
         .filter(at -> overdueAt(state).filter(now::isAfter).isPresent())
         .map(at -> Duration.between(at, now))

@@ -193,7 +193,9 @@ final class BackupJobs {
           restic.restore(request.getSnapshots(0), directory);
         }
         case FIND_UNSAVED -> result.addAllUnsaved(tools.findUnsaved());
-        case LIST -> result.putAllListed(restic.list(request.getTag()));
+        case LIST ->
+            result.putAllListed(restic.list(request.getTag(), request.getEarlierTagsList()));
+        case IDENTIFY -> result.setRepositoryId(restic.id());
         case VERIFY, FORGET -> maintain(restic, result);
         case KIND_UNSPECIFIED, UNRECOGNIZED ->
             throw new IOException("the node does not know this kind of job; upgrade it");

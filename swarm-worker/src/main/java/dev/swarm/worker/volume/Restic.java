@@ -2,6 +2,7 @@ package dev.swarm.worker.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.core.backup.SavedStateChooser;
 import dev.swarm.core.port.Reason;
 import dev.swarm.v1.BackupCredentials;
 import dev.swarm.v1.BackupRepository;
@@ -21,7 +22,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -377,23 +377,42 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
         new Run(STALL_LIMIT, List.of(new Bind(directory, "/swarm", true)), command).result();
   }
 
-  /**
-   * Restores one file from the newest snapshot of the state, up to {@code at}, and returns that
-   * snapshot.
-   */
-  public ResticSnapshot restoreState(Instant at, Path directory, String file) throws IOException {
-    reach();
-    JsonNode newest =
-        snapshots()
-            .result()
-            .valueStream()
-            .filter(snapshot -> hasTag(snapshot, STATE_TAG) && !time(snapshot).isAfter(at))
-            .max(Comparator.comparing(Restic::time))
-            .orElseThrow(() -> new IOException("the repository has no such backup of this swarm"));
-    restore(shortId(newest.path("id")), directory, List.of("--include", "/" + file));
-    JsonNode summary = newest.path("summary");
+  /** Returns the repository's ID; empty if there is none that the password opens. */
+  public String id() throws IOException {
+    try {
+      Run config = new Run(REACH_LIMIT, List.of(), List.of("cat", "config", "--no-lock"));
+      if (config.exitCode == WRONG_PASSWORD) {
+        return "";
+      }
+      var unused = config.result();
+      return config
+          .output
+          .repositoryId()
+          .orElseThrow(() -> new IOException("restic did not print the repository's ID"));
+    } catch (MissingException e) {
+      return "";
+    }
+  }
+
+  /** Lists the snapshots of the swarm's state. */
+  public List<SavedStateChooser.Listed> states() throws IOException {
+    return snapshots()
+        .result()
+        .valueStream()
+        .filter(snapshot -> hasTag(snapshot, STATE_TAG))
+        .map(snapshot -> new SavedStateChooser.Listed(describe(snapshot), time(snapshot)))
+        .toList();
+  }
+
+  /** Restores one file of a snapshot. */
+  public void restoreFile(ResticSnapshot snapshot, Path directory, String file) throws IOException {
+    restore(snapshot.getId(), directory, List.of("--include", "/" + file));
+  }
+
+  private static ResticSnapshot describe(JsonNode listed) {
+    JsonNode summary = listed.path("summary");
     return ResticSnapshot.newBuilder()
-        .setId(shortId(newest.path("id")))
+        .setId(shortId(listed.path("id")))
         .setFiles(summary.path("total_files_processed").asLong())
         .setDirectories(summary.path("dirs_new").asLong())
         .setSizeBytes(summary.path("total_bytes_processed").asLong())
@@ -418,10 +437,18 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
 
   /** Returns the IDs of the swarm's snapshots, and whether each has {@code tag}. */
   public Map<String, Boolean> list(String tag) throws IOException {
+    return list(tag, List.of());
+  }
+
+  /** Like {@link #list(String)}, with other tags that count too. */
+  Map<String, Boolean> list(String tag, List<String> others) throws IOException {
     Run listing = snapshots();
     Map<String, Boolean> listed = new TreeMap<>();
     listing.output.unreadableSnapshots().forEach(id -> listed.put(id, false));
-    listing.result().forEach(one -> listed.put(shortId(one.path("id")), hasTag(one, tag)));
+    for (JsonNode one : listing.result()) {
+      boolean tagged = hasTag(one, tag) || others.stream().anyMatch(other -> hasTag(one, other));
+      listed.put(shortId(one.path("id")), tagged);
+    }
     return listed;
   }
 

@@ -30,6 +30,9 @@ final class ResticOutput {
   private static final Pattern UNREADABLE =
       Pattern.compile("Ignoring \"(\\p{XDigit}{%d})".formatted(Restic.ID_CHARS));
 
+  /** restic prints its configuration on several lines, even with {@code --json}. */
+  private static final Pattern CONFIG_ID = Pattern.compile("\\s*\"id\": \"(\\p{XDigit}{64})\",?");
+
   private static final Pattern RETRY = Pattern.compile("returned error, retrying after \\S+ (.*)");
 
   /** A check prints these even if it only failed to download a file. */
@@ -75,6 +78,7 @@ final class ResticOutput {
   private final Set<String> unreadable = new HashSet<>();
   private JsonNode result = JSON.missingNode();
   private String lastCounts = "";
+  private String repositoryId = "";
   private boolean retrying;
   private boolean printed;
 
@@ -86,6 +90,10 @@ final class ResticOutput {
   /** Takes a line of standard output, and returns whether it shows progress. */
   synchronized boolean output(String line) {
     printed = true;
+    Matcher id = CONFIG_ID.matcher(line);
+    if (id.matches()) {
+      repositoryId = id.group(1);
+    }
     JsonNode json = parse(line);
     String type = json.path("message_type").asText();
     // restic counts the bytes that it has read, whether or not the store accepts them.
@@ -184,6 +192,10 @@ final class ResticOutput {
   /** Returns the summary or the list. */
   synchronized JsonNode result() {
     return result;
+  }
+
+  synchronized Optional<String> repositoryId() {
+    return Optional.of(repositoryId).filter(id -> !id.isEmpty());
   }
 
   synchronized Set<String> unreadableSnapshots() {

@@ -105,6 +105,22 @@ class ResticTest {
     }
   }
 
+  @Test
+  void idIsEmptyOnlyIfNoRepositoryOpensWithThePassword() throws IOException {
+    assertTrue(replay("lock").id().matches("\\p{XDigit}{64}"));
+    assertEquals("", restic(10, "", "").id());
+    assertEquals("", restic(12, "", "").id());
+    assertFails("exit code 1", () -> restic(1, "", "Access Denied").id());
+    assertFails("did not print", () -> restic(0, "", "").id());
+  }
+
+  @Test
+  void earlierTagsCountLikeThePresentOne() throws IOException {
+    Restic restic = restic(0, "[{\"id\":\"%s\",\"tags\":[\"failed\"]}]".formatted(ID), "");
+    assertEquals(List.of(false), List.copyOf(restic.list("run").values()));
+    assertEquals(List.of(true), List.copyOf(restic.list("run", List.of("failed")).values()));
+  }
+
   private ResticSnapshot saveLive(Restic restic) throws IOException {
     return restic.saveLive(directory, directory, List.of());
   }
