@@ -94,6 +94,32 @@ class NodeConditionRemedyTest extends SimRemedyScenario {
   }
 
   @Test
+  @Repairs(ProblemKind.OVERLAY_PATH_FAILED)
+  void openedPortEndsAFailedPath() {
+    simulate(
+        "",
+        () -> {
+          host(0).blockOverlayPath(host(1));
+          repair(remedy -> remedy.obey("allow UDP port 4789", host(0)::unblockOverlayPath));
+        });
+  }
+
+  @Test
+  @Repairs(ProblemKind.HOST_MEMORY_LOW)
+  void freedMemoryEndsAShortage() {
+    simulate(
+        "",
+        () -> {
+          host(0).setAvailableMemory(5);
+          repair(
+              remedy -> {
+                remedy.run();
+                remedy.obey("stop other programs", () -> host(0).setAvailableMemory(50));
+              });
+        });
+  }
+
+  @Test
   @Repairs(ProblemKind.NODE_ADDRESS_GONE)
   void newAdvertiseAddressEndsTheProblem() {
     simulate(

@@ -5,6 +5,7 @@ import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthRules;
 import dev.swarm.core.health.ManagerHealth;
 import dev.swarm.core.health.NodeHealth;
+import dev.swarm.core.health.internal.RaftObservations;
 import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.store.Snapshot;
@@ -59,7 +60,14 @@ final class SimHealthCheck {
             process.control().setAside(),
             process.leads());
     return Stream.concat(
-            HealthRules.diagnose(facts, state, images.apply(state), Optional.empty())
+            HealthRules.diagnose(
+                facts,
+                state,
+                images.apply(state),
+                List.of(),
+                RaftObservations.NONE,
+                process.dispatcher().heard().hosts(),
+                Optional.empty())
                 .problems()
                 .stream(),
             Advice.of(state).stream())

@@ -51,7 +51,8 @@ abstract class SimRemedyScenario extends RemedyScenario {
 
   /** These commands change nothing, so only their usage is checked. */
   private static final Set<String> QUERIES =
-      Set.of("info", "backup ls", "service logs", "service ps", "service runs", "volume ls");
+      Set.of(
+          "info", "backup ls", "service logs", "service ps", "service runs", "stats", "volume ls");
 
   private final Map<String, Container.Write> firstWrites = new TreeMap<>();
   private final Map<String, Consumer<AdvisedCommand>> emulations = new HashMap<>();

@@ -417,7 +417,7 @@ final class BackupChooser {
 
   private String describeLoss(String loss, VolumeBackup chosen, Entry before) {
     VolumeBackup earlier = before.volume;
-    String from = isPerNode(chosen.getName()) ? "--from " + earlier.getNodeName() + " " : "";
+    String from = isPerNode(chosen.getName()) ? "--from " + earlier.getNodeId() + " " : "";
     // The backup's own time also selects its other volumes.
     String command =
         "swarm volume restore --at %s %s%s"

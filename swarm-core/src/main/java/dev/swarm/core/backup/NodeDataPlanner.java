@@ -154,11 +154,12 @@ final class NodeDataPlanner {
     if (Volumes.find(state, name, next.id()).filter(NodeVolume::isLatest).isPresent()
         || yields(copy, next, operation.getWork())) {
       notes.add(
-          "Node %1$s already has a copy of volume %2$s. To get that of %3$s too, run 'swarm volume restore --from %3$s --as NAME %2$s'."
+          "Node %1$s already has a copy of volume %2$s. To get that of %3$s too, run 'swarm volume restore --from %4$s --as NAME %2$s'."
               .formatted(
                   next.name(),
                   name,
-                  saved.map(VolumeBackup::getNodeName).orElse(state.nodeName(copy.node()))));
+                  saved.map(VolumeBackup::getNodeName).orElse(state.nodeName(copy.node())),
+                  saved.map(VolumeBackup::getNodeId).orElse(copy.node().value())));
       return List.of();
     }
     VolumeRestore restore =

@@ -8,6 +8,7 @@ import dev.swarm.core.move.VolumeGroup;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.HostData;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.text.DurationAndSizeFormatter;
@@ -75,7 +76,7 @@ record RestoreNotes(Snapshot state, BackupChooser chooser, BackupOperation.Build
     String how =
         VolumeGroup.runsDaemon(node) ? "without its data" : "with any data that the node has";
     return "Volume %1$s has no backup, so its tasks wait. To start them %3$s, run 'swarm volume resolve --keep %2$s %1$s'."
-        .formatted(restore.getName(), node.name(), how);
+        .formatted(restore.getName(), NodeNames.argument(state, node.id()), how);
   }
 
   void explainName(RestoreChoice choice) {

@@ -87,8 +87,9 @@ final class RestorePlanner {
       if (VolumeRestores.isLost(state, choice.home())
           && choices.stream().filter(other -> other.name().equals(choice.name())).count() > 1) {
         notes.add(
-            "Node %1$s is lost, so its copy of volume %2$s is not restored. To get it, run 'swarm volume restore --from %1$s --node NODE %2$s'."
-                .formatted(choice.backup().getNodeName(), choice.name()));
+            "Node %1$s is lost, so its copy of volume %2$s is not restored. To get it, run 'swarm volume restore --from %3$s --node NODE %2$s'."
+                .formatted(
+                    choice.backup().getNodeName(), choice.name(), choice.backup().getNodeId()));
         continue;
       }
       Node node = destinations.choose(choice, request);

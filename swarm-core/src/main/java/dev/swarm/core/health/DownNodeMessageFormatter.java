@@ -1,10 +1,14 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.backup.NodeData;
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.orchestrator.NodeWaits.Wait;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.core.volume.HostPathRule;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Formats the health message for tasks that are not rescheduled although their node is Down. */
 final class DownNodeMessageFormatter {
@@ -12,11 +16,22 @@ final class DownNodeMessageFormatter {
 
   private DownNodeMessageFormatter() {}
 
-  /**
-   * Describes why tasks wait for a Down node. {@code node} is its name or ID for suggested
-   * commands.
-   */
-  static void describe(Wait wait, String node, String restore, Instant now, ProblemList problems) {
+  /** Describes why tasks wait for a Down node. */
+  static void describe(Wait wait, Snapshot state, Instant now, ProblemList problems) {
+    NodeData data = NodeData.of(state, wait.node());
+    boolean recoverable = !data.restores().isEmpty() || !data.otherCopies().isEmpty();
+    Optional<String> path =
+        state
+            .serviceNamed(wait.serviceName())
+            .flatMap(service -> new HostPathRule(state, service).limits().home())
+            .filter(home -> home.allows(wait.node()))
+            .map(home -> home.mount().path());
+    if (path.isPresent()) {
+      describeHostPath(
+          wait, path.get(), recoverable && !data.unrestorable().contains(path.get()), problems);
+      return;
+    }
+    String node = problems.nameOf(wait.node(), wait.nodeName());
     String nextStep =
         switch (wait.kind()) {
           case DELAY ->
@@ -34,7 +49,7 @@ final class DownNodeMessageFormatter {
                 wait.tasks() == 1 ? "task waits" : "tasks wait",
                 node,
                 nextStep),
-        remedy(wait, node, !restore.isEmpty()));
+        remedy(wait, node, recoverable));
   }
 
   private static String remedy(Wait wait, String node, boolean recoverable) {
@@ -51,15 +66,15 @@ final class DownNodeMessageFormatter {
   }
 
   /** Neither a drain nor a timeout releases tasks from a project's host path. */
-  static void describeHostPath(Wait wait, String path, String restore, ProblemList problems) {
+  private static void describeHostPath(
+      Wait wait, String path, boolean recoverable, ProblemList problems) {
     problems.add(
         ProblemKind.TASKS_WAITING,
         wait.serviceName(),
         "service %s waits for Down node %s, which has host path %s"
             .formatted(wait.serviceName(), wait.nodeName(), path),
-        restore.isEmpty()
-            ? "bring the node back, or restore the path on another node and give its services the"
-                + " constraint node.hostname==NODE"
-            : "bring the node back, or " + RECOVER);
+        recoverable
+            ? "bring the node back, or " + RECOVER
+            : "bring the node back, or restore the path on another node and give its services the constraint node.hostname==NODE");
   }
 }

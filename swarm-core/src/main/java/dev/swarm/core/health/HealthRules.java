@@ -9,14 +9,9 @@ import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.NodeVolume;
-import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.text.DurationAndSizeFormatter;
-import dev.swarm.core.volume.HostPathLimits.Limit;
-import dev.swarm.core.volume.HostPathRule;
-import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.HostReport;
 import java.time.Duration;
 import java.util.Comparator;
@@ -24,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Builds a cluster's health report: the overall status, and each problem with its remedy. */
 public final class HealthRules {
@@ -182,37 +176,13 @@ public final class HealthRules {
   private static void checkNodes(HealthFacts facts, Snapshot state, ProblemList problems) {
     for (NodeHealth node : facts.nodes()) {
       if (!Copies.hasDeparted(state, node.id())) {
-        NodeHealthRules.check(
-            node,
-            problems.nameOf(node.id(), node.name()),
-            NodeHealthRules.rejoinRemedy(node, facts.managers(), state),
-            facts.at(),
-            problems);
+        NodeHealthRules.check(node, facts, state, problems);
       }
     }
     checkUnreached(facts, problems);
-    for (NodeWaits.Wait wait : facts.waits()) {
-      Optional<Limit> path =
-          state
-              .serviceNamed(wait.serviceName())
-              .flatMap(service -> new HostPathRule(state, service).limits().home())
-              .filter(home -> home.allows(wait.node()));
-      if (path.isPresent()) {
-        String name = path.get().mount().path();
-        DownNodeMessageFormatter.describeHostPath(
-            wait, name, BackupHealthRules.restoreRemedy(state, Stream.of(name)), problems);
-        continue;
-      }
-      List<NodeVolume> awaited =
-          Volumes.on(state, wait.node()).stream()
-              .filter(copy -> copy.isLatest() && copy.services().contains(wait.serviceName()))
-              .toList();
-      String restore =
-          VolumeHealthRules.otherCopyRemedy(state, awaited)
-              + BackupHealthRules.restoreRemedy(state, awaited.stream().map(NodeVolume::name));
-      DownNodeMessageFormatter.describe(
-          wait, problems.nameOf(wait.node(), wait.nodeName()), restore, facts.at(), problems);
-    }
+    facts
+        .waits()
+        .forEach(wait -> DownNodeMessageFormatter.describe(wait, state, facts.at(), problems));
   }
 
   /** Workers learn a manager's new address from the other managers, so never a sole manager's. */

@@ -10,7 +10,6 @@ import dev.swarm.core.text.DurationAndSizeFormatter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Function;
 
 /** Reports a node's problems, such as downtime, an expiring certificate or clock skew. */
 final class NodeHealthRules {
@@ -24,16 +23,9 @@ final class NodeHealthRules {
 
   private NodeHealthRules() {}
 
-  /**
-   * Adds the node's problems; {@code nodeReference} is the name or ID to use in suggested commands.
-   * {@code downRemedy} is the node's {@link #rejoinRemedy}.
-   */
-  static void check(
-      NodeHealth node,
-      String nodeReference,
-      Function<String, String> downRemedy,
-      Instant now,
-      ProblemList problems) {
+  static void check(NodeHealth node, HealthFacts facts, Snapshot state, ProblemList problems) {
+    String nodeReference = problems.nameOf(node.id(), node.name());
+    Instant now = facts.at();
     String who = "node " + node.name();
     String age = DurationAndSizeFormatter.time(Duration.between(node.since(), now));
     boolean down = node.state() == Node.State.DOWN;
@@ -42,7 +34,7 @@ final class NodeHealthRules {
           ProblemKind.NODE_DOWN,
           nodeReference,
           who + " has been down for " + age,
-          downRemedy.apply(nodeReference));
+          downRemedy(node, nodeReference, facts.managers(), state));
     }
     if (node.state() == Node.State.DISCONNECTED && !node.drained()) {
       problems.add(
@@ -93,20 +85,18 @@ final class NodeHealthRules {
     return node.state() == Node.State.DOWN && !node.drained();
   }
 
-  /** Returns the remedy for a Down node, given the word that selects the node in a command. */
-  static Function<String, String> rejoinRemedy(
-      NodeHealth node, List<ManagerHealth> managers, Snapshot state) {
-    return nodeReference -> {
-      NodeData data = NodeData.of(state, node.id());
-      boolean manager =
-          node.manager() || managers.stream().anyMatch(one -> one.id().equals(node.id().value()));
-      return "start its daemon%s; if the node is permanently gone, %s%s"
-          .formatted(
-              rejoin(node, managers, state),
-              LostNodeRemedy.of(state, nodeReference, manager, data),
-              // A drain would let the tasks start without their data.
-              data.isEmpty() ? "; if the downtime is planned, drain it" : "");
-    };
+  private static String downRemedy(
+      NodeHealth node, String nodeReference, List<ManagerHealth> managers, Snapshot state) {
+
+    NodeData data = NodeData.of(state, node.id());
+    boolean manager =
+        node.manager() || managers.stream().anyMatch(one -> one.id().equals(node.id().value()));
+    return "start its daemon%s; if the node is permanently gone, %s%s"
+        .formatted(
+            rejoin(node, managers, state),
+            LostNodeRemedy.of(state, nodeReference, manager, data),
+            // A drain would let the tasks start without their data.
+            data.isEmpty() ? "; if the downtime is planned, drain it" : "");
   }
 
   /**

@@ -76,25 +76,6 @@ final class VolumeHealthRules {
                     "choose one with 'swarm volume resolve --keep NODE %s'".formatted(name)));
   }
 
-  /**
-   * Returns the start of a remedy for copies on a Down node; empty if no other node has their data.
-   */
-  static String otherCopyRemedy(Snapshot state, List<NodeVolume> awaited) {
-    return awaited.stream()
-        .flatMap(copy -> VolumeConflict.of(state, copy.name()).stream())
-        .filter(conflict -> awaited.contains(conflict.first()) && conflict.mayBeRealData(state))
-        .map(VolumeConflict::found)
-        .filter(found -> !state.down().contains(found.node()))
-        .map(
-            found ->
-                "to use the copy on node %s, run 'swarm volume resolve --keep %s %s'; "
-                    .formatted(
-                        state.nodeName(found.node()),
-                        NodeNames.argument(state, found.node()),
-                        found.name()))
-        .collect(Collectors.joining());
-  }
-
   private static String describe(Snapshot state, NodeVolume copy, ProblemList problems) {
     Node node = state.nodes().get(copy.node());
     String written;

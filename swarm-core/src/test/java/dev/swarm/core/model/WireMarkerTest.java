@@ -18,6 +18,8 @@ class WireMarkerTest {
           case NON_ZERO_EXIT -> "task: non-zero exit (1)";
           case ADOPTION_HINT -> "run 'swarm adopt --check' to take over that swarm";
           case NETWORK_USED_BY_TASK -> "network 'back' is in use by task t1";
+          case DEMOTION_UNFINISHED ->
+              "node a is a cluster manager, because its demotion has not finished: try again later";
           case INCOMPLETE_LOGS ->
               "warning: incomplete log stream. some logs could not be retrieved";
           case UNKNOWN_GRPC_METHOD -> "unknown gRPC method a/b";
