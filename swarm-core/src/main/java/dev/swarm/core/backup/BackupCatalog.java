@@ -2,10 +2,12 @@ package dev.swarm.core.backup;
 
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.BackupData;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
@@ -98,8 +100,37 @@ public final class BackupCatalog {
   /** Returns a volume's newest snapshot that has its earlier data, if there is one. */
   public static Optional<VolumeBackup> lastGood(Snapshot state, String name) {
     return BackupHistory.snapshots(state).getOrDefault(name, List.of()).stream()
-        .filter(volume -> !volume.getLacksEarlierData())
+        .filter(volume -> !lacksMissedData(state, volume))
         .findFirst();
+  }
+
+  /**
+   * Whether a snapshot was taken after a loss that the operator has not accepted. An operator who
+   * has replaced that copy, as with an earlier backup, has rejected it.
+   */
+  static boolean lacksMissedData(Snapshot state, VolumeBackup saved) {
+    if (!saved.getLacksEarlierData()) {
+      return false;
+    }
+    return isReplaced(state, saved)
+        || Volumes.named(state, saved.getName()).stream().anyMatch(NodeVolume::isUnresolved)
+        || EmptiedPaths.isUnresolved(state, saved.getName());
+  }
+
+  /** A restore begins a new branch, whose number follows the Raft index. */
+  private static boolean isReplaced(Snapshot state, VolumeBackup saved) {
+    String id = saved.getSnapshot().getId();
+    long savedAt =
+        BackupHistory.backups(state).stream()
+            .filter(
+                backup ->
+                    backup.getVolumesList().stream()
+                        .anyMatch(one -> one.getSnapshot().getId().equals(id)))
+            .mapToLong(backup -> Generations.absolute(state, backup.getIndex()))
+            .min()
+            .orElse(Long.MAX_VALUE);
+    return Volumes.withData(state, saved.getName()).stream()
+        .anyMatch(copy -> copy.mark().getBranch() > savedAt);
   }
 
   /** Returns the newest snapshot of the copy that {@code volume} describes. */

@@ -231,12 +231,7 @@ final class BackupChooser {
   }
 
   private boolean lacksMissedData(Entry entry) {
-    if (!entry.volume.getLacksEarlierData()) {
-      return false;
-    }
-    String name = entry.volume.getName();
-    return Volumes.named(state, name).stream().anyMatch(NodeVolume::isUnresolved)
-        || EmptiedPaths.isUnresolved(state, name);
+    return BackupCatalog.lacksMissedData(state, entry.volume);
   }
 
   private static boolean matches(VolumeBackup volume, RestoreVolumeRequest request) {

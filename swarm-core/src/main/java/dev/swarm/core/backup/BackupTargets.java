@@ -158,7 +158,16 @@ public final class BackupTargets {
     BackupSettings old = plan.getTarget().getSettings();
     if (!request.getRecoveryFile().isEmpty()) {
       String filed = ownKeys(state, request.getRecoveryFile()).getRepository().getUrl();
-      Refuse.ifPresent(Checks.refuseIf(!filed.equals(old.getRepository()), FOREIGN_FILE));
+      boolean isEarlier =
+          plan.getEarlierRepositoriesList().stream()
+              .anyMatch(one -> one.getRepository().getUrl().equals(filed));
+      Refuse.ifPresent(
+          Checks.refuseIf(
+              !filed.equals(old.getRepository()),
+              isEarlier
+                  ? "the recovery file belongs to an earlier repository: to change its credentials, add --repository "
+                      + filed
+                  : FOREIGN_FILE));
     }
     return merged(state, old, request.getSettings());
   }

@@ -80,7 +80,7 @@ public final class PathConflicts {
   private static String describeResolution(Snapshot state, String path, NodeId keep) {
     String result = "tasks use the files that are now in host path " + path;
     if (keep.isNone()) {
-      return result;
+      return result + ", if their constraints allow its node";
     }
     return result + " on node " + state.nodeName(keep) + ", if their constraints allow that node";
   }

@@ -20,11 +20,18 @@ public record MemoryShortage(boolean low, OptionalLong changingSince) {
 
   /** Returns the state after one more reading. */
   public MemoryShortage after(HostMemory memory, long nowNanos) {
-    long limit = Math.min(AVAILABLE_BYTES_MIN, memory.getTotalBytes() / 10);
-    boolean lowNow = memory.getAvailableBytes() < (low ? limit + limit / 4 : limit);
+    boolean lowNow = low ? !hasRecovered(memory) : memory.getAvailableBytes() < limit(memory);
     long since = changingSince.orElse(nowNanos);
     return lowNow == low || nowNanos - since >= CHANGES_AFTER.toNanos()
         ? new MemoryShortage(lowNow, OptionalLong.empty())
         : new MemoryShortage(low, OptionalLong.of(since));
+  }
+
+  static boolean hasRecovered(HostMemory memory) {
+    return memory.getAvailableBytes() >= limit(memory) + limit(memory) / 4;
+  }
+
+  private static long limit(HostMemory memory) {
+    return Math.min(AVAILABLE_BYTES_MIN, memory.getTotalBytes() / 10);
   }
 }

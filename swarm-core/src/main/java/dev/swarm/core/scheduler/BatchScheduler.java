@@ -4,6 +4,7 @@ import dev.swarm.core.allocator.AddressBook;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
@@ -16,6 +17,7 @@ import dev.swarm.core.scheduler.VolumeAffinity.Access;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
+import dev.swarm.core.volume.HeldPaths;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -51,8 +53,8 @@ final class BatchScheduler {
 
   private boolean placed;
 
-  /** Whether a node that fits was skipped because of the volumes that it has or lacks. */
-  private boolean skippedForVolumes;
+  /** The first node that fits, but was skipped because of the data that it has or lacks. */
+  private NodeId skippedForData = NodeId.NONE;
 
   private BatchScheduler(
       Snapshot snapshot, Service service, Task first, Instant now, Plan.Builder plan) {
@@ -196,7 +198,7 @@ final class BatchScheduler {
     if (tasks.isEmpty()) {
       return;
     }
-    if (placed && (networks.isOpen() || skippedForVolumes || skippedForDisk)) {
+    if (placed && (networks.isOpen() || !skippedForData.isNone() || skippedForDisk)) {
       plan.more(); // the next pass sees the networks and the capacity that are now in use
       return;
     }
@@ -204,7 +206,7 @@ final class BatchScheduler {
       spread(tasks, worst, true);
       return;
     }
-    if (skippedForVolumes && worst == Access.ALLOWED) {
+    if (!skippedForData.isNone() && worst == Access.ALLOWED) {
       spread(tasks, Access.LAST_CHOICE, false);
       return;
     }
@@ -220,7 +222,7 @@ final class BatchScheduler {
       Task task = tasks.getFirst();
       Optional<Task> stopping = Scheduler.blocker(snapshot, task, node);
       if (volumes.access(task, node).compareTo(worst) > 0) {
-        skippedForVolumes = true;
+        skippedForData = skippedForData.isNone() ? node.id() : skippedForData;
       } else if (stopping.isEmpty()) {
         return true;
       } else {
@@ -252,7 +254,9 @@ final class BatchScheduler {
     if (stopping != null) {
       return StoppingTasks.explain(snapshot, stopping);
     }
-    return skippedForVolumes ? OTHER_COPIES : why;
+    return skippedForData.isNone()
+        ? why
+        : HeldPaths.waitReason(snapshot, task, skippedForData).orElse(OTHER_COPIES);
   }
 
   private static boolean isLowOnDisk(Node node) {

@@ -30,7 +30,8 @@ public record SwarmFacts(List<Member> members) {
    * What is known about a node's host.
    *
    * @param name the {@link HostFacts#name} of the node's stored login; empty if there is none
-   * @param volumes the volumes on the host's own disk; read only for a node that is not ready
+   * @param volumes the volumes and saved host paths on the host's own disk; read only for a node
+   *     that is not ready
    */
   public record LastHost(String name, String ip, List<String> volumes) {}
 

@@ -204,7 +204,10 @@ class HostHealthTest {
                 .setAvailableBytes(90_000_000));
     assertEquals(List.of("HostMemoryLow node/a"), problems());
     String summary = diagnose().problems().getFirst().getSummary();
-    assertTrue(summary.contains("90.0 MB of 4.0 GB available"), summary);
+    assertTrue(summary.contains("is short of memory (90.0 MB of 4.0 GB available"), summary);
+    change(a, report -> report.getMemoryBuilder().setAvailableBytes(3_000_000_000L));
+    summary = diagnose().problems().getFirst().getSummary();
+    assertTrue(summary.contains("was short of memory"), summary);
     cluster.state(a, Node.State.DOWN);
     assertEquals(List.of("NodeDown node/a"), problems());
   }

@@ -30,6 +30,7 @@ import dev.swarm.v1.BackupTarget;
 import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.EnableBackupsRequest;
 import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
 import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeMark;
@@ -163,6 +164,11 @@ abstract class BackupScenario extends VolumeScenario {
     BackupCatalog.plan(cluster.snapshot()).getExpiredSnapshotsList().forEach(repository::remove);
     accept(steps().expired(false));
     return operation();
+  }
+
+  void beginRestore(String name) {
+    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName(name).build()));
+    accept(VolumeRestores.freeze(steps()));
   }
 
   void install() {

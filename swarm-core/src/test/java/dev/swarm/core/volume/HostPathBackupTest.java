@@ -425,6 +425,24 @@ class HostPathBackupTest extends BackupScenario {
   }
 
   @Test
+  void taskThatOnlyItsSupersededPathsNodeCanRunNamesTheWayBack() {
+    ServiceSpec.Builder spec = Way.BIND_MOUNT.saved().toBuilder();
+    spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname==a");
+    start(spec.build());
+    enable();
+    lose(a);
+    beginRestore(PATH);
+    install();
+    cluster.state(a, Node.State.READY);
+    accept(PathConflicts.resolve(PATH, NodeId.NONE));
+    pass(Duration.ofMinutes(1));
+
+    assertContains("swarm volume resolve --keep a " + PATH, problems());
+    accept(PathConflicts.resolve(PATH, a));
+    assertRunOn(a, "pg");
+  }
+
+  @Test
   void restoreNamesASurvivorToWhichThePathHasMovedSinceTheBackup() throws RejectedException {
     start(Way.PROJECT.saved());
     enable();
@@ -544,11 +562,6 @@ class HostPathBackupTest extends BackupScenario {
     NodeId z = node("z");
     replaceNodes();
     return z;
-  }
-
-  private void beginRestore(String name) {
-    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName(name).build()));
-    accept(VolumeRestores.freeze(steps()));
   }
 
   private List<List<String>> groups() {

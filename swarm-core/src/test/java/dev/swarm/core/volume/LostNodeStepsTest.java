@@ -5,14 +5,12 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.volume.HostPathBackupTest.Way;
 import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathsResponse;
-import dev.swarm.v1.RestoreVolumeRequest;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Collections;
@@ -88,10 +86,5 @@ class LostNodeStepsTest extends BackupScenario {
           survey.record(
               survey.nodes().stream().collect(Collectors.toMap(node -> node, node -> answer))));
     }
-  }
-
-  private void beginRestore(String name) {
-    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName(name).build()));
-    accept(VolumeRestores.freeze(steps()));
   }
 }

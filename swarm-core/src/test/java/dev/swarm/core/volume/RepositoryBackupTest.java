@@ -13,6 +13,7 @@ import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.BackupSteps;
 import dev.swarm.core.backup.BackupTargets;
+import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.backup.RepositoryIdentity;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.service.ServiceControl;
@@ -23,6 +24,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.BackupJob;
@@ -38,6 +40,7 @@ import dev.swarm.v1.VolumeMark;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -258,6 +261,36 @@ class RepositoryBackupTest extends BackupScenario {
     assertContains("swarm volume restore data", problems());
     accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName("data").build()));
     assertEquals(good, operation().getWork().getRestores(0).getBackup().getSnapshot().getId());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void healthNamesTheBackupThatARestoreUsesAfterASecondLoss(boolean acceptsLoss) {
+    enable();
+    VolumeBackup good = backupsOfData().getFirst();
+    lose(a);
+    pass(Duration.ofHours(1));
+    long started = Generations.absolute(cluster.snapshot(), cluster.snapshot().index());
+    report(
+        task("db").node(),
+        "data",
+        VolumeMark.newBuilder().setDataId(7).setGeneration(started).setBranch(started).build());
+    assertEquals(Phase.DONE, backUp().getPhase());
+    VolumeBackup wanted = acceptsLoss ? backupsOfData().getFirst() : good;
+    if (acceptsLoss) {
+      accept(PathConflicts.resolve("data", NodeId.NONE));
+    } else {
+      beginRestore("data");
+      install();
+    }
+    lose(task("db").node());
+
+    assertContains(
+        "(backup of " + Instant.ofEpochSecond(wanted.getTakenAt().getSeconds()), problems());
+    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName("data").build()));
+    assertEquals(
+        wanted.getSnapshot().getId(),
+        operation().getWork().getRestores(0).getBackup().getSnapshot().getId());
   }
 
   @Test

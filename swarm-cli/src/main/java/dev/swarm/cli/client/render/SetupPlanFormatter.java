@@ -2,8 +2,10 @@ package dev.swarm.cli.client.render;
 
 import dev.swarm.core.setup.FormerMember;
 import dev.swarm.core.setup.SetupPlan;
+import dev.swarm.core.spec.HostData;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Formats the plan of {@code swarm setup}. */
 public final class SetupPlanFormatter {
@@ -39,7 +41,7 @@ public final class SetupPlanFormatter {
 
   /** Returns the warning about a node that only the user may remove. */
   public static String remainder(FormerMember former) {
-    return "WARNING: the %s is still in the swarm; %s. Run 'swarm health' for the steps that restore its data and remove it."
+    return "WARNING: the %s is still in the swarm; %s. Run 'swarm health' now for the steps that restore its data and remove it: a task starts with empty volumes when its wait for that node ends."
         .formatted(describe(former), volumes(former));
   }
 
@@ -51,8 +53,8 @@ public final class SetupPlanFormatter {
   private static String volumes(FormerMember former) {
     List<String> volumes = former.node().lastHost().volumes();
     return volumes.isEmpty()
-        ? "it has no known volume"
-        : "it had the volumes " + String.join(", ", volumes);
+        ? "no volume or saved host path of it is known"
+        : volumes.stream().map(HostData::describe).collect(Collectors.joining(", ", "it had ", ""));
   }
 
   private static String changes(SetupPlan.Step step) {

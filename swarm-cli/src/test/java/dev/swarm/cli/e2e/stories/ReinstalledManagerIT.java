@@ -108,7 +108,9 @@ final class ReinstalledManagerIT {
                 .on(2, "swarm node inspect -f {{.Status.State}} " + lost)
                 .out()
                 .contains("down"));
-    String plan = machines.onLaptop(SETUP).ok();
+    CommandResult setup = machines.onLaptop(SETUP);
+    String plan = setup.ok();
+    assertTrue(setup.err().contains("Run 'swarm health' now"), setup::toString);
     assertTrue(
         plan.lines()
             .anyMatch(

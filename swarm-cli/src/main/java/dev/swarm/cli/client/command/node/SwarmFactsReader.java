@@ -9,6 +9,7 @@ import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.setup.SwarmFacts;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.VolumeCopy;
 import docker.swarmkit.v1.Node;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Asks a manager for the input of {@code SetupPlanner}. */
 final class SwarmFactsReader {
@@ -49,9 +51,28 @@ final class SwarmFactsReader {
       return List.of();
     }
     JsonNode listing = manager.api().get(RequestTarget.of("swarm", "volumes").with("node", nodeId));
-    return VolumeJsonMappings.readList(listing).getCopiesList().stream()
-        .filter(copy -> copy.getState() != VolumeCopy.State.SHARED)
-        .map(copy -> Printable.of(copy.getName()))
+    Stream<String> volumes =
+        VolumeJsonMappings.readList(listing).getCopiesList().stream()
+            .filter(copy -> copy.getState() != VolumeCopy.State.SHARED)
+            .map(VolumeCopy::getName);
+    return Stream.concat(volumes, savedPaths(manager, nodeId))
+        .distinct()
+        .map(Printable::of)
         .toList();
+  }
+
+  private static Stream<String> savedPaths(CommandContext manager, String nodeId)
+      throws IOException {
+    if (!manager.hasFeatureLevel(FeatureLevel.PROJECT_STATE)) {
+      return Stream.empty();
+    }
+    return manager
+        .api()
+        .get(RequestTarget.of("swarm", "backups"))
+        .path("Volumes")
+        .valueStream()
+        .filter(saved -> saved.path("NodeID").asText().equals(nodeId))
+        .map(saved -> saved.path("Name").asText())
+        .filter(HostData::isPath);
   }
 }
