@@ -223,7 +223,7 @@ class VolumeClientsTest {
         sent: 50% of 1000B
         status: verifying
         sent: 100% of 1000B
-        Moved volume pg from a to b. To delete the old copy, run 'swarm volume rm --node a pg'.
+        Moved volume pg from a to b. To delete the old copy, run 'swarm volume rm --node n1 pg'.
         """,
         out.toString(UTF_8));
   }

@@ -77,7 +77,7 @@ public final class VolumeMoveCommand {
       VolumeRequests.print(
           context,
           "Moved %s. To delete the old copy, run 'swarm volume rm --node %s %s'."
-              .formatted(MoveProgress.describe(move), move.getSourceNodeName(), move.getName()));
+              .formatted(MoveProgress.describe(move), move.getSourceNodeId(), move.getName()));
     } else if (cancel
         && progress.getState() == Progress.State.FAILED
         && last.getId().equals(move.getId())) {
