@@ -340,7 +340,8 @@ public record BackupControl(String requestId) {
               : "the swarm is being restored: repeat 'swarm restore --from' first");
     }
     if (kind != Kind.ENABLE && kind != Kind.UPDATE && !BackupCatalog.plan(draft).getEnabled()) {
-      return Optional.of("backups are not enabled: run 'swarm backup enable' first");
+      return Optional.of(
+          "backups are not enabled: run 'swarm backup enable REPOSITORY --recovery-file FILE' first");
     }
     if (Drill.isOn(draft) && (kind == Kind.ENABLE || kind == Kind.BACKUP)) {
       return Optional.of("cannot take backups: " + Drill.REASON);

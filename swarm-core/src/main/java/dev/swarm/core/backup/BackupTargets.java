@@ -154,7 +154,8 @@ public final class BackupTargets {
     Refuse.ifPresent(
         Checks.refuseIf(
             !plan.getEnabled(),
-            "backups are not enabled: run 'swarm backup enable REPOSITORY'; " + REPOSITORY_FORMS));
+            "backups are not enabled: run 'swarm backup enable REPOSITORY --recovery-file FILE'; "
+                + REPOSITORY_FORMS));
     BackupSettings old = plan.getTarget().getSettings();
     if (!request.getRecoveryFile().isEmpty()) {
       String filed = ownKeys(state, request.getRecoveryFile()).getRepository().getUrl();

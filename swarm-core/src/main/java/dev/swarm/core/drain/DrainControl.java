@@ -14,6 +14,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DrainNodeRequest;
@@ -62,8 +63,11 @@ public final class DrainControl {
     if (snapshot.featureLevel() < FeatureLevel.TASK_MOVES) {
       return Optional.of(
           Refuse.precondition(
-              "a graceful drain needs feature level %d, but the swarm is at level %d: upgrade all managers, or use 'swarm node update --availability drain'"
-                  .formatted(FeatureLevel.TASK_MOVES, snapshot.featureLevel())));
+              "a graceful drain needs feature level %d, but the swarm is at level %d: upgrade all managers, or use 'swarm node update --availability drain %s'"
+                  .formatted(
+                      FeatureLevel.TASK_MOVES,
+                      snapshot.featureLevel(),
+                      NodeNames.argument(snapshot, new NodeId(request.getNodeId())))));
     }
     return OrchestrationPause.of(snapshot)
         .map(pause -> Refuse.precondition(pause.refusal("drain a node")))

@@ -229,8 +229,8 @@ public record VolumeControl(String name, NodeId node) {
         .findFirst()
         .map(
             copy ->
-                "it may have writes that no other copy has; choose a copy with 'swarm volume"
-                    + " resolve', or use --force to delete it");
+                "it may have writes that no other copy has; choose a copy with 'swarm volume resolve --keep NODE %s', or use --force to delete it"
+                    .formatted(name));
   }
 
   /** Records that the node has installed an imported archive. */

@@ -23,6 +23,7 @@ import dev.swarm.core.scheduler.Scheduler;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
@@ -302,8 +303,8 @@ public final class VolumeGroup {
               volume -> VolumeOperations.overwritten(snapshot, name, source, destination).isEmpty())
           .isPresent()) {
         return Optional.of(
-            "node %s has another copy of volume %s; remove that copy with 'swarm volume rm' first"
-                .formatted(node.name(), name));
+            "node %1$s has another copy of volume %2$s; remove that copy with 'swarm volume rm --node %3$s %2$s' first"
+                .formatted(node.name(), name, NodeNames.argument(snapshot, destination)));
       }
     }
     return misfit(node);

@@ -108,8 +108,8 @@ public final class ServiceRestarter {
       Snapshot snapshot, Service service, NodeId node, List<Task> tasks) {
     if (service.mode().isJob()) {
       return Optional.of(
-          "it is a job; run it again with 'swarm service %s'"
-              .formatted(JobRuns.isScheduled(service) ? "run" : "update --force"));
+          "it is a job; run it again with 'swarm service %s %s'"
+              .formatted(JobRuns.isScheduled(service) ? "run" : "update --force", service.name()));
     }
     if (service.isUpdating()) {
       return Optional.of("an update is in progress; wait until it has finished");
@@ -120,7 +120,8 @@ public final class ServiceRestarter {
     if (tasks.isEmpty()) {
       return Optional.of(
           node.isNone()
-              ? "it has no running task; start new tasks with 'swarm service update --force'"
+              ? "it has no running task; start new tasks with 'swarm service update --force %s'"
+                  .formatted(service.name())
               : "it has no running task on node " + snapshot.nodeName(node));
     }
     return tasks.size() > MoveRequests.MOVES_MAX

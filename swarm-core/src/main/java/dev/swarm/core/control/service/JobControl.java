@@ -109,7 +109,8 @@ public final class JobControl {
         .formatted(
             service.name(),
             service.mode().isJob()
-                ? "give it a --schedule, or run it with 'swarm service update --force'"
+                ? "give it a --schedule, or run it with 'swarm service update --force %s'"
+                    .formatted(service.name())
                 : "create one with --mode replicated-job and --schedule");
   }
 
