@@ -45,7 +45,7 @@ class RemedyCoverageTest {
         EXEMPT.keySet(), untested, "add a test with @Repairs to a class named *RemedyTest");
   }
 
-  private static List<Class<?>> remedyTests() throws IOException, ClassNotFoundException {
+  static List<Class<?>> remedyTests() throws IOException, ClassNotFoundException {
     List<Class<?>> types = new ArrayList<>();
     try (Stream<Path> files = Files.walk(SOURCES)) {
       for (Path file : files.filter(path -> path.toString().endsWith("RemedyTest.java")).toList()) {

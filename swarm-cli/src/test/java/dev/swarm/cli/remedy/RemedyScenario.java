@@ -1,5 +1,6 @@
 package dev.swarm.cli.remedy;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,10 +13,12 @@ import dev.swarm.v1.Problem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
@@ -28,6 +31,7 @@ public abstract class RemedyScenario {
   @TempDir protected Path folder;
   private List<ProblemKind> kinds = List.of();
   private boolean repaired;
+  private final List<AdvisingMessage> unfollowed = new ArrayList<>();
 
   /** Returns what {@code swarm health} lists: the problems, and then the advice. */
   protected abstract List<Problem> problems();
@@ -44,8 +48,17 @@ public abstract class RemedyScenario {
     kinds = declared == null ? List.of() : List.of(declared.value());
   }
 
+  @BeforeEach
+  final void readMessages(TestInfo test) {
+    Stream.ofNullable(test.getTestMethod().orElseThrow().getAnnotation(Follows.class))
+        .flatMap(follows -> Stream.of(follows.value()))
+        .map(AdvisingMessage::of)
+        .forEach(unfollowed::add);
+  }
+
   @AfterEach
   final void requireRepair() {
+    assertEquals(List.of(), unfollowed, "the test has not followed these messages");
     assertTrue(repaired || kinds.isEmpty(), "the test has not repaired " + kinds);
   }
 
@@ -90,6 +103,12 @@ public abstract class RemedyScenario {
           AdvisedCommand command = AdvisedCommand.parse(line);
           requireCorrectUsage(command);
           execute(command);
+          unfollowed.removeIf(
+              expected ->
+                  expected
+                      .findIn(message)
+                      .filter(text -> text.contains("'swarm " + command.path()))
+                      .isPresent());
         });
   }
 

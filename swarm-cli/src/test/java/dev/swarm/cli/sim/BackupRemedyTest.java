@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.remedy.Follows;
 import dev.swarm.cli.remedy.Remedy;
 import dev.swarm.cli.remedy.Repairs;
 import dev.swarm.core.backup.BackupCatalog;
@@ -79,6 +80,7 @@ class BackupRemedyTest extends SimRemedyScenario {
 
   @Test
   @Repairs(ProblemKind.BACKUP_FAILED)
+  @Follows("BackupCatalog: with a new repository path")
   void restoredSwarmGetsANewRepository() {
     simulate(
         "",

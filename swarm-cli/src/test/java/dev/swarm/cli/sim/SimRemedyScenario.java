@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,6 +56,7 @@ abstract class SimRemedyScenario extends RemedyScenario {
           "info", "backup ls", "service logs", "service ps", "service runs", "stats", "volume ls");
 
   private final Map<String, Container.Write> firstWrites = new TreeMap<>();
+  private final Set<String> givenUp = new HashSet<>();
   private final Map<String, Consumer<AdvisedCommand>> emulations = new HashMap<>();
   Simulation simulation = cluster("");
   SimHealthCheck health = new SimHealthCheck(simulation);
@@ -100,6 +102,11 @@ abstract class SimRemedyScenario extends RemedyScenario {
   /** Gives a command that the simulation lacks, such as {@code image prune}, its effect. */
   final void emulate(String path, Consumer<AdvisedCommand> effect) {
     emulations.put(path, effect);
+  }
+
+  /** Lets tasks lack a volume's first write, because the remedy says that they will. */
+  final void giveUp(String volume) {
+    givenUp.add(volume);
   }
 
   final Snapshot state() {
@@ -209,6 +216,7 @@ abstract class SimRemedyScenario extends RemedyScenario {
   }
 
   private void requireData() {
+    firstWrites.keySet().removeAll(givenUp);
     firstWrites.forEach(
         (volume, write) -> {
           List<SimEngine> users =

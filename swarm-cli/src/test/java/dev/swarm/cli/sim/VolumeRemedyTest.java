@@ -3,6 +3,7 @@ package dev.swarm.cli.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.swarm.cli.remedy.Follows;
 import dev.swarm.cli.remedy.Remedy;
 import dev.swarm.cli.remedy.Repairs;
 import dev.swarm.cli.sim.outcome.Operation;
@@ -99,6 +100,7 @@ class VolumeRemedyTest extends SimRemedyScenario {
 
   @Test
   @Repairs(ProblemKind.TASKS_PENDING)
+  @Follows("VolumeRemedy: bring them together")
   void volumesOfAPendingTaskAreBroughtTogether() {
     simulate(
         "",
@@ -111,6 +113,7 @@ class VolumeRemedyTest extends SimRemedyScenario {
 
   @Test
   @Repairs(ProblemKind.TASKS_PENDING)
+  @Follows("VolumeRemedy: --availability active")
   void activationStartsATaskThatADrainHasStopped() {
     simulate(
         "",
@@ -123,6 +126,7 @@ class VolumeRemedyTest extends SimRemedyScenario {
 
   @Test
   @Repairs(ProblemKind.TASKS_PENDING)
+  @Follows("VolumeRemedy: run 'swarm volume move %s NODE'")
   void pendingTaskFollowsItsVolumeFromAPausedNode() {
     simulate(
         "",
@@ -136,6 +140,7 @@ class VolumeRemedyTest extends SimRemedyScenario {
 
   @Test
   @Repairs(ProblemKind.TASKS_PENDING)
+  @Follows("VolumeRemedy: bring back the node or disk")
   void restoreReplacesACopyThatIsGone() {
     simulate(
         "--workers=1",
@@ -151,6 +156,7 @@ class VolumeRemedyTest extends SimRemedyScenario {
 
   @Test
   @Repairs(ProblemKind.TASKS_PENDING)
+  @Follows("VolumeRemedy: repeat it with")
   void repeatedRestoreCompletesAHalfInstalledGroup() {
     simulate(
         "--workers=1",

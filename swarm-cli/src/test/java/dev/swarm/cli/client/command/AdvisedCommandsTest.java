@@ -4,10 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.client.command.flag.UsageError;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import dev.swarm.cli.remedy.SourceString;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -18,23 +15,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Parses every command that a string in the main sources advises. */
 class AdvisedCommandsTest {
-  private static final String PLACEHOLDER = "%s";
-  private static final Pattern JOINED_LITERALS = Pattern.compile("\"\\s*\\+\\s*\"");
-  private static final Pattern JOINED_VALUE = Pattern.compile("\"\\s*\\+[^\";]+\\+\\s*\"");
-  private static final Pattern FORMAT = Pattern.compile("%(\\d\\$)?[sd]|\\{word}");
   private static final Pattern OMITTED_VALUE = Pattern.compile("(needs a value|not \"[A-Z]+\")$");
-  private static final Pattern COMMAND = Pattern.compile("'swarm ([^'\"\\n]+)['\"]");
 
   @Test
-  void everyAdvisedCommandAndFlagExists() throws IOException {
-    List<String> commands = new ArrayList<>();
-    for (String module : List.of("core", "worker", "manager", "cli")) {
-      try (Stream<Path> files = Files.walk(Path.of("../swarm-" + module + "/src/main/java"))) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
-          commands.addAll(commandsIn(Files.readString(file)));
-        }
-      }
-    }
+  void everyAdvisedCommandAndFlagExists() {
+    List<String> commands =
+        SourceString.mainSources().stream()
+            .flatMap(file -> commandsIn(SourceString.withCommands(file)).stream())
+            .toList();
 
     assertTrue(commands.size() > 400, "the search finds only " + commands.size());
     assertEquals(
@@ -51,18 +39,12 @@ class AdvisedCommandsTest {
         "\"run 'swarm node drain %s %s'\""
       })
   void mistakeIsFound(String source) {
-    assertTrue(error(commandsIn(source).getFirst()).isPresent());
+    assertTrue(error(commandsIn(SourceString.withCommands(source)).getFirst()).isPresent());
   }
 
-  private static List<String> commandsIn(String source) {
-    if (!source.contains("'swarm")) {
-      return List.of();
-    }
-    String joined = JOINED_LITERALS.matcher(source).replaceAll("");
-    return COMMAND
-        .matcher(JOINED_VALUE.matcher(joined).replaceAll(PLACEHOLDER))
-        .results()
-        .map(match -> FORMAT.matcher(match.group(1)).replaceAll(PLACEHOLDER))
+  private static List<String> commandsIn(List<SourceString> strings) {
+    return strings.stream()
+        .flatMap(string -> string.commands().stream())
         .map(line -> line.replaceFirst(" >.*", "")) // the shell's redirection
         .filter(line -> !line.isBlank())
         .toList();
@@ -75,7 +57,7 @@ class AdvisedCommandsTest {
     }
     try {
       AdvisedCommand advised = AdvisedCommand.parse(line);
-      return advised.arguments().operands().size() > advised.command().maxOperands()
+      return hasExtraOperands(advised)
           ? Optional.of(line + ": too many arguments")
           : Optional.empty();
     } catch (UsageError e) {
@@ -84,12 +66,20 @@ class AdvisedCommandsTest {
     }
   }
 
+  /** If a command takes no operands, a leading placeholder is the name of a flag. */
+  private static boolean hasExtraOperands(AdvisedCommand advised) {
+    List<String> operands = advised.arguments().operands();
+    int allowed = advised.command().maxOperands();
+    return operands.size() > allowed
+        && !(allowed == 0 && operands.getFirst().equals(SourceString.PLACEHOLDER));
+  }
+
   /** Whether the name of the command or of a flag is known only at run time. */
   private static boolean isComputed(String line) {
     List<String> words = List.of(line.strip().split(" +"));
     return Stream.concat(
             words.stream().limit(CommandCatalog.length(words)),
             words.stream().filter(word -> word.startsWith("--")))
-        .anyMatch(word -> word.contains(PLACEHOLDER));
+        .anyMatch(word -> word.contains(SourceString.PLACEHOLDER));
   }
 }

@@ -1,6 +1,5 @@
 package dev.swarm.cli.node.daemon;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.client.command.AdvisedCommand;
@@ -8,6 +7,7 @@ import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext.ClientEnvironment;
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.cli.remedy.RemedyScenario;
+import dev.swarm.cli.remedy.Terminal;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthFacts;
@@ -20,9 +20,9 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.Problem;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -51,9 +51,8 @@ abstract class NodeRemedyScenario extends RemedyScenario {
   private TestNode shell;
 
   private String lastOutput = "";
+  private String input = "";
   private Duration later = Duration.ZERO;
-
-  record Outcome(int code, String text) {}
 
   @BeforeEach
   final void startSwarm() throws IOException {
@@ -76,6 +75,11 @@ abstract class NodeRemedyScenario extends RemedyScenario {
     later = time;
   }
 
+  /** Sets the line that the next commands read from their standard input. */
+  final void type(String line) {
+    input = line + "\n";
+  }
+
   final String lastOutput() {
     return lastOutput;
   }
@@ -84,7 +88,7 @@ abstract class NodeRemedyScenario extends RemedyScenario {
     execute(AdvisedCommand.parse(line));
   }
 
-  final Outcome swarm(String line) {
+  public final Terminal.Output swarm(String line) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
     try (NodeApiFixture api = new NodeApiFixture(shell)) {
@@ -95,12 +99,12 @@ abstract class NodeRemedyScenario extends RemedyScenario {
               new ClientEnvironment(
                   both,
                   both,
-                  InputStream.nullInputStream(),
+                  new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
                   Map.of(),
                   InstantSource.system(),
                   Sleeper.real(),
                   false));
-      return new Outcome(code, output.toString(StandardCharsets.UTF_8));
+      return new Terminal.Output(code == 0, output.toString(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -177,8 +181,8 @@ abstract class NodeRemedyScenario extends RemedyScenario {
 
   @Override
   protected final void execute(AdvisedCommand command) {
-    Outcome outcome = swarm(String.join(" ", command.words()));
-    assertEquals(0, outcome.code(), command + ": " + outcome.text());
+    Terminal.Output outcome = swarm(String.join(" ", command.words()));
+    assertTrue(outcome.succeeded(), command + ": " + outcome.text());
     lastOutput = outcome.text();
   }
 

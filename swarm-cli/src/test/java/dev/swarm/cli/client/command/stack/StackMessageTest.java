@@ -1,0 +1,80 @@
+package dev.swarm.cli.client.command.stack;
+
+
+import dev.swarm.cli.client.command.CommandRunner.Outcome;
+import dev.swarm.cli.remedy.MessageCase;
+import dev.swarm.cli.remedy.Terminal;
+import dev.swarm.worker.engine.TaskCommand.Output;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Follows the advice of deploys, rollouts and Compose commands, with the real client. */
+@Timeout(120)
+class StackMessageTest implements Terminal {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @TempDir Path folder;
+  private StackTestCluster cluster;
+
+  static Stream<MessageCase> cases() {
+    return MessageCase.Table.STACKS.cases();
+  }
+
+  @BeforeEach
+  void startSwarm() throws IOException {
+    cluster = new StackTestCluster(folder);
+  }
+
+  @AfterEach
+  void stopSwarm() throws IOException {
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @MethodSource("cases")
+  void adviceWorks(MessageCase test) throws IOException {
+    test.play(this, Files.createDirectory(folder.resolve("app")));
+  }
+
+  /** Runs a command in the directory of the project {@code app}, without asking a registry. */
+  @Override
+  public Output swarm(String line) {
+    String local =
+        line.replaceFirst("^compose (up|create)\\b", "$0 --pull=never")
+            .replaceFirst(
+                "^compose ", "$0-p app --project-directory=" + folder.resolve("app") + " ")
+            .replaceFirst("^stack deploy\\b", "$0 --resolve-image=never")
+            .replaceFirst("^service (create|update)\\b", "$0 --no-resolve-image");
+    Outcome outcome = cluster.run("y\n", local.split(" "));
+    return new Output(outcome.code() == 0, outcome.out() + outcome.err());
+  }
+
+  @Override
+  public void arrange(String step, Map<String, String> variables) {
+    throw new IllegalArgumentException("unknown step: " + step);
+  }
+
+  @Override
+  public boolean waitUntil(BooleanSupplier condition) {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() > deadline) {
+        return false;
+      }
+      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+    }
+    return true;
+  }
+}
