@@ -146,9 +146,31 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
         newestFirst.stream()
             .filter(backup -> !BackupDates.isFuture(BackupDates.of(backup), now))
             .toList();
-    Set<String> kept = kept(newestFirst, settings, now);
-    kept.addAll(kept(plausible, settings, now));
+    Set<String> kept = new HashSet<>();
+    for (List<StoredBackup> backups : List.of(newestFirst, plausible)) {
+      kept.addAll(kept(backups, settings, now));
+      goodBackupsOfEmptiedVolumes(backups).forEach(good -> kept.addAll(kept(good, settings, now)));
+    }
     return kept;
+  }
+
+  /** A backup of an empty replacement must not take the place of one that has the volume's data. */
+  private static Stream<List<StoredBackup>> goodBackupsOfEmptiedVolumes(
+      List<StoredBackup> backups) {
+    return backups.stream()
+        .flatMap(BackupRetention::emptiedVolumes)
+        .distinct()
+        .map(
+            name ->
+                backups.stream()
+                    .filter(backup -> emptiedVolumes(backup).noneMatch(name::equals))
+                    .toList());
+  }
+
+  private static Stream<String> emptiedVolumes(StoredBackup backup) {
+    return backup.getVolumesList().stream()
+        .filter(VolumeBackup::getLacksEarlierData)
+        .map(VolumeBackup::getName);
   }
 
   /**

@@ -263,6 +263,29 @@ class RepositoryBackupTest extends BackupScenario {
     assertEquals(good, operation().getWork().getRestores(0).getBackup().getSnapshot().getId());
   }
 
+  @Test
+  void backupOfAnEmptyReplacementCostsNoGoodBackupItsDay() {
+    enable();
+    nights(3);
+    List<String> good = backupsOfData().stream().map(one -> one.getSnapshot().getId()).toList();
+    lose(a);
+    pass(Duration.ofHours(1));
+    long started = Generations.absolute(cluster.snapshot(), cluster.snapshot().index());
+    report(
+        task("db").node(),
+        "data",
+        VolumeMark.newBuilder().setDataId(7).setGeneration(started).setBranch(started).build());
+    assertEquals(Phase.DONE, backUp().getPhase());
+    beginRestore("data");
+    install();
+    nights(3);
+    assertEquals(4, good.size());
+    assertTrue(repository.keySet().containsAll(good));
+
+    nights(250);
+    assertTrue(good.stream().noneMatch(repository::containsKey));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void healthNamesTheBackupThatARestoreUsesAfterASecondLoss(boolean acceptsLoss) {
