@@ -505,6 +505,9 @@ public final class Worker implements AutoCloseable {
 
     @Override
     public void failed(SessionError error) {
+      if (error.reportsRemovalOf(nodeId.get())) {
+        tasks.shutDownAll();
+      }
       switch (error.kind()) {
         case COPY_OF_NODE -> {
           // The tasks on this disk run on the original, so they must not restart here.

@@ -42,6 +42,16 @@ public record SessionError(Kind kind, String message) {
         : other(text);
   }
 
+  /** Returns the error with which a manager refuses a node that an operator has removed. */
+  public static String removalOf(String nodeId) {
+    return "node " + nodeId + " is not, or no longer, part of this swarm: it was removed";
+  }
+
+  /** Whether that node was removed. A manager may also forward such an error about itself. */
+  public boolean reportsRemovalOf(String nodeId) {
+    return message.contains(removalOf(nodeId));
+  }
+
   public static SessionError other(String message) {
     return new SessionError(Kind.OTHER, message);
   }

@@ -5,6 +5,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.PeerCertificate;
+import dev.swarm.core.port.SessionError;
 import docker.swarmkit.v1.NodeRole;
 import java.util.Map;
 import java.util.Optional;
@@ -231,7 +232,7 @@ public final class Authority {
         && switch (standing.apply(peer)) {
           case MANAGER, WORKER, DEMOTED, AHEAD -> true;
           case UNKNOWN -> stateFreshness == StateFreshness.FOR_CERTAIN;
-          case REMOVED -> false;
+          case REMOVED, LOST_IN_RESTORE -> false;
         };
   }
 
@@ -245,7 +246,7 @@ public final class Authority {
         && switch (standing.apply(peer)) {
           case MANAGER -> true;
           case UNKNOWN, AHEAD -> stateFreshness == StateFreshness.FOR_CERTAIN;
-          case WORKER, DEMOTED, REMOVED -> false;
+          case WORKER, DEMOTED, REMOVED, LOST_IN_RESTORE -> false;
         };
   }
 
@@ -254,9 +255,13 @@ public final class Authority {
   }
 
   private String whyNoMember(PeerCertificate peer) {
-    return peer.holder().clusterId().equals(clusterId)
-        ? "node " + peer.holder().nodeId() + " is not, or no longer, part of this swarm"
-        : "the node certificate belongs to another swarm";
+    if (!peer.holder().clusterId().equals(clusterId)) {
+      return "the node certificate belongs to another swarm";
+    }
+    String nodeId = peer.holder().nodeId();
+    return standing.apply(peer) == CertificateStanding.REMOVED
+        ? SessionError.removalOf(nodeId)
+        : "node " + nodeId + " is not, or no longer, part of this swarm";
   }
 
   private Optional<Access> access(String method) {

@@ -160,7 +160,9 @@ class RpcAuthorizationTest {
           "this call is for managers; node " + worker.holder().nodeId() + " is a worker",
           message(RAFT, worker));
     }
-    assertEquals("node removed is not, or no longer, part of this swarm", message(RAFT, REMOVED));
+    assertEquals(
+        "node removed is not, or no longer, part of this swarm: it was removed",
+        message(RAFT, REMOVED));
     assertEquals("the node certificate belongs to another swarm", message(RAFT, STRANGER));
     for (PeerCertificate nobody : List.of(DEMOTED, WORKER, NEW_WORKER, REMOVED, STRANGER)) {
       assertFalse(admitted(RAFT, nobody));
@@ -190,7 +192,8 @@ class RpcAuthorizationTest {
     assertEquals("this call is for managers; node w is a worker", message(CONTROL, WORKER));
     assertEquals("this call is for managers; node demoted is a worker", message(CONTROL, DEMOTED));
     assertEquals(
-        "node removed is not, or no longer, part of this swarm", message(SESSION, REMOVED));
+        "node removed is not, or no longer, part of this swarm: it was removed",
+        message(SESSION, REMOVED));
     assertEquals(
         "node unheard of is not, or no longer, part of this swarm", message(SESSION, NEW_WORKER));
     assertEquals("the node certificate belongs to another swarm", message(SESSION, STRANGER));

@@ -106,6 +106,7 @@ public final class Membership implements AutoCloseable {
   private volatile String storeProblem = "";
   private Cancellable storeRetry = () -> {}; // guarded by this
   private volatile Optional<SessionError> refusedAsCopy = Optional.empty();
+  private volatile boolean removed;
   private volatile boolean connectsRemotely;
   private volatile boolean connected;
   private volatile Optional<Channel> agentChannel = Optional.empty();
@@ -309,6 +310,7 @@ public final class Membership implements AutoCloseable {
     @Override
     public void registered(String sessionId) {
       connected = true;
+      removed = false; // a restore of the swarm can undo the removal
       registered.complete(null);
       var unused = checkAddresses();
       if (manager.awaitsRole()) {
@@ -320,6 +322,9 @@ public final class Membership implements AutoCloseable {
     public void sessionLost(String cause, Duration retryIn) {
       connected = false;
       SessionError error = SessionError.decode(cause);
+      if (error.reportsRemovalOf(nodeId())) {
+        removed = true;
+      }
       if (error.kind() == SessionError.Kind.COPY_OF_NODE) {
         refusedAsCopy = Optional.of(error);
         blocking.execute(manager::close); // it would ask for Raft votes in the original's name
@@ -488,7 +493,13 @@ public final class Membership implements AutoCloseable {
   }
 
   LocalNodeStatus status() {
-    String problem = refusedAsCopy.map(SessionError::message).orElse(storeProblem);
+    String problem =
+        refusedAsCopy
+            .map(SessionError::message)
+            .orElse(
+                removed
+                    ? SessionError.removalOf(nodeId()) + ". Make this node leave, and join again"
+                    : storeProblem);
     String error = problem.isEmpty() ? manager.problem() : problem;
     if (error.isEmpty()) {
       error = CertificateProblem.of(identity.current(), clock.now());

@@ -148,6 +148,22 @@ public final class TaskSet {
   }
 
   /**
+   * Stops the tasks of a node that was removed from its swarm, because they have been replaced.
+   * Their containers, logs and anonymous volumes stay until the node leaves.
+   */
+  public void shutDownAll() {
+    List<Task> stopped =
+        tasks().stream()
+            .filter(task -> Step.desired(task).getNumber() < TaskState.SHUTDOWN_VALUE)
+            .map(task -> task.toBuilder().setDesiredState(TaskState.SHUTDOWN).build())
+            .toList();
+    if (!stopped.isEmpty()) {
+      LOG.warn("this node was removed from its swarm: stopping its {} tasks", stopped.size());
+      apply(new TaskChanges(List.of(), stopped, List.of()));
+    }
+  }
+
+  /**
    * Delays new tasks until the tasks marked for shutdown during a disconnect have stopped, because
    * they may hold ports, volumes and memory.
    */

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The role that a peer's TLS certificate grants according to the cluster state, or the reason why
- * it grants none. {@link #REMOVED} and {@link #DEMOTED} are permanent, so even a manager with stale
- * state can rely on them.
+ * it grants none. {@link #REMOVED}, {@link #DEMOTED} and {@link #LOST_IN_RESTORE} are permanent, so
+ * even a manager with stale state can rely on them.
  */
 public enum CertificateStanding {
   /** Both the certificate and the node record have the manager role. */
@@ -31,7 +31,9 @@ public enum CertificateStanding {
    * A manager certificate of a node recorded as a worker, or an unrecorded one of a node that was
    * once demoted: the local state is stale, or the certificate is forged.
    */
-  AHEAD;
+  AHEAD,
+  /** A manager certificate of a node that joined between a backup and its restore. */
+  LOST_IN_RESTORE;
 
   /**
    * Compares a peer's certificate with its node's record and the blacklist. The caller must have
@@ -50,7 +52,7 @@ public enum CertificateStanding {
     Node node = snapshot.nodes().get(new NodeId(id));
     if (certificate.holder().role() == NodeRole.MANAGER
         && isLostInRestore(snapshot, node, certificate.serial())) {
-      return node == null ? REMOVED : DEMOTED;
+      return node == null ? LOST_IN_RESTORE : DEMOTED;
     }
     if (node == null) {
       // During a restore, workers that joined after the backup may also return.

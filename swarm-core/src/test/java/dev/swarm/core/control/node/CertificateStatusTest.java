@@ -330,7 +330,7 @@ class CertificateStatusTest {
     assertStands(CertificateStanding.DEMOTED, stale, lost);
     assertStands(CertificateStanding.DEMOTED, controlApiFixture.snapshot, lost);
     assertStands(
-        CertificateStanding.REMOVED,
+        CertificateStanding.LOST_IN_RESTORE,
         Restoration.begin(history.getFirst(), manager, controlApiFixture.now),
         lost);
     assertStands(CertificateStanding.AHEAD, stale, fresh);
