@@ -63,7 +63,7 @@ final class ProjectShutdown {
       } else if (poll == POLLS_MAX) {
         throw new IOException(
             progress.getMessage()
-                + "; wait for its job, or remove the job with 'swarm compose rm --stop'");
+                + "; wait for its job, or remove the job with 'swarm compose rm --stop JOB'");
       }
       cluster.pause();
     }

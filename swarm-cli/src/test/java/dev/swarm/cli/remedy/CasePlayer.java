@@ -1,5 +1,7 @@
 package dev.swarm.cli.remedy;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,7 +26,7 @@ final class CasePlayer {
   private final Path folder;
   private final Map<String, String> variables = new HashMap<>();
 
-  private String polledCommand = "";
+  private @Nullable Supplier<String> polled;
   private String failedCommand = "";
   private String output = "";
   private String message = "";
@@ -41,13 +43,25 @@ final class CasePlayer {
   void play(List<String> steps) {
     for (String step : steps) {
       try {
-        perform(expand(step));
+        performRepeatedly(step);
       } catch (AssertionError e) {
         throw new AssertionError("in step `%s`: %s".formatted(step, e.getMessage()), e);
       }
     }
     assertTrue(!message.isEmpty() && followed, "the case must run a message's commands");
     assertTrue(checked, "the case must check the result with 'repeat' or 'expect'");
+  }
+
+  private void performRepeatedly(String step) {
+    String[] words = step.split(" ", 3);
+    if (!words[0].equals("times")) {
+      perform(expand(step));
+      return;
+    }
+    for (int i = 0; i < Integer.parseInt(words[1]); i++) {
+      variables.put("i", Integer.toString(i));
+      perform(expand(words[2]));
+    }
   }
 
   private void perform(String step) {
@@ -57,7 +71,7 @@ final class CasePlayer {
     switch (verb) {
       case "swarm" -> succeed(rest);
       case "fails" -> fail(withoutProgram(rest));
-      case "shows" -> polledCommand = withoutProgram(rest);
+      case "shows" -> polled = source(rest);
       case "write" -> write(sides[0], sides[1]);
       case "let" -> variables.put(sides[0], capture(sides[1]));
       case "message" -> receive(AdvisingMessage.of(rest));
@@ -66,8 +80,11 @@ final class CasePlayer {
       case "with" -> remedy = remedy.with(sides[0], sides[1]);
       case "completing" -> remedy = remedy.completing(sides[0], sides[1]);
       case "run" -> run();
+      case "passing" -> obey(sides[0], "swarm " + failedCommand + " " + sides[1]);
+      case "obeying" -> obey(sides[0], sides[1]);
+      case "printed" -> requireOutput(Pattern.compile(rest));
       case "repeat" -> repeat();
-      case "expect" -> expect(withoutProgram(sides[0]), Pattern.compile(sides[1]));
+      case "expect" -> expect(source(sides[0]), Pattern.compile(sides[1]));
       default -> terminal.arrange(step, variables);
     }
   }
@@ -76,7 +93,7 @@ final class CasePlayer {
     Terminal.Output result = terminal.swarm(line);
     assertTrue(result.succeeded(), result.text());
     output = result.text();
-    polledCommand = "";
+    polled = null;
   }
 
   private void fail(String line) {
@@ -84,13 +101,13 @@ final class CasePlayer {
     assertFalse(result.succeeded(), "the command has succeeded: " + result.text());
     output = result.text();
     failedCommand = line;
-    polledCommand = "";
+    polled = null;
   }
 
   private void receive(AdvisingMessage expected) {
     assertTrue(followed, "the previous message was not followed");
-    if (!polledCommand.isEmpty()) {
-      var _ = poll(polledCommand, text -> expected.findIn(text).isPresent());
+    if (polled != null) {
+      var _ = poll(polled, text -> expected.findIn(text).isPresent());
     }
     message =
         expected
@@ -111,7 +128,19 @@ final class CasePlayer {
     Terminal.Output result = terminal.follow(line);
     assertTrue(result.succeeded(), "swarm %s: %s".formatted(line, result.text()));
     output = result.text();
-    polledCommand = "";
+    polled = null;
+  }
+
+  /** Takes a step that the message advises in words. */
+  private void obey(String words, String step) {
+    remedy.obey(words, () -> perform(step));
+    followed = true;
+    checked = false;
+  }
+
+  private void requireOutput(Pattern expected) {
+    assertTrue(expected.matcher(output).find(), output);
+    checked = true;
   }
 
   private void repeat() {
@@ -119,18 +148,25 @@ final class CasePlayer {
     checked = true;
   }
 
-  private void expect(String line, Pattern expected) {
-    boolean found = poll(line, text -> expected.matcher(text).find());
+  private void expect(Supplier<String> source, Pattern expected) {
+    boolean found = poll(source, text -> expected.matcher(text).find());
     assertTrue(found, output);
     checked = true;
   }
 
-  private boolean poll(String line, Predicate<String> condition) {
+  private boolean poll(Supplier<String> source, Predicate<String> condition) {
     return terminal.waitUntil(
         () -> {
-          output = terminal.swarm(line).text();
+          output = source.get();
           return condition.test(output);
         });
+  }
+
+  /** Returns the output of a command, or a text that only this kind of swarm has. */
+  private Supplier<String> source(String name) {
+    return name.startsWith("swarm ")
+        ? () -> terminal.swarm(withoutProgram(name)).text()
+        : () -> terminal.read(name);
   }
 
   private String capture(String pattern) {
@@ -141,6 +177,7 @@ final class CasePlayer {
 
   private void write(String file, String content) {
     try {
+      Files.createDirectories(folder.resolve(file).getParent());
       Files.writeString(folder.resolve(file), content);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

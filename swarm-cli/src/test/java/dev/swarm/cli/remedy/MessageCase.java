@@ -1,5 +1,6 @@
 package dev.swarm.cli.remedy;
 
+import java.util.regex.Pattern;
 import dev.swarm.testing.TestSuite;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +27,10 @@ public record MessageCase(String name, List<String> steps) {
 
     /** Returns the cases of this test suite. */
     public Stream<MessageCase> cases() {
-      return all().filter(one -> TestSuite.FULL || !one.name.endsWith(FULL_ONLY));
+      String selected = System.getProperty("remedy.case");
+      return selected == null
+          ? all().filter(one -> TestSuite.FULL || !one.name.endsWith(FULL_ONLY))
+          : all().filter(one -> Pattern.compile(selected).matcher(one.name).find());
     }
 
     Stream<MessageCase> all() {

@@ -16,6 +16,11 @@ public interface Terminal {
     return swarm(line);
   }
 
+  /** Returns a text that no command prints, such as the daemon log. */
+  default String read(String source) {
+    throw new IllegalArgumentException("unknown source: " + source);
+  }
+
   /** Carries out a step that only this kind of swarm has. The step may define variables. */
   void arrange(String step, Map<String, String> variables);
 

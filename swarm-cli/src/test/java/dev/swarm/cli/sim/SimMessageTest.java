@@ -1,5 +1,10 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.client.render.BackupFormatter;
+import dev.swarm.core.backup.BackupReport;
+import dev.swarm.cli.json.BackupJsonMappings;
+import java.util.HashSet;
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.remedy.MessageCase;
 import dev.swarm.cli.remedy.Terminal;
 import dev.swarm.cli.sim.outcome.Operation;
@@ -46,6 +51,13 @@ class SimMessageTest extends SimRemedyScenario implements Terminal {
     if (line.equals("volume ls")) {
       return new Output(true, copies());
     }
+    if (line.equals("health")) {
+      return new Output(true, health());
+    }
+    if (line.equals("backup ls")) {
+      JsonNode status = BackupJsonMappings.STATUS.write(BackupReport.status(state(), ""));
+      return new Output(true, BackupFormatter.render(status, state().at()));
+    }
     if (line.equals("proxy status")) {
       return new Output(true, ProxyReport.status(state(), state().at()).toString());
     }
@@ -72,13 +84,17 @@ class SimMessageTest extends SimRemedyScenario implements Terminal {
       case "database" -> {
         run(DATABASE.formatted(words[1]));
         variables.put("home", dataHost().toString());
-        variables.put("other", otherHost(dataHost()).toString());
+        if (simulation.hosts().size() > 1) {
+ variables.put("other", otherHost(dataHost()).toString());
+}
       }
       case "backups" -> run(ENABLE_BACKUPS);
       case "script" -> run(words[1].strip());
       case "retire" -> host(words[1]).retire();
       case "reinstall" -> simulation.membership().reinstall(host(words[1]));
       case "kill-containers" -> host(words[1]).engine().killContainers();
+      case "host-path" -> simulation.hosts().forEach(host -> host.engine().setVolume(words[1].strip(), new HashSet<>(), null));
+      case "installs" -> simulation.repository().failsBetweenVolumes = _ -> words[1].startsWith("fail");
       case "gives-up" -> giveUp(words[1].strip());
       default -> run(step);
     }
@@ -104,6 +120,12 @@ class SimMessageTest extends SimRemedyScenario implements Terminal {
                         task.state(),
                         task.node().isNone() ? "no node" : state().nodeName(task.node()),
                         task.status().err()))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private String health() {
+    return problems().stream()
+        .map(problem -> problem.getSummary() + "; " + problem.getRemedy())
         .collect(Collectors.joining("\n"));
   }
 

@@ -196,7 +196,7 @@ public final class ClusterSurvey {
   private static Optional<String> usedDaemon(Host host) {
     return host.daemonIsMember() || host.phase() != Phase.NONE
         ? Optional.of(
-            "its Swarm daemon is in a swarm, or has been: run 'swarm leave' there, or empty its"
+            "its Swarm daemon is in a swarm, or has been: run 'swarm leave' there, with --force on a manager, or empty its"
                 + " data directory")
         : Optional.empty();
   }

@@ -225,8 +225,8 @@ public final class BackupGaps {
             image -> !image.isEmpty() && !image.contains("@") && !PushedReference.isPushed(image))
         .map(
             image ->
-                "image %s, which may exist only on a node: if no registry has it, use 'swarm image push' and deploy again"
-                    .formatted(image));
+                "image %1$s, which may exist only on a node: if no registry has it, run 'swarm image push %1$s', and deploy again with the image %2$s"
+                    .formatted(image, PushedReference.of(image)));
   }
 
   /** Returns the nodes to ask for the data that only their engines know of. */

@@ -1,4 +1,5 @@
 package dev.swarm.core.maintenance;
+import dev.swarm.core.store.NodeNames;
 
 import dev.swarm.core.maintenance.MaintenanceStep.Effect;
 import dev.swarm.core.model.FeatureLevel;
@@ -53,7 +54,7 @@ public record MaintenanceRules(Snapshot state, MaintenanceFacts facts, Instant n
     }
     if (isUnfinished(run())) {
       throw refused(
-          "cannot start maintenance: an earlier run is unfinished at node %s; continue it with 'swarm node maintain --resume --run COMMAND', or end it with --abort"
+          "cannot start maintenance: an earlier run is unfinished at node %s; continue it with 'swarm node maintain --resume --run COMMAND' and that run's --local, --sudo or SSH flags, or end it with --abort"
               .formatted(currentName(state, run())));
     }
     List<String> ids =
@@ -161,8 +162,8 @@ public record MaintenanceRules(Snapshot state, MaintenanceFacts facts, Instant n
         "the maintenance was aborted at node "
             + currentName(state, run)
             + (staysDrained
-                ? ", which stays drained until you change it with 'swarm node update"
-                    + " --availability'"
+                ? ", which stays drained until you run 'swarm node update --availability active %s'"
+ .formatted(NodeNames.argument(state, new NodeId(step.getNodeId())))
                 : "");
     return MaintenanceStep.to(
             run.toBuilder()

@@ -42,10 +42,10 @@ public final class MaintenanceFormatter {
       }
       case RUNNING ->
           "The maintenance is in progress. If its client has ended, continue with 'swarm node"
-              + " maintain --resume --run COMMAND'.";
+              + " maintain --resume --run COMMAND' and the run's --local, --sudo or SSH flags.";
       case STOPPED ->
           sentence(message)
-              + "\nContinue with 'swarm node maintain --resume --run COMMAND' (add --skip to leave"
+              + "\nContinue with 'swarm node maintain --resume --run COMMAND' and the run's --local, --sudo or SSH flags (add --skip to leave"
               + " this node out), or end the run with --abort.";
       default -> sentence(message);
     };

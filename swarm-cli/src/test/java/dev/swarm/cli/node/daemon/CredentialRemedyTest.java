@@ -107,18 +107,7 @@ class CredentialRemedyTest extends NodeRemedyScenario {
 
   private TestNode stoppedWorkerWhoseCertificateExpiresIn(Duration left) throws Exception {
     TestNode worker = nodes.joined("w1", manager, NodeRole.WORKER);
-    NodeId id = new NodeId(worker.id());
-    powerOff(worker);
-    new StoredCertificate(worker, manager).expireAt(Instant.now().plus(left));
-    ByteString chain =
-        ByteString.copyFrom(
-            Files.readAllBytes(worker.dataDir.resolve("swarm/certificates/swarm-node.crt")));
-    store(
-        state -> {
-          Node node = state.nodes().find(id).orElseThrow();
-          return new Change.PutNode(
-              node.withCertificate(node.certificate().toBuilder().setCertificate(chain).build()));
-        });
+    expireCertificate(worker, left);
     return worker;
   }
 }

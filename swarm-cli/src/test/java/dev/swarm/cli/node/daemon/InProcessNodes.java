@@ -1,4 +1,5 @@
 package dev.swarm.cli.node.daemon;
+import dev.swarm.worker.engine.Engine;
 
 import dev.swarm.node.InitRequest;
 import dev.swarm.node.SwarmNode;
@@ -89,7 +90,11 @@ public final class InProcessNodes implements AutoCloseable {
     }
 
     private SwarmNode start() throws IOException {
-      return SwarmNode.builder(dataDir).hostname(name).listen(address).start();
+      return builder().start();
+    }
+
+    private SwarmNode.Builder builder() {
+      return SwarmNode.builder(dataDir).hostname(name).listen(address);
     }
 
     SwarmNode node() {
@@ -219,6 +224,11 @@ public final class InProcessNodes implements AutoCloseable {
       return now.hasManagerStatus()
           && now.getManagerStatus().getReachability()
               == docker.swarmkit.v1.RaftMemberStatus.Reachability.REACHABLE;
+    }
+
+    void restartWith(Engine engine) throws IOException {
+      node.close();
+      node = builder().engine(engine).start();
     }
 
     void restart() throws IOException {

@@ -1,5 +1,11 @@
 package dev.swarm.cli.node.daemon;
 
+import com.google.protobuf.ByteString;
+import java.nio.file.Files;
+import java.time.Instant;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.node.SwarmNode;
+import java.util.HashMap;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.client.command.AdvisedCommand;
@@ -42,7 +48,10 @@ import org.junit.jupiter.api.Timeout;
 /** Follows remedies with the real client, against real nodes in this JVM. */
 @Timeout(120)
 abstract class NodeRemedyScenario extends RemedyScenario {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofSeconds(8);
+
+  /** The API of one run of a node. */
+  private record Api(SwarmNode node, NodeApiFixture server) {}
 
   InProcessNodes nodes;
   TestNode manager;
@@ -50,6 +59,7 @@ abstract class NodeRemedyScenario extends RemedyScenario {
   /** The node on which the operator runs the next commands. */
   private TestNode shell;
 
+  private final Map<TestNode, Api> apis = new HashMap<>();
   private String lastOutput = "";
   private String input = "";
   private Duration later = Duration.ZERO;
@@ -62,7 +72,10 @@ abstract class NodeRemedyScenario extends RemedyScenario {
   }
 
   @AfterEach
-  final void stopSwarm() {
+  final void stopSwarm() throws IOException {
+    for (Api api : apis.values()) {
+      api.server().close();
+    }
     nodes.close();
   }
 
@@ -91,16 +104,16 @@ abstract class NodeRemedyScenario extends RemedyScenario {
   public final Terminal.Output swarm(String line) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
-    try (NodeApiFixture api = new NodeApiFixture(shell)) {
+    try {
       int code =
           CommandDispatcher.run(
               List.of(line.split(" ")),
-              api.host(),
+              api(shell).host(),
               new ClientEnvironment(
                   both,
                   both,
                   new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-                  Map.of(),
+                  Map.of("HOME", folder.toString()),
                   InstantSource.system(),
                   Sleeper.real(),
                   false));
@@ -108,6 +121,20 @@ abstract class NodeRemedyScenario extends RemedyScenario {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Keeps a node's API open between commands, because it also serves the port for users. */
+  private NodeApiFixture api(TestNode node) throws IOException {
+    Api api = apis.get(node);
+    if (api != null && api.node().equals(node.node())) {
+      return api.server();
+    }
+    if (api != null) {
+      api.server().close();
+    }
+    NodeApiFixture server = new NodeApiFixture(node);
+    apis.put(node, new Api(node.node(), server));
+    return server;
   }
 
   final Snapshot state() {
@@ -135,6 +162,22 @@ abstract class NodeRemedyScenario extends RemedyScenario {
     node.close();
     assertTrue(await(() -> !state().nodes().find(id).orElseThrow().isReady()));
     markDown(id);
+  }
+
+  /** Powers a node off, and lets its certificate expire after the time that is {@code left}. */
+  final void expireCertificate(TestNode stopped, Duration left) throws IOException, CredentialException {
+    NodeId id = new NodeId(stopped.id());
+    powerOff(stopped);
+    new StoredCertificate(stopped, manager).expireAt(Instant.now().plus(left));
+    ByteString chain =
+        ByteString.copyFrom(
+            Files.readAllBytes(stopped.dataDir.resolve("swarm/certificates/swarm-node.crt")));
+    store(
+        state -> {
+          Node node = state.nodes().find(id).orElseThrow();
+          return new Change.PutNode(
+              node.withCertificate(node.certificate().toBuilder().setCertificate(chain).build()));
+        });
   }
 
   final void markDown(NodeId id) {

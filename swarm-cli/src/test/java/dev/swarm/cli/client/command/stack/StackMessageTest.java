@@ -1,4 +1,7 @@
 package dev.swarm.cli.client.command.stack;
+import io.grpc.Status;
+import java.io.UncheckedIOException;
+import java.util.List;
 
 
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
@@ -23,10 +26,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Follows the advice of deploys, rollouts and Compose commands, with the real client. */
 @Timeout(120)
 class StackMessageTest implements Terminal {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofSeconds(8);
 
   @TempDir Path folder;
   private StackTestCluster cluster;
+  private String directory = "app";
 
   static Stream<MessageCase> cases() {
     return MessageCase.Table.STACKS.cases();
@@ -34,7 +38,7 @@ class StackMessageTest implements Terminal {
 
   @BeforeEach
   void startSwarm() throws IOException {
-    cluster = new StackTestCluster(folder);
+    cluster = new StackTestCluster(folder, (engine, node) -> new VolumeEngine(engine, folder.resolve(node + "-volumes")));
   }
 
   @AfterEach
@@ -54,7 +58,7 @@ class StackMessageTest implements Terminal {
     String local =
         line.replaceFirst("^compose (up|create)\\b", "$0 --pull=never")
             .replaceFirst(
-                "^compose ", "$0-p app --project-directory=" + folder.resolve("app") + " ")
+                "^compose ", "$0-p app --project-directory=" + folder.resolve(directory) + " ")
             .replaceFirst("^stack deploy\\b", "$0 --resolve-image=never")
             .replaceFirst("^service (create|update)\\b", "$0 --no-resolve-image");
     Outcome outcome = cluster.run("y\n", local.split(" "));
@@ -63,7 +67,41 @@ class StackMessageTest implements Terminal {
 
   @Override
   public void arrange(String step, Map<String, String> variables) {
-    throw new IllegalArgumentException("unknown step: " + step);
+    List<String> words = List.of(step.split(" "));
+    switch (words.getFirst()) {
+      case "cd" -> directory = words.get(1);
+      case "move" -> move(words.get(1), words.get(2));
+      case "outage" -> failCalls(words.get(1));
+      case "recovery" -> cluster.beforeCall = _ -> {};
+      default -> throw new IllegalArgumentException("unknown step: " + step);
+    }
+  }
+
+  @Override
+  public String read(String file) {
+    try {
+      return Files.readString(folder.resolve("app").resolve(file));
+    } catch (IOException e) {
+      return e.toString();
+    }
+  }
+
+  private void move(String from, String to) {
+    try {
+      Files.move(folder.resolve(from), folder.resolve(to));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Makes the managers unavailable for the calls of one gRPC method. */
+  private void failCalls(String method) {
+    cluster.beforeCall =
+        called -> {
+          if (called.endsWith("/" + method)) {
+            throw Status.UNAVAILABLE.withDescription("no leader").asRuntimeException();
+          }
+        };
   }
 
   @Override

@@ -1,4 +1,6 @@
 package dev.swarm.cli.client.command.stack;
+import dev.swarm.worker.engine.Engine;
+import java.util.function.BiFunction;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -74,9 +76,14 @@ final class StackTestCluster implements AutoCloseable {
   private final String host;
 
   StackTestCluster(Path directory) throws IOException {
+    this(directory, (engine, _) -> engine);
+  }
+
+  /** {@code extras} receives the engine and the name of each node, and returns the node's engine. */
+  StackTestCluster(Path directory, BiFunction<Engine, String, Engine> extras) throws IOException {
     String address = FreePorts.address();
-    manager = node(directory, "manager").listen(address).start();
-    worker = node(directory, "worker").start();
+    manager = node(directory, "manager", extras).listen(address).start();
+    worker = node(directory, "worker", extras).start();
     var _ = manager.init(address);
     worker.join(manager.client().joinTokens().worker(), address);
     Path socket = directory.resolve("api.sock");
@@ -108,9 +115,9 @@ final class StackTestCluster implements AutoCloseable {
         () -> run("", "node", "ls", "--format", "{{.Status}}").out().equals("Ready\nReady\n"));
   }
 
-  private SwarmNode.Builder node(Path directory, String name) {
+  private SwarmNode.Builder node(Path directory, String name, BiFunction<Engine, String, Engine> extras) {
     engines.add(new FakeContainerEngine());
-    return SwarmNode.builder(directory.resolve(name)).hostname(name).engine(engines.getLast());
+    return SwarmNode.builder(directory.resolve(name)).hostname(name).engine(extras.apply(engines.getLast(), name));
   }
 
   private final class FakeContainerEngine extends SimpleEngine {
