@@ -68,6 +68,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -95,7 +96,7 @@ import org.slf4j.LoggerFactory;
  *     .disk(new FileDisk(directory))
  *     .eventLoop(loop)
  *     .clock(new SystemClock())
- *     .random(RandomGenerator.getDefault())
+ *     .random(new SplittableRandom())
  *     .links(address -> link)
  *     .managers(List.of("10.0.0.1:2377"))
  *     .build();
@@ -676,7 +677,7 @@ public final class Worker implements AutoCloseable {
     private @Nullable EventLoop loop;
     private Disk disk = new MemoryDisk();
     private Clock clock = new SystemClock();
-    private RandomGenerator random = RandomGenerator.getDefault();
+    private RandomGenerator random = new SplittableRandom();
     private @Nullable LinkFactory links;
     private List<String> managers = new ArrayList<>();
     private Supplier<NodeTLSInfo> tlsInfo = NodeTLSInfo::getDefaultInstance;

@@ -26,6 +26,7 @@ import dev.swarm.worker.session.RequestHandlers;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +34,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import java.util.random.RandomGeneratorFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,9 +103,7 @@ public final class VolumeHandler {
         .volumes()
         .map(
             present ->
-                new NodeMarks(
-                    new MarkFiles(present),
-                    RandomGeneratorFactory.getDefault().create(random.nextLong())));
+                new NodeMarks(new MarkFiles(present), new SplittableRandom(random.nextLong())));
   }
 
   /** Returns an engine that runs no task on a missing or superseded copy. */
