@@ -4,6 +4,7 @@ import dev.swarm.core.bootstrap.ManagerReadiness;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.manager.Manager;
 import dev.swarm.node.bootstrap.AutomaticSwarmBootstrapper;
+import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
@@ -11,6 +12,7 @@ import dev.swarm.worker.lifecycle.Membership;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
 import io.grpc.Deadline;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -32,12 +34,27 @@ final class NodeReadiness {
     this.bootstrapper = bootstrapper;
   }
 
+  /** Returns the node's status, with the reason if its bootstrap cannot enter a swarm. */
+  LocalNodeStatus status() {
+    LocalNodeStatus own = lifecycle.status();
+    if (!own.nodeId().isEmpty()
+        || !own.error().isEmpty()
+        || lifecycle.phase() == NodePhase.CLOSED) {
+      return own;
+    }
+    return bootstrapper
+        .get()
+        .flatMap(AutomaticSwarmBootstrapper::problem)
+        .map(error -> new LocalNodeStatus(own.state(), "", "", false, false, error, List.of()))
+        .orElse(own);
+  }
+
   /** Returns why the node is not ready, if it is not. Does not block. */
   Optional<String> obstacle() {
     // Read before the role, because a promotion clears it.
     boolean awaitsPromotion =
         bootstrapper.get().map(AutomaticSwarmBootstrapper::awaitsPromotion).orElse(bootstraps);
-    String error = lifecycle.status().error();
+    String error = status().error();
     if (!error.isEmpty()) {
       return Optional.of(error);
     }
@@ -91,13 +108,16 @@ final class NodeReadiness {
   }
 
   void awaitManager(Duration timeout) {
-    await(
-        "a manager",
-        timeout,
-        () ->
-            lifecycle.status().controlAvailable()
-                ? Optional.empty()
-                : Optional.of(progress().orElseGet(lifecycle.status()::whyNoManager)));
+    await("a manager", timeout, this::whyNoManager);
+  }
+
+  private Optional<String> whyNoManager() {
+    LocalNodeStatus now = status();
+    if (now.controlAvailable()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        now.error().isEmpty() ? progress().orElseGet(now::whyNoManager) : now.error());
   }
 
   private void await(String goal, Duration timeout, Supplier<Optional<String>> obstacle) {

@@ -71,6 +71,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -111,6 +112,7 @@ public final class SwarmNode implements AutoCloseable {
   private final Optional<Bootstrap> bootstrap;
   private final Path dataDir;
   private final NodeReconcilers reconcilers = new NodeReconcilers(this);
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile Optional<AutomaticSwarmBootstrapper> bootstrapper = Optional.empty();
 
   private SwarmNode(Builder builder) throws IOException {
@@ -180,6 +182,10 @@ public final class SwarmNode implements AutoCloseable {
                   NodeThreads.executor("swarm-bootstrap"),
                   Thread::sleep,
                   random));
+      if (bootstrap.get().isEmbedded()) {
+        // A manager's threads keep the JVM alive, and a copy cannot know which role it will get.
+        Thread.ofPlatform().daemon(false).name("swarm-keep-alive").start(stopped::join);
+      }
     }
   }
 
@@ -303,7 +309,7 @@ public final class SwarmNode implements AutoCloseable {
 
   /** The node's role, address, known managers and error, if any. Does not block. */
   public LocalNodeStatus status() {
-    return lifecycle.status();
+    return readiness.status();
   }
 
   /** Joins a swarm with the default options; see {@link #join(JoinRequest)}. */
@@ -713,8 +719,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   @Override
   public void close() {
-    stopBackgroundWork();
-    lifecycle.close();
+    stop(lifecycle::close);
   }
 
   /**
@@ -724,14 +729,18 @@ public final class SwarmNode implements AutoCloseable {
    * running.
    */
   public void shutdown() {
-    stopBackgroundWork();
-    lifecycle.shutdown();
+    stop(lifecycle::shutdown);
   }
 
-  private void stopBackgroundWork() {
-    reconcilers.close();
-    bootstrapper.ifPresent(AutomaticSwarmBootstrapper::close);
-    adoption.close();
+  private void stop(Runnable stopLifecycle) {
+    try {
+      reconcilers.close();
+      bootstrapper.ifPresent(AutomaticSwarmBootstrapper::close);
+      adoption.close();
+      stopLifecycle.run();
+    } finally {
+      stopped.complete(null);
+    }
   }
 
   /** Collects the options of a {@link SwarmNode}. */
@@ -782,7 +791,7 @@ public final class SwarmNode implements AutoCloseable {
 
     /**
      * Makes the node form or join a swarm with its peers in the background; see {@link
-     * #awaitManager}.
+     * #awaitManager}. Such a node keeps the JVM alive until it is closed.
      */
     public Builder bootstrap(Bootstrap settings) {
       Arguments.notNull("settings", settings);

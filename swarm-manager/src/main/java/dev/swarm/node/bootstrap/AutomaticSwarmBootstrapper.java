@@ -11,6 +11,7 @@ import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.v1.BootstrapSwarm;
 import dev.swarm.worker.address.NodeAddresses;
+import dev.swarm.worker.api.UnavailableException;
 import dev.swarm.worker.identity.Pause;
 import java.io.Closeable;
 import java.io.IOException;
@@ -53,6 +54,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   private final RandomGenerator random;
   private final BootstrapServer server;
   private final PeerFollower follower;
+  private final SecretMismatches mismatches = new SecretMismatches();
 
   /** Identifies a replaced peer while DNS caches still have its former address. */
   private final boolean hasListedHostname;
@@ -61,6 +63,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   private Optional<String> joinToken = Optional.empty();
   private Ballot preemptingBallot = new Ballot(0, "");
   private volatile String lastLogged = "";
+  private volatile Optional<String> failure = Optional.empty();
 
   private AutomaticSwarmBootstrapper(
       Bootstrap options,
@@ -119,15 +122,30 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
       while (!blocking.isShutdown()) {
         try {
           step();
+          failure = Optional.empty();
         } catch (IOException | RuntimeException e) {
           if (!blocking.isShutdown()) {
-            logOnce("bootstrap is not complete yet: " + Reason.of(e));
+            recordFailure(e);
           }
         }
         pause.pause(Duration.ofMillis(random.nextInt(PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX)));
       }
     } catch (InterruptedException e) {
       LOG.debug("swarm bootstrap has stopped", e);
+    }
+  }
+
+  private void recordFailure(Exception e) {
+    if (e instanceof UnavailableException) {
+      failure = Optional.empty();
+      logOnce("bootstrap is not complete yet: " + Reason.of(e));
+      return;
+    }
+    Optional<String> next =
+        Optional.of("the swarm bootstrap failed, and keeps retrying: " + Reason.of(e));
+    if (!next.equals(failure)) {
+      failure = next;
+      next.ifPresent(LOG::warn);
     }
   }
 
@@ -329,6 +347,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
         PeerAnswers.ask(
             options,
             BootstrapCodec.of(question).toBuilder().setNonce(random.nextLong()).build(),
+            mismatches,
             blocking);
     Set<String> machines =
         answers.values().stream().map(BootstrapAnswer::getMachine).collect(Collectors.toSet());
@@ -356,6 +375,11 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   /** Describes a split or a lost quorum that needs an operator. */
   public Optional<String> warning() {
     return follower.warning();
+  }
+
+  /** Returns what keeps this node out of a swarm, if waiting will not solve it. */
+  public Optional<String> problem() {
+    return failure.or(mismatches::describe);
   }
 
   /** Returns what the bootstrap last did or waited for. */

@@ -35,6 +35,15 @@ public final class BootstrapMessageCipher {
     }
   }
 
+  /** Thrown if a message cannot be decrypted. */
+  static final class DifferentSecretException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    DifferentSecretException(Throwable cause) {
+      super("the peer uses a different bootstrap secret", cause);
+    }
+  }
+
   private final SecretKeySpec key;
 
   /** Accepts a secret of at least 32 characters, or throws {@link TooShortException}. */
@@ -74,10 +83,18 @@ public final class BootstrapMessageCipher {
     }
   }
 
+  /** Writes a message that no secret decrypts, and that reveals nothing about this one. */
+  static void writeRejection(DataOutputStream out) throws IOException {
+    out.write(new byte[NONCE_BYTES]);
+    out.writeInt(TAG_BITS / Byte.SIZE);
+    out.write(new byte[TAG_BITS / Byte.SIZE]);
+    out.flush();
+  }
+
   /**
    * Reads and decrypts one message.
    *
-   * @throws IOException if reading fails, or the message has a different secret or context
+   * @throws DifferentSecretException if the message has a different secret or context
    */
   byte[] read(DataInputStream in, byte[] context) throws IOException {
     byte[] nonce = in.readNBytes(NONCE_BYTES);
@@ -85,14 +102,15 @@ public final class BootstrapMessageCipher {
     if (length < 0 || length > MESSAGE_BYTES_MAX) {
       throw new IOException("the data received from the peer is not a valid bootstrap message");
     }
-    byte[] encrypted = in.readNBytes(length);
+    byte[] encrypted = new byte[length];
+    in.readFully(encrypted); // a truncated message must not look like a different secret
     try {
       Cipher cipher = Cipher.getInstance(CIPHER);
       cipher.init(Cipher.DECRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, nonce));
       cipher.updateAAD(context);
       return cipher.doFinal(encrypted);
     } catch (GeneralSecurityException e) {
-      throw new IOException("the peer uses a different bootstrap secret", e);
+      throw new DifferentSecretException(e);
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.swarm.node.bootstrap;
 
 import dev.swarm.core.bootstrap.Answer;
 import dev.swarm.core.port.Reason;
+import dev.swarm.manager.edge.RemoteLog;
 import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapMember;
 import dev.swarm.v1.BootstrapQuestion;
@@ -41,6 +42,7 @@ final class BootstrapServer implements Closeable {
   private final RandomGenerator random;
   private final ServerSocket socket;
   private final Semaphore calls = new Semaphore(CALLS_MAX);
+  private final RemoteLog remoteLog = new RemoteLog();
 
   private BootstrapServer(
       Bootstrap options,
@@ -116,7 +118,14 @@ final class BootstrapServer implements Closeable {
       random.nextBytes(challenge);
       out.write(challenge);
       out.flush();
-      byte[] question = options.secret().read(in, BootstrapClient.requestContext(challenge));
+      byte[] question;
+      try {
+        question = options.secret().read(in, BootstrapClient.requestContext(challenge));
+      } catch (BootstrapMessageCipher.DifferentSecretException e) {
+        remoteLog.note(call.getInetAddress().getHostAddress(), "uses a different bootstrap secret");
+        BootstrapMessageCipher.writeRejection(out);
+        return;
+      }
       BootstrapQuestion asked = BootstrapQuestion.parseFrom(question);
       byte[] reply = answer(asked, call.getInetAddress()).toByteArray();
       options.secret().write(out, reply, BootstrapClient.responseContext(challenge, question));

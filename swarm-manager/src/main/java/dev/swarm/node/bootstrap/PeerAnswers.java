@@ -23,10 +23,15 @@ final class PeerAnswers {
 
   /** Omits the peers that do not respond. */
   static Map<HostPort, BootstrapAnswer> ask(
-      Bootstrap options, BootstrapQuestion question, Executor blocking) {
+      Bootstrap options,
+      BootstrapQuestion question,
+      SecretMismatches mismatches,
+      Executor blocking) {
     Map<HostPort, CompletableFuture<Optional<BootstrapAnswer>>> calls = new LinkedHashMap<>();
     for (HostPort peer : options.peers()) {
-      calls.put(peer, CompletableFuture.supplyAsync(() -> call(options, peer, question), blocking));
+      calls.put(
+          peer,
+          CompletableFuture.supplyAsync(() -> call(options, peer, question, mismatches), blocking));
     }
     Map<HostPort, BootstrapAnswer> answers = new LinkedHashMap<>();
     calls.forEach((peer, call) -> call.join().ifPresent(answer -> answers.put(peer, answer)));
@@ -34,10 +39,16 @@ final class PeerAnswers {
   }
 
   private static Optional<BootstrapAnswer> call(
-      Bootstrap options, HostPort peer, BootstrapQuestion question) {
+      Bootstrap options, HostPort peer, BootstrapQuestion question, SecretMismatches mismatches) {
     try {
-      return Optional.of(BootstrapClient.ask(peer, options.secret(), question));
+      BootstrapAnswer answer = BootstrapClient.ask(peer, options.secret(), question);
+      mismatches.remove(peer);
+      return Optional.of(answer);
+    } catch (BootstrapMessageCipher.DifferentSecretException e) {
+      mismatches.add(peer);
+      return Optional.empty();
     } catch (IOException e) {
+      mismatches.remove(peer);
       LOG.debug("bootstrap peer {} does not respond: {}", peer, Reason.of(e));
       return Optional.empty();
     }

@@ -45,6 +45,7 @@ final class PeerFollower {
   private final BootstrapNodeOperations node;
   private final Executor blocking;
   private final RandomGenerator random;
+  private final SecretMismatches mismatches = new SecretMismatches();
   private Finding finding = Finding.NONE;
   private long rounds;
   private volatile Optional<String> warning = Optional.empty();
@@ -96,6 +97,7 @@ final class PeerFollower {
                 .setMachine(memory.machine())
                 .setNonce(random.nextLong())
                 .build(),
+            mismatches,
             blocking);
     if (hasSwarmEnded(answers.values())) {
       return Outcome.SWARM_ENDED;
