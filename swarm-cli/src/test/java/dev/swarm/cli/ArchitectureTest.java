@@ -1,8 +1,10 @@
 package dev.swarm.cli;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -25,6 +27,8 @@ import dev.swarm.host.exec.Programs;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -418,6 +422,8 @@ class ArchitectureTest {
           "dev.swarm.host.SystemClock",
           "dev.swarm.host.SystemRandom",
           "dev.swarm.host.NodeThreads",
+          "dev.swarm.host.Timeouts",
+          "dev.swarm.manager.raft.RatisStatics", // replaces the Raft library's timers
           "dev.swarm.worker.network.names.Resolver", // waits for open queries
           "dev.swarm.worker.network.NftEvents", // blocks in a system call
           "dev.swarm.host.ThreadEventLoop",
@@ -874,6 +880,31 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .haveFullyQualifiedName("java.security.Security")
         .because("a library must not change the providers of the JVM that embeds it")
+        .check(imported);
+  }
+
+  @Test
+  void librariesDoNotUseTheTimerOfCompletableFuture() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.swarm.cli..")
+        .should()
+        .accessTargetWhere(
+            target(nameMatching("orTimeout|completeOnTimeout|delayedExecutor|systemScheduler")))
+        .because("its thread keeps the library's class loader: use Timeouts")
+        .check(imported);
+  }
+
+  @Test
+  void noClassLooksUpARandomGeneratorByName() {
+    noClasses()
+        .should()
+        .dependOnClassesThat(type(RandomGeneratorFactory.class))
+        .orShould()
+        .callMethod(RandomGenerator.class, "getDefault")
+        .orShould()
+        .callMethod(RandomGenerator.class, "of", String.class)
+        .because("a Java 21 JRE lacks the module jdk.random")
         .check(imported);
   }
 

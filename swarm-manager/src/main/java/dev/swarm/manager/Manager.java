@@ -64,6 +64,7 @@ import dev.swarm.manager.tls.UserAuthenticator;
 import dev.swarm.manager.volume.VolumeFeature;
 import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.RecoveryGrpc;
+import dev.swarm.worker.library.BorrowedThread;
 import docker.swarmkit.v1.NodeSpec;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -303,12 +304,14 @@ public final class Manager implements AutoCloseable {
    * @param measures receives the manager's operations and their durations
    */
   public static Manager start(ManagerOptions options, Measures measures) throws IOException {
-    return new Manager(
-        options,
-        ManagerRaftLog.open(options, new SecureRandom(), NodeThreads::start),
-        measures,
-        new SystemClock(),
-        Optional.empty());
+    try (var unused = new BorrowedThread()) {
+      return new Manager(
+          options,
+          ManagerRaftLog.open(options, new SecureRandom(), NodeThreads::start),
+          measures,
+          new SystemClock(),
+          Optional.empty());
+    }
   }
 
   /**
@@ -777,7 +780,7 @@ public final class Manager implements AutoCloseable {
   public void close() {
     synchronized (closing) {
       if (!ended.isDone() || !closed) {
-        end();
+        BorrowedThread.run(this::end);
       }
     }
   }

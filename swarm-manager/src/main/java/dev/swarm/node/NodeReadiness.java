@@ -62,6 +62,9 @@ final class NodeReadiness {
     if (member == null) {
       return Optional.of("it is not in a swarm" + progress().map(step -> ": " + step).orElse(""));
     }
+    if (lifecycle.isMoving()) {
+      return Optional.of("it must register with a leader, and then move to its new address");
+    }
     Optional<String> session =
         member.isConnected() ? Optional.empty() : Optional.of("it has no session with a leader");
     if (member.isManager()) {

@@ -800,7 +800,11 @@ public final class SwarmNode implements AutoCloseable {
       return this;
     }
 
-    /** Sets the default advertise address. Without one, the node chooses an address. */
+    /**
+     * Sets the default advertise address. Without one, the node chooses an address. If it has
+     * changed since the last start, a member of a swarm moves to it, as with {@link
+     * #changeAddress}.
+     */
     public Builder advertise(String address) {
       Arguments.notNull("address", address);
       config.setAdvertise(address);
@@ -830,10 +834,20 @@ public final class SwarmNode implements AutoCloseable {
       return this;
     }
 
-    /** Where the node listens while it is a manager. The default is {@code 0.0.0.0:2377}. */
+    /**
+     * Where the node listens while it is a manager. The default is {@code 0.0.0.0:2377}. A change
+     * applies to a member of a swarm too, like one of {@link #advertise}.
+     */
     public Builder listen(String address) {
       Arguments.notNull("address", address);
       config.setListen(address);
+      return this;
+    }
+
+    /** Makes a member ignore changed addresses, which are only defaults in Docker's daemon. */
+    @PublicApi.Excluded
+    public Builder keepAddresses() {
+      config.keepAddresses();
       return this;
     }
 

@@ -13,6 +13,7 @@ import dev.swarm.core.plan.Requests;
 import dev.swarm.core.proxy.ProxyDeployment;
 import dev.swarm.core.proxy.ProxyServiceGuard;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.host.Timeouts;
 import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.CreateConfigResponse;
 import docker.swarmkit.v1.CreateNetworkRequest;
@@ -212,9 +213,12 @@ public final class ControlService extends UnsupportedControlMethods {
     }
     // Clients remove a stack's networks right after its services.
     var unused =
-        when.apply(state -> !ProxyDeployment.isLeaving(state, network))
-            .toCompletableFuture()
-            .completeOnTimeout(now, PROXY_LEAVE_SECONDS_MAX, TimeUnit.SECONDS)
+        Timeouts.completeAfter(
+                when.apply(state -> !ProxyDeployment.isLeaving(state, network))
+                    .toCompletableFuture(),
+                now,
+                PROXY_LEAVE_SECONDS_MAX,
+                TimeUnit.SECONDS)
             .whenCompleteAsync(
                 (state, failure) ->
                     Replies.submit(requests, NetworkControl.remove(request), observer),

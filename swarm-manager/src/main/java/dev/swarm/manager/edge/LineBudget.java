@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.RemovalCause;
 import com.github.benmanes.caffeine.cache.RemovalListener;
 import com.github.benmanes.caffeine.cache.Scheduler;
 import com.github.benmanes.caffeine.cache.Ticker;
+import dev.swarm.host.Timeouts;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ public final class LineBudget {
   }
 
   public static LineBudget real(Summary summary) {
-    return new LineBudget(Ticker.systemTicker(), Scheduler.systemScheduler(), summary);
+    return new LineBudget(Ticker.systemTicker(), Timeouts::schedule, summary);
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ImageRequests;
+import dev.swarm.host.Timeouts;
 import dev.swarm.manager.dispatcher.AgentRequests;
 import dev.swarm.v1.InspectImagesResponse;
 import java.time.Duration;
@@ -37,14 +38,16 @@ public final class OutdatedImages {
 
   /** Returns at most one warning per service. Never fails, and completes within 2 s. */
   public CompletionStage<List<String>> warnings(Snapshot snapshot, List<Service> services) {
-    return CompletableFuture.completedFuture(snapshot)
-        .thenComposeAsync(state -> ask(new OutdatedImageQuery(state, services)), executor)
-        .exceptionally(
-            failure -> {
-              LOG.warn("cannot check whether tasks run outdated images", failure);
-              return List.of();
-            })
-        .completeOnTimeout(List.of(), TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    CompletableFuture<List<String>> warnings =
+        CompletableFuture.completedFuture(snapshot)
+            .thenComposeAsync(state -> ask(new OutdatedImageQuery(state, services)), executor)
+            .exceptionally(
+                failure -> {
+                  LOG.warn("cannot check whether tasks run outdated images", failure);
+                  return List.of();
+                });
+    return Timeouts.completeAfter(
+        warnings, List.of(), TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private CompletionStage<List<String>> ask(OutdatedImageQuery query) {

@@ -1,6 +1,7 @@
 package dev.swarm.manager.proxy;
 
 import dev.swarm.core.pki.TlsContexts;
+import dev.swarm.host.Timeouts;
 import dev.swarm.manager.outbound.HttpEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +13,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -52,8 +52,7 @@ record ChallengeProbe(HttpEnvironment environment, Executor blocking) {
     environment.proxy(url).map(ProxySelector::of).ifPresent(builder::proxy);
     HttpClient client = builder.build();
     // A request's own timeout does not cover the response's body.
-    CompletableFuture.delayedExecutor(TIMEOUT.toSeconds(), TimeUnit.SECONDS, blocking)
-        .execute(client::shutdownNow);
+    Timeouts.delayed(TIMEOUT.toSeconds(), TimeUnit.SECONDS, blocking).execute(client::shutdownNow);
     try {
       HttpResponse<InputStream> response =
           client.send(

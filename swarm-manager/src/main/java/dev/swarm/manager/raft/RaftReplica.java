@@ -120,6 +120,7 @@ final class RaftReplica {
       StateMachine machine,
       CatchUpTracker catchUpTracker)
       throws IOException {
+    RatisStatics.prepare();
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     try {
       var loop = new ApplyLoop(options.self().id(), state::failed);

@@ -9,6 +9,7 @@ import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.host.Timeouts;
 import dev.swarm.manager.loop.CommitListener;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogSubscriptionOptions;
@@ -145,6 +146,6 @@ public final class LogBroker implements CommitListener, AutoCloseable {
     stop("this manager is stopping");
     CompletableFuture<Void> notified = new CompletableFuture<>();
     loop.execute(() -> notified.complete(null));
-    notified.completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+    Timeouts.completeAfter(notified, null, 1, TimeUnit.SECONDS).join();
   }
 }

@@ -14,6 +14,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.user.UserAccessControl;
 import dev.swarm.core.user.UserControl;
+import dev.swarm.host.Timeouts;
 import dev.swarm.manager.loop.CommitListener;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -141,11 +142,11 @@ public final class UserAuthenticator implements CommitListener {
   public AuthenticatedUser authenticate(UserCertificate certificate) throws CredentialException {
     if (!accepts(certificate)) {
       var unused =
-          upToDate
-              .get()
-              .handle((snapshot, error) -> true)
-              .toCompletableFuture()
-              .completeOnTimeout(false, CATCH_UP_SECONDS_MAX, TimeUnit.SECONDS)
+          Timeouts.completeAfter(
+                  upToDate.get().handle((snapshot, error) -> true).toCompletableFuture(),
+                  false,
+                  CATCH_UP_SECONDS_MAX,
+                  TimeUnit.SECONDS)
               .join();
     }
     return lookUp(certificate);

@@ -11,6 +11,7 @@ import dev.swarm.host.tls.UserCredential;
 import dev.swarm.v1.GetCallerRequest;
 import dev.swarm.v1.GetCallerResponse;
 import dev.swarm.v1.UsersGrpc;
+import dev.swarm.worker.library.BorrowedThread;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -140,10 +141,13 @@ final class RemoteManagers extends Channel implements Supplier<Channel>, AutoClo
     }
     if (current == null) {
       next %= addresses.size();
-      current = open(addresses.get(next++));
+      try (var unused = new BorrowedThread()) {
+        current = open(addresses.get(next++));
+      }
     }
     Connection used = current;
-    return new SimpleForwardingClientCall<>(used.channel().newCall(method, options)) {
+    return new SimpleForwardingClientCall<>(
+        new BorrowedThreadCall<>(used.channel(), method, options)) {
       @Override
       public void start(Listener<R> listener, Metadata headers) {
         super.start(
@@ -222,10 +226,14 @@ final class RemoteManagers extends Channel implements Supplier<Channel>, AutoClo
       last = current;
       current = null;
     }
-    if (last != null) {
-      last.channel().shutdownNow();
+    try (var unusedThread = new BorrowedThread()) {
+      if (last != null) {
+        last.channel().shutdownNow();
+      }
+      var unused =
+          loops
+              .shutdownGracefully(0, 1, TimeUnit.SECONDS)
+              .awaitUninterruptibly(2, TimeUnit.SECONDS);
     }
-    var unused =
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 }

@@ -15,6 +15,7 @@ import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.library.BorrowedThread;
 import dev.swarm.worker.library.LibraryCheck;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ClusterSpec;
@@ -111,6 +112,12 @@ public final class SwarmClient implements AutoCloseable {
       throw new IOException(
           "cannot use " + credentialFile + ": it needs a line 'grpc: HOST:PORT' for a manager");
     }
+    try (var unused = new BorrowedThread()) {
+      return connect(credential);
+    }
+  }
+
+  private static SwarmClient connect(UserCredential credential) {
     RemoteManagers managers = new RemoteManagers(credential);
     RetryingManagerConnection connection = new RetryingManagerConnection(managers, DEFAULT_TIMEOUT);
     try {

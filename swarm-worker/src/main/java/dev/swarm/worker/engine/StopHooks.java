@@ -1,6 +1,7 @@
 package dev.swarm.worker.engine;
 
 import dev.swarm.host.NodeThreads;
+import dev.swarm.host.Timeouts;
 import java.net.Socket;
 import java.nio.channels.Channel;
 import java.time.Duration;
@@ -125,8 +126,11 @@ final class StopHooks {
   /** Ignores interrupts, because a stopped task's thread has one pending. */
   private void await(CompletableFuture<?> work, Duration timeout) {
     boolean inTime =
-        work.handle((result, error) -> true)
-            .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        Timeouts.completeAfter(
+                work.handle((result, error) -> true),
+                false,
+                timeout.toMillis(),
+                TimeUnit.MILLISECONDS)
             .join();
     if (!inTime) {
       LOG.warn("a stop hook of task {} has not returned after {} s", taskId, timeout.toSeconds());

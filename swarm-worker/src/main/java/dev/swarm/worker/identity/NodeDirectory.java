@@ -27,6 +27,7 @@ import java.util.Optional;
 /** A node's swarm state files, under {@code swarm/} in its data directory. */
 public final class NodeDirectory {
   private static final String JOIN = "join.json";
+  private static final String CONFIGURED = "addresses.json";
 
   private final Path root;
   private final IdentityFiles identity;
@@ -71,6 +72,18 @@ public final class NodeDirectory {
       return withManagers(List.of(new LocalNodeStatus.Peer(nodeId, advertise)));
     }
 
+    /** Drops a moved node's own entry in the manager list, where nothing listens anymore. */
+    public State afterMoveOf(String nodeId) {
+      List<LocalNodeStatus.Peer> others =
+          managers.stream().filter(peer -> !peer.nodeId().equals(nodeId)).toList();
+      return others.isEmpty() ? withOnlyManager(nodeId) : withManagers(others);
+    }
+
+    /** Whether the node is a manager and knows no other. */
+    public boolean isOnlyManager() {
+      return managerAddresses().equals(List.of(advertise));
+    }
+
     /** Returns a copy with {@code manager} as the first known manager. */
     public State knowing(HostPort manager) {
       List<LocalNodeStatus.Peer> peers = new ArrayList<>(managers);
@@ -79,6 +92,13 @@ public final class NodeDirectory {
       return withManagers(peers);
     }
   }
+
+  /**
+   * The addresses that an application configured at the node's last start. They outlast a leave.
+   *
+   * @param advertise resolved; empty if none was configured
+   */
+  public record Configured(String listen, String advertise) {}
 
   public IdentityFiles identity() {
     return identity;
@@ -148,6 +168,16 @@ public final class NodeDirectory {
             origins));
   }
 
+  public Optional<Configured> configured() throws IOException {
+    Path file = root.resolveSibling(CONFIGURED);
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    JsonObject json = JsonFile.read(file);
+    return Optional.of(
+        new Configured(JsonFile.text(json, "listen"), JsonFile.text(json, "advertise")));
+  }
+
   /** The saved request of a join that has not completed. */
   public Optional<JoinRequest> join() throws IOException {
     Path file = root.resolve(JOIN);
@@ -189,6 +219,13 @@ public final class NodeDirectory {
 
   public void forgetJoin() throws IOException {
     Files.deleteIfExists(root.resolve(JOIN));
+  }
+
+  public void store(Configured addresses) throws IOException {
+    JsonObject json = new JsonObject();
+    json.addProperty("listen", addresses.listen());
+    json.addProperty("advertise", addresses.advertise());
+    JsonFile.write(root.resolveSibling(CONFIGURED), json);
   }
 
   public void store(State state) throws IOException {

@@ -24,8 +24,10 @@ final class LibraryTrials {
   private LibraryTrials() {}
 
   static void netty() {
-    UnpooledByteBufAllocator.DEFAULT.heapBuffer(1).release();
-    close(eventLoop());
+    try (var unused = new BorrowedThread()) {
+      UnpooledByteBufAllocator.DEFAULT.heapBuffer(1).release();
+      close(eventLoop());
+    }
   }
 
   /** The servers are never started, and the channel would connect only at its first call. */

@@ -25,6 +25,7 @@ import dev.swarm.worker.identity.DispatcherChannels;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.MembershipFiles;
 import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.library.BorrowedThread;
 import dev.swarm.worker.runtime.FormerIdentities;
 import dev.swarm.worker.runtime.NodeEngines;
 import dev.swarm.worker.runtime.NodeRuntime;
@@ -45,6 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -233,7 +235,7 @@ public final class Membership implements AutoCloseable {
     AddressMonitor monitor = AddressMonitor.now();
     NodeDirectory.State now = state;
     NodeDirectory.State next = monitor.followed(now, false);
-    boolean alone = isManager() && now.managerAddresses().equals(List.of(now.advertise()));
+    boolean alone = isManager() && now.isOnlyManager();
     if (!next.equals(now) && (alone || hasRegistered()) && !following.getAndSet(true)) {
       followAddresses.accept(this);
     }
@@ -382,6 +384,11 @@ public final class Membership implements AutoCloseable {
       storeRetry.cancel();
       storeRetry = loop.schedule(STORE_RETRY, () -> blocking.execute(this::storeState));
     }
+  }
+
+  /** Completes at the agent's first registration, and fails if this membership ends before. */
+  CompletionStage<Void> registration() {
+    return registered;
   }
 
   /** Whether the agent has registered with a manager since this membership started. */
@@ -565,7 +572,12 @@ public final class Membership implements AutoCloseable {
             .map(LocalNodeStatus.Peer::addr)
             .toList();
     TaskHandover handover = new TaskHandover(identity(), others, clock);
-    engines.inProcess().forEach(engine -> TaskThreads.whenEnded(engine, handover::report));
+    engines
+        .inProcess()
+        .forEach(
+            engine ->
+                TaskThreads.whenEnded(
+                    engine, tasks -> BorrowedThread.run(() -> handover.report(tasks))));
   }
 
   @Override

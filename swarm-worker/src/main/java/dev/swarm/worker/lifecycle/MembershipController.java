@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,9 +50,13 @@ final class MembershipController {
    * unreadable or the start fails, the node enters an error state. An expired certificate does not
    * prevent the start, because the clock may be wrong.
    *
+   * @param addresses returns the addresses to start with, given the stored ones
    * @return false if either is missing; the node's state is then unchanged
    */
-  boolean resumeStored(Optional<KeyPassphrase> unlock) throws IOException {
+  boolean resumeStored(
+      Optional<KeyPassphrase> unlock,
+      BiFunction<NodeIdentity, NodeDirectory.State, NodeDirectory.State> addresses)
+      throws IOException {
     Optional<NodeIdentity> identity;
     try {
       identity = directory.identity().load();
@@ -65,7 +70,11 @@ final class MembershipController {
     }
     directory.forgetJoin();
     try {
-      var unused = start(identity.get(), state.get(), startup(Startup.Kind.RESUME, unlock));
+      var unused =
+          start(
+              identity.get(),
+              addresses.apply(identity.get(), state.get()),
+              startup(Startup.Kind.RESUME, unlock));
     } catch (IOException | RuntimeException e) {
       fail(CANNOT_RESUME + Reason.of(e));
     }

@@ -30,6 +30,7 @@ public final class NodeConfig {
   AddressDefaults addresses = new AddressDefaults(AddressDefaults.STANDARD_LISTEN, "");
   Optional<String> hostname = Optional.empty();
   boolean exec = true;
+  boolean keepsAddresses;
 
   public NodeConfig(Path dataDir) {
     this.dataDir = dataDir.toAbsolutePath();
@@ -71,6 +72,11 @@ public final class NodeConfig {
 
   public void setAdvertise(String address) {
     addresses = new AddressDefaults(addresses.listen(), address);
+  }
+
+  /** Makes the listen and advertise addresses apply only when the node enters a swarm. */
+  public void keepAddresses() {
+    keepsAddresses = true;
   }
 
   public void setHostname(String name) {

@@ -21,8 +21,10 @@ import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.TaskThreads;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.library.BorrowedThread;
 import dev.swarm.worker.library.LibraryCheck;
 import dev.swarm.worker.runtime.NodeRuntime;
+import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -60,7 +62,9 @@ public final class NodeLifecycle implements AutoCloseable {
   private final NodeDirectory directory;
   private final MembershipController membershipController;
   private final SwarmJoiner swarmJoiner;
+  private final Optional<ConfiguredAddresses> configured;
   private volatile AddressDefaults defaults;
+  private volatile boolean moving;
 
   /** Locks the data directory and starts any overlay networking. Call {@link #resume} next. */
   public NodeLifecycle(NodeConfig config, ManagerRole.Factory managers) throws IOException {
@@ -71,6 +75,10 @@ public final class NodeLifecycle implements AutoCloseable {
     defaults = config.addresses;
     borrowed = List.copyOf(config.borrowed);
     directory = new NodeDirectory(config.dataDir, random);
+    configured =
+        config.keepsAddresses
+            ? Optional.empty()
+            : Optional.of(new ConfiguredAddresses(config.addresses, directory));
     lock = DirectoryLock.acquire(config.dataDir);
     try {
       engines = new EngineClaim(config.borrowed);
@@ -105,7 +113,7 @@ public final class NodeLifecycle implements AutoCloseable {
   public void resume() throws IOException {
     Lock operation = machine.operationLock();
     operation.lock();
-    try {
+    try (var unused = new BorrowedThread()) {
       if (phase() != NodePhase.OPENED) {
         throw new NodeStateException(
             "cannot call resume(): this node has already been started or closed");
@@ -122,13 +130,74 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   private void resume(Optional<KeyPassphrase> unlock) throws IOException {
-    if (!membershipController.resumeStored(unlock)) {
-      directory
-          .join()
-          .ifPresentOrElse(
-              request -> swarmJoiner.startAttempt(request, JOIN_TIMEOUT),
-              () -> machine.changeTo(new NodeState.Inactive()));
+    if (membershipController.resumeStored(unlock, this::startAddresses)) {
+      membership().filter(unused -> moving).ifPresent(this::moveAfterRegistration);
+      return;
     }
+    configured.ifPresent(ConfiguredAddresses::record);
+    directory
+        .join()
+        .ifPresentOrElse(
+            request -> swarmJoiner.startAttempt(request, JOIN_TIMEOUT),
+            () -> machine.changeTo(new NodeState.Inactive()));
+  }
+
+  /**
+   * Applies the builder's changed addresses. One of several managers must register first, because a
+   * copy of a running manager's disk would take over its vote.
+   */
+  private NodeDirectory.State startAddresses(NodeIdentity identity, NodeDirectory.State stored) {
+    Optional<NodeDirectory.State> wanted = configuredMove(stored);
+    moving = wanted.isPresent() && identity.role() == NodeRole.MANAGER && !stored.isOnlyManager();
+    if (wanted.isEmpty() || moving) {
+      return stored;
+    }
+    NodeDirectory.State after = wanted.get().afterMoveOf(identity.nodeId());
+    logConfiguredMove(after);
+    storeNewAddress(after);
+    configured.ifPresent(ConfiguredAddresses::record);
+    return after;
+  }
+
+  private Optional<NodeDirectory.State> configuredMove(NodeDirectory.State from) {
+    return configured.flatMap(addresses -> addresses.moveFrom(from));
+  }
+
+  private static void logConfiguredMove(NodeDirectory.State after) {
+    LOG.info(
+        "the configured addresses have changed: advertising {}, with listen address {}",
+        after.advertise(),
+        after.listen());
+  }
+
+  private void moveAfterRegistration(Membership member) {
+    var unused =
+        member
+            .registration()
+            .thenRunAsync(() -> moveToConfigured(member), blocking)
+            .whenComplete((done, ended) -> moving = false);
+  }
+
+  private void moveToConfigured(Membership member) {
+    Lock operation = machine.operationLock();
+    operation.lock();
+    try {
+      Optional<NodeDirectory.State> wanted = configuredMove(member.state());
+      if (membership().equals(Optional.of(member)) && wanted.isPresent()) {
+        logConfiguredMove(wanted.get());
+        restartAt(member, wanted.get());
+        configured.ifPresent(ConfiguredAddresses::record);
+      }
+    } catch (SwarmException e) {
+      LOG.warn("the move to the configured addresses is incomplete: {}", e.getMessage());
+    } finally {
+      operation.unlock();
+    }
+  }
+
+  /** Whether this manager has yet to restart at the builder's changed addresses. */
+  public boolean isMoving() {
+    return moving;
   }
 
   public void resumeOrClose() throws IOException {
@@ -337,15 +406,7 @@ public final class NodeLifecycle implements AutoCloseable {
 
   private void restartAt(Membership now, NodeDirectory.State addresses) {
     NodeIdentity identity = now.identity();
-    // This node's entry in the manager list has the old address, where nothing listens anymore.
-    List<LocalNodeStatus.Peer> others =
-        addresses.managers().stream()
-            .filter(peer -> !peer.nodeId().equals(identity.nodeId()))
-            .toList();
-    NodeDirectory.State after =
-        others.isEmpty()
-            ? addresses.withOnlyManager(identity.nodeId())
-            : addresses.withManagers(others);
+    NodeDirectory.State after = addresses.afterMoveOf(identity.nodeId());
     storeNewAddress(after);
     now.close();
     Membership moved =
@@ -464,7 +525,8 @@ public final class NodeLifecycle implements AutoCloseable {
     if (last instanceof NodeState.Closed) {
       return;
     }
-    try (lock;
+    try (var unused = new BorrowedThread();
+        lock;
         engines;
         runtime) {
       if (last instanceof NodeState.Joining(JoinAttempt attempt)) {

@@ -2,6 +2,7 @@ package dev.swarm.worker.lifecycle;
 
 import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.library.BorrowedThread;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -67,7 +68,7 @@ final class NodeStateMachine {
           "This node is currently joining or leaving a swarm; try again when the join or leave has"
               + " finished");
     }
-    try {
+    try (var unused = new BorrowedThread()) {
       if (isClosed()) {
         throw new NodeStateException(CLOSED);
       }

@@ -2,6 +2,7 @@ package dev.swarm.worker.network;
 
 import dev.swarm.core.kernel.Batch;
 import dev.swarm.host.NodeThreads;
+import dev.swarm.host.Timeouts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class ConntrackCleanup {
         programs.runsLocally()
             ? CompletableFuture.supplyAsync(this::drain, NodeThreads::startPlatform)
             : programs.runAsync(this::drain);
-    drained.completeOnTimeout(false, waitMax.toMillis(), TimeUnit.MILLISECONDS).join();
+    Timeouts.completeAfter(drained, false, waitMax.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
   private boolean drain() {

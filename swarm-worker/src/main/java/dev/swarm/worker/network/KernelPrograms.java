@@ -1,5 +1,6 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.host.Timeouts;
 import dev.swarm.host.exec.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -107,7 +108,8 @@ public final class KernelPrograms {
       throws IOException {
     // Process.onExit needs the common pool, which an embedding application can occupy.
     CompletableFuture<Integer> end =
-        new CompletableFuture<Integer>().orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        Timeouts.failAfter(
+            new CompletableFuture<Integer>(), LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     // Killing the process on timeout also unblocks the threads that read its pipes.
     CompletableFuture<Void> watch =
         end.handle(

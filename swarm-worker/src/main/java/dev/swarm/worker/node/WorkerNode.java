@@ -187,6 +187,7 @@ public final class WorkerNode implements AutoCloseable {
 
     /**
      * Sets the advertise address for join requests that have none. By default the node chooses one.
+     * If it has changed since the last start, a member of a swarm moves to it.
      */
     public Builder advertise(String address) {
       Arguments.notNull("address", address);

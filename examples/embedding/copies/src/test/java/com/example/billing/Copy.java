@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** A copy of the application in its own JVM. */
 final class Copy {
@@ -37,6 +38,7 @@ final class Copy {
   private final ProcessBuilder launcher =
       new ProcessBuilder(
           Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+          "--limit-modules=" + modulesOfThisJvm(),
           "-Xmx256m",
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
@@ -57,6 +59,13 @@ final class Copy {
     launcher.environment().put("LISTEN_ADDRESS", "127.0.0.1");
     launcher.environment().put("PORT", Integer.toString(port));
     launcher.redirectErrorStream(true);
+  }
+
+  /** If the test runs with only a JRE's modules, so do the copies. */
+  private static String modulesOfThisJvm() {
+    return ModuleLayer.boot().modules().stream()
+        .map(Module::getName)
+        .collect(Collectors.joining(","));
   }
 
   synchronized void start(Build next, Disk disk) throws IOException {

@@ -23,6 +23,7 @@ final class SwarmNodeBuilderFactory {
             .exec(options.allowsExec())
             .listen(options.listenAddr())
             .advertise(options.defaultAdvertiseAddr())
+            .keepAddresses()
             .docker(docker(options, inherited));
     if (!options.hostname().isEmpty()) {
       node.hostname(options.hostname()); // otherwise the node follows the machine's host name

@@ -80,11 +80,12 @@ final class ExampleProject {
     }
     List<String> maven =
         new ArrayList<>(List.of("mvn", "-B", "-q", "-Dmaven.repo.local=" + repository));
-    maven.addAll(List.of("-f", "" + project, "-DargLine=" + SHORT_LIVED_JVM));
+    maven.addAll(List.of("-f", "" + project));
     // Maven itself stays on this JDK, whose trust store suits the machine's repositories.
     maven.add("-Dmaven.compiler.fork=true");
     maven.add("-Dmaven.compiler.executable=" + NeedsJdk21.HOME + "/bin/javac");
     maven.add("-Djvm=" + NeedsJdk21.HOME + "/bin/java");
+    maven.add("-DargLine=" + SHORT_LIVED_JVM + " " + JavaCommand.JRE_MODULES);
     maven.addAll(arguments);
     ExternalCommands.run(
             maven,

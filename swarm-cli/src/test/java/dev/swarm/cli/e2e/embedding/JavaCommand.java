@@ -7,6 +7,11 @@ import java.util.List;
 
 /** Builds the {@code java} command line for test programs that embed a Swarm node. */
 final class JavaCommand {
+  /** Hides the modules that Temurin's Java 21 JRE lacks, and a few that it has. */
+  static final String JRE_MODULES =
+      "--limit-modules=java.se,jdk.crypto.ec,jdk.httpserver,jdk.jfr,jdk.management,jdk.net,"
+          + "jdk.unsupported,jdk.zipfs";
+
   private JavaCommand() {}
 
   static List<String> command(String classPath, String... mainClassAndArguments) {
@@ -21,10 +26,16 @@ final class JavaCommand {
     return java("-p", modulePath, "-m", main);
   }
 
-  /** Returns the same command for the oldest Java that the libraries support. */
+  /**
+   * Returns the same command for the oldest Java that the libraries support, with only a JRE's
+   * modules. A source file needs the compiler, and the limit would hide a module path's providers.
+   */
   static List<String> onJava21(List<String> command) {
     List<String> words = new ArrayList<>(command);
     words.set(0, NeedsJdk21.HOME + "/bin/java");
+    if (words.stream().noneMatch(word -> word.equals("-p") || word.endsWith(".java"))) {
+      words.add(1, JRE_MODULES);
+    }
     return words;
   }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.network.Ipv4;
+import dev.swarm.host.Timeouts;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
@@ -93,9 +94,10 @@ public final class AttachmentEngine implements Engine {
    */
   @Override
   public CompletionStage<EngineOffer> describe() {
-    return async(networks::migrateLegacyBridges)
-        .thenAccept(names -> legacyBridges = names)
-        .orTimeout(DESCRIBE_SECONDS_MAX, TimeUnit.SECONDS)
+    return Timeouts.failAfter(
+            async(networks::migrateLegacyBridges).thenAccept(names -> legacyBridges = names),
+            DESCRIBE_SECONDS_MAX,
+            TimeUnit.SECONDS)
         .handle((unused, error) -> offer());
   }
 
@@ -136,7 +138,7 @@ public final class AttachmentEngine implements Engine {
     AttachmentState mine = held(task.getId());
     mine.awaited = Optional.of(task);
     executor.execute(() -> check(mine, task));
-    CompletableFuture.delayedExecutor(CLAIMED_WITHIN.toMillis(), TimeUnit.MILLISECONDS, executor)
+    Timeouts.delayed(CLAIMED_WITHIN.toMillis(), TimeUnit.MILLISECONDS, executor)
         .execute(() -> expire(task.getId()));
     return mine.over;
   }

@@ -9,6 +9,7 @@ import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.host.NodeThreads;
+import dev.swarm.host.Timeouts;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.disk.MemoryDisk;
 import dev.swarm.worker.engine.Dependencies;
@@ -259,8 +260,7 @@ public final class DockerEngine implements Engine {
 
   @Override
   public CompletionStage<EngineOffer> describe() {
-    return async(this::offer)
-        .orTimeout(DESCRIBE_SECONDS_MAX, TimeUnit.SECONDS)
+    return Timeouts.failAfter(async(this::offer), DESCRIBE_SECONDS_MAX, TimeUnit.SECONDS)
         .handle(this::described);
   }
 
@@ -420,8 +420,8 @@ public final class DockerEngine implements Engine {
   /** Returns whether {@code event} happened in time, and before the task was stopped. */
   private static boolean happens(
       CompletableFuture<Void> event, TaskHandle taskHandle, long seconds) {
-    CompletableFuture.anyOf(event, taskHandle.cancelled)
-        .completeOnTimeout(false, seconds, TimeUnit.SECONDS)
+    Timeouts.completeAfter(
+            CompletableFuture.anyOf(event, taskHandle.cancelled), false, seconds, TimeUnit.SECONDS)
         .join();
     return event.isDone();
   }

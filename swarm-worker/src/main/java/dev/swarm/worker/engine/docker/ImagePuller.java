@@ -6,6 +6,7 @@ import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.Timeouts;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.docker.ResolvedTaskImages.Image;
 import docker.swarmkit.v1.ContainerSpec;
@@ -126,15 +127,17 @@ final class ImagePuller {
     // The next call must learn of a failure that comes between two calls.
     CompletableFuture<Image> pull = awaited.computeIfAbsent(request, this::shared);
     try {
-      Optional<String> reference =
-          pull.thenApply(found -> Optional.of(found.reference()))
-              .completeOnTimeout(Optional.empty(), BRIEF_WAIT_SECONDS, TimeUnit.SECONDS)
+      CompletableFuture<Optional<String>> pulled = pull.thenApply(found -> Optional.of(found.reference()));
+ Optional<String> reference = Timeouts.completeAfter(pulled,
+                  Optional.empty(),
+                  BRIEF_WAIT_SECONDS,
+                  TimeUnit.SECONDS)
               .join();
       var unused =
           pull.handle((found, error) -> true)
               .thenRunAsync(
                   () -> awaited.remove(request, pull),
-                  CompletableFuture.delayedExecutor(
+                  Timeouts.delayed(
                       reference.isPresent() ? 0 : BRIEF_WAIT_SECONDS, TimeUnit.SECONDS, executor));
       return reference;
     } catch (CompletionException e) {

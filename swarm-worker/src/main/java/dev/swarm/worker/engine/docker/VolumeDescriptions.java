@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.host.Timeouts;
 import docker.swarmkit.v1.VolumeDescription;
 import java.util.Comparator;
 import java.util.List;
@@ -38,9 +39,8 @@ final class VolumeDescriptions {
     if (listing.isDone()) {
       listing = list.get().thenAccept(reply -> last = of(reply)).toCompletableFuture();
     }
-    return listing
-        .handle((unused, error) -> last)
-        .completeOnTimeout(last, 1, TimeUnit.SECONDS)
+    return Timeouts.completeAfter(
+            listing.handle((unused, error) -> last), last, 1, TimeUnit.SECONDS)
         .join();
   }
 

@@ -16,6 +16,7 @@ import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.Timeouts;
 import dev.swarm.worker.network.Hearsay;
 import docker.swarmkit.v1.EncryptionKey;
 import java.io.IOException;
@@ -318,7 +319,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
             }
           });
       try {
-        return answer.orTimeout(ANSWERED_WITHIN_SECONDS, TimeUnit.SECONDS).join();
+        return Timeouts.failAfter(answer, ANSWERED_WITHIN_SECONDS, TimeUnit.SECONDS).join();
       } catch (CompletionException e) {
         LOG.debug("cannot answer a gossip request: {}", Reason.of(e));
         return Optional.empty();
