@@ -177,6 +177,7 @@ class ArchitectureTest {
                   "placement",
                   "plan",
                   "port",
+                  "progress",
                   "rollout",
                   "route",
                   "schedule",

@@ -171,7 +171,10 @@ public final class EntryCodec {
       case Change.Shorthand shorthand -> levelOf(shorthand.expand());
       case Change.PutStackRevision revision -> FeatureLevel.REVISIONS;
       case Change.RemoveStackRevision revision -> FeatureLevel.REVISIONS;
-      case Change.SetDataVersion version -> FeatureLevel.REVISIONS;
+      case Change.SetDataVersion set ->
+          set.version().getApplicationVersion() == 0
+              ? FeatureLevel.REVISIONS
+              : FeatureLevel.DECLARED_VALUES;
     };
   }
 

@@ -140,6 +140,9 @@ public final class FeatureLevel {
   /** The format version in which a restore's generation can be lower than its versions imply. */
   public static final int RESTORE_INDEX = 11;
 
+  /** The format version that adds who set a secret's or config's value, and who declined it. */
+  public static final int DECLARED_VALUES = 11;
+
   private static final int KNOWN = RESUBMISSIONS;
 
   private FeatureLevel() {}

@@ -12,6 +12,7 @@ import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.route.internal.RouteChanges;
 import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.spec.ServiceMode;
@@ -25,6 +26,7 @@ import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.ServiceRollout;
+import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateStatus;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.time.Duration;
@@ -120,6 +122,20 @@ public final class ServiceConvergence {
   public static boolean isReplaced(Service service, long rollout) {
     // Each run gives a scheduled job a higher spec version, and a restored backup has a lower one.
     return rollout < Rollouts.idOf(service) || rollout > service.specVersion();
+  }
+
+  /** Whether a service has lost what an update changed: its tasks, or else its ports or options. */
+  public static boolean isUndone(ServiceSpec before, ServiceSpec updated, ServiceSpec current) {
+    if (!current.getTask().equals(before.getTask())) {
+      return false;
+    }
+    return !updated.getTask().equals(before.getTask())
+        || (current.getEndpoint().equals(before.getEndpoint())
+            && options(current).equals(options(before)));
+  }
+
+  private static Map<String, String> options(ServiceSpec spec) {
+    return ContainerOption.replacingTasks(spec.getAnnotations().getLabelsMap());
   }
 
   /** Returns the progress of a service that was removed during a wait. */

@@ -133,6 +133,11 @@ final class RetryingManagerConnection {
     return manager instanceof ApplicationCopy copy ? Optional.of(copy) : Optional.empty();
   }
 
+  /** Whether this is a user's client, as opposed to that of a node. */
+  boolean isRemote() {
+    return manager instanceof RemoteManagers;
+  }
+
   long applicationVersion() {
     return copy().map(ApplicationCopy::version).orElse(ApplicationVersion.NONE);
   }

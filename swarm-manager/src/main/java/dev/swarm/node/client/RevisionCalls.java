@@ -19,6 +19,7 @@ record RevisionCalls(RetryingManagerConnection connection) {
   }
 
   ApplyDataResponse apply(ApplyDataRequest.Builder request) {
+    request.setApplicationVersion(connection.applicationVersion());
     return call(stub -> stub.applyData(request.build()));
   }
 

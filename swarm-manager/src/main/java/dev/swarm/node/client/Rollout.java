@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.control.service.DeclarationRule;
 import dev.swarm.core.progress.PolledService;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.rollout.Rollouts;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,17 +30,18 @@ import java.util.stream.Stream;
  */
 @PublicApi
 public final class Rollout {
-  /** What a declaration waits for. */
-  enum Deferral {
-    NONE,
-    OTHER_COPIES,
-    FEATURE_LEVEL
+  /** Whether the write was a declaration, and what that declaration waits for. */
+  enum Kind {
+    WRITE,
+    DECLARATION,
+    AWAITS_COPIES,
+    AWAITS_FEATURE_LEVEL
   }
 
   private final RetryingManagerConnection retryingManagerConnection;
   private final Service service;
-  private final List<String> warnings;
-  private final Deferral deferral;
+  private final CopyOnWriteArrayList<String> warnings;
+  private final Kind kind;
 
   Rollout(RetryingManagerConnection retryingManagerConnection, Service service) {
     this(retryingManagerConnection, service, List.of());
@@ -46,18 +49,25 @@ public final class Rollout {
 
   Rollout(
       RetryingManagerConnection retryingManagerConnection, Service service, List<String> warnings) {
-    this(retryingManagerConnection, service, warnings, Deferral.NONE);
+    this(retryingManagerConnection, service, warnings, Kind.WRITE);
   }
 
   Rollout(
       RetryingManagerConnection retryingManagerConnection,
       Service service,
       List<String> warnings,
-      Deferral deferral) {
+      Kind kind) {
     this.retryingManagerConnection = retryingManagerConnection;
     this.service = service;
-    this.warnings = List.copyOf(warnings);
-    this.deferral = deferral;
+    this.warnings = new CopyOnWriteArrayList<>(warnings);
+    this.kind = kind;
+  }
+
+  /** Adds a warning of the client's own, and reports it to the listener. */
+  void warn(String warning) {
+    if (warnings.addIfAbsent(warning)) {
+      retryingManagerConnection.warn(List.of(warning));
+    }
   }
 
   /** Returns the service's ID. */
@@ -74,24 +84,28 @@ public final class Rollout {
    * Returns the leader's warnings about the write of this service, such as a volume that it no
    * longer reaches. They are missing if the response was lost, so use {@link
    * SwarmClient#withKeepData} to prevent a loss.
+   *
+   * <p>For a {@linkplain Services#ensure declaration}, they also say how the service differs from
+   * it, and why. A wait adds the differences that arise meanwhile.
    */
   public List<String> warnings() {
-    return warnings;
+    return List.copyOf(warnings);
   }
 
   /**
-   * Whether the rollout depends on copies of another {@linkplain Services#apply version}. A wait
+   * Whether the rollout depends on copies of another {@linkplain Services#declare version}. A wait
    * then returns the present tasks at once, because the deploy may not replace those copies before
    * this one has started. If the service does not exist meanwhile, its ID is empty.
    */
   public boolean isDeferred() {
-    return deferral != Deferral.NONE;
+    return kind == Kind.AWAITS_COPIES || kind == Kind.AWAITS_FEATURE_LEVEL;
   }
 
   /**
    * Waits until all of the service's tasks run its current spec and any rolling update has
    * completed, including the update's monitoring period. A global service needs at least one task;
-   * nodes that are down do not count.
+   * nodes that are down do not count. If a declaration finds that an operator has paused the
+   * update, the wait returns the present tasks at once, and {@link #warnings} says so.
    *
    * @return the running tasks
    * @throws WaitTimeoutException if the timeout expires; the message gives the state and the last
@@ -107,6 +121,8 @@ public final class Rollout {
       throw new IllegalStateException("service " + name() + " is a job: use awaitCompletion");
     }
     return isDeferred()
+            || (kind == Kind.DECLARATION
+                && DeclarationRule.isPausedByOperator(FromWire.service(service)))
         ? tasksIn(TaskState.RUNNING)
         : await(timeout, ServiceProgressRequest.Goal.RUNNING, "run");
   }
@@ -127,7 +143,7 @@ public final class Rollout {
     if (!ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is not a job: use awaitRunning");
     }
-    if (deferral == Deferral.FEATURE_LEVEL) {
+    if (kind == Kind.AWAITS_FEATURE_LEVEL) {
       throw failed(
           "the job cannot run before all managers are upgraded: upgrade Swarm in one release, and"
               + " add or change the job in the next");
@@ -196,11 +212,19 @@ public final class Rollout {
           ? e
           : failed("the update is being rolled back: " + last.get().getRollbackCause());
     }
+    if (kind == Kind.DECLARATION) {
+      warnOfChanges();
+    }
     Set<String> done = Set.copyOf(last.get().getTaskIdsList());
     return new Tasks(retryingManagerConnection)
         .matching(filters -> filters.addServiceIds(id())).stream()
             .filter(task -> done.contains(task.getId()))
             .toList();
+  }
+
+  private void warnOfChanges() {
+    Service current = new Services(retryingManagerConnection).byId(id());
+    DeclarationRule.changedDuringWait(service.getSpec(), current.getSpec()).ifPresent(this::warn);
   }
 
   /** A wait continues with a newer version, unless this rollout was aborted or rolled back. */
@@ -215,18 +239,15 @@ public final class Rollout {
               boolean abandoned =
                   outcome == ServiceRollout.Outcome.ABORTED
                       || (outcome == ServiceRollout.Outcome.FAILED
-                          && (!own.getRollbackCause().isEmpty() || hasPreviousTasks(poll)));
+                          && (!own.getRollbackCause().isEmpty() || isUndone(poll)));
               return own.getReplaced() && !abandoned ? calls.progress(current) : Optional.of(own);
             });
   }
 
   /** Any later change, such as scaling, clears the status that shows a rollback. */
-  private boolean hasPreviousTasks(RetryingManagerConnection poll) {
-    return new Services(poll)
-        .byId(id())
-        .getSpec()
-        .getTask()
-        .equals(service.getPreviousSpec().getTask());
+  private boolean isUndone(RetryingManagerConnection poll) {
+    return ServiceConvergence.isUndone(
+        service.getPreviousSpec(), service.getSpec(), new Services(poll).byId(id()).getSpec());
   }
 
   private long rollout() {

@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.SpecDifferences;
 import dev.swarm.v1.ApplicationsGrpc;
 import dev.swarm.v1.DeclareServiceRequest;
 import dev.swarm.v1.DeclareServiceResponse;
@@ -36,12 +37,27 @@ final class ServiceDeclarer {
     return unsent(name, declaration.getSpec());
   }
 
+  /** Sends the changed fields of a service that belongs to no version. */
+  Rollout ensureChanges(ServiceSpec spec) {
+    String name = spec.getAnnotations().getName();
+    connection.requireFeatureLevel(FeatureLevel.PROJECT_STATE, "store a service's declaration");
+    connection.copy().ifPresent(copy -> copy.cancel(name));
+    var request = DeclareServiceRequest.newBuilder().setName(name).setStandalone(true);
+    request
+        .getDeclarationBuilder()
+        .setSpec(spec)
+        .setChangedFieldsOnly(true)
+        .setKeepData(connection.keepData());
+    return send(connection, request.build());
+  }
+
   private Rollout unsent(String name, ServiceSpec declared) {
     Services services = new Services(connection);
     Optional<Service> stored = services.find(name);
     if (stored.isPresent()
         && ServiceMode.parse(declared).isJob()
-        && stored.get().getSpec().equals(services.resolveReferences(declared))) {
+        && SpecDifferences.of(stored.get().getSpec(), services.resolveReferences(declared))
+            .isEmpty()) {
       return new Rollout(connection, stored.get());
     }
     List<String> warnings =
@@ -50,7 +66,7 @@ final class ServiceDeclarer {
                 .formatted(name, FeatureLevel.PROJECT_STATE));
     connection.warn(warnings);
     return new Rollout(
-        connection, stored.orElse(absent(declared)), warnings, Rollout.Deferral.FEATURE_LEVEL);
+        connection, stored.orElse(absent(declared)), warnings, Rollout.Kind.AWAITS_FEATURE_LEVEL);
   }
 
   static Rollout send(RetryingManagerConnection connection, DeclareServiceRequest request) {
@@ -62,7 +78,7 @@ final class ServiceDeclarer {
         connection,
         response.hasService() ? response.getService() : absent(request.getDeclaration().getSpec()),
         response.getWarningsList(),
-        response.getDeferred() ? Rollout.Deferral.OTHER_COPIES : Rollout.Deferral.NONE);
+        response.getDeferred() ? Rollout.Kind.AWAITS_COPIES : Rollout.Kind.DECLARATION);
   }
 
   private static Service absent(ServiceSpec declared) {

@@ -35,4 +35,14 @@ final class ServiceWrite {
     connection.warn(warnings);
     return new Rollout(connection, committed, warnings);
   }
+
+  /** Like {@link #finish}, for a declaration. The service has no ID if a newer build retired it. */
+  Rollout finishDeclaration(Service committed) {
+    connection.warn(warnings);
+    return new Rollout(
+        connection,
+        committed,
+        warnings,
+        committed.getId().isEmpty() ? Rollout.Kind.AWAITS_COPIES : Rollout.Kind.DECLARATION);
+  }
 }

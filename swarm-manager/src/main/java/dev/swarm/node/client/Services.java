@@ -72,39 +72,95 @@ public final class Services extends SwarmObjects<Service> {
   public Rollout create(ServiceSpec spec) {
     Arguments.notNull("spec", spec);
     requireSupport(spec);
-    return create(CreateServiceRequest.newBuilder().setSpec(resolveReferences(spec)).build());
-  }
-
-  private Rollout create(CreateServiceRequest request) {
     ServiceWrite write = new ServiceWrite(connection);
     return write.finish(
-        createOnce(
-            request.getSpec().getAnnotations().getName(),
-            control -> write.create(control, request),
-            found -> found.getSpec().equals(request.getSpec())));
+        create(write, CreateServiceRequest.newBuilder().setSpec(resolveReferences(spec)).build()));
+  }
+
+  private Service create(ServiceWrite write, CreateServiceRequest request) {
+    return createOnce(
+        request.getSpec().getAnnotations().getName(),
+        control -> write.create(control, request),
+        found -> found.getSpec().equals(request.getSpec()));
   }
 
   /**
-   * Creates the service, or replaces its spec if this declaration differs from the last one. Every
-   * copy of an application can call this at its start, even concurrently, without undoing later
-   * updates such as {@link #scale}. A declaration that was rolled back before its rollout completed
-   * is deployed again. Below feature level 9, any different spec is replaced.
+   * Creates a service that belongs to no build of the application, such as a customer's, or
+   * replaces its spec if this declaration differs from the last one. It takes effect at once, and
+   * the application's rollback leaves it alone. Every copy can call this, even concurrently.
    *
-   * <p>On a node with a {@code SwarmNode.Builder.version}, the declaration takes effect once all
-   * live copies have that version, after an upgrade or a rollback; see {@link Rollout#isDeferred}.
-   * A new service, or a job without a schedule, starts at once, but never on an older copy.
+   * <p>When the wait for the rollout returns, the declared spec and the current values of its
+   * secrets and configs run, or {@link Rollout#warnings} says what differs and why. So an unchanged
+   * declaration rolls out a new value, and repeats its rollout or job if that has failed or was
+   * rolled back before it completed. It never undoes an operator's update, pause, or rollback of
+   * canaries or of a completed rollout, and never runs a successful job again. Below feature level
+   * 9, any different spec is replaced.
    *
    * @throws AlreadyExistsException if another service uses a published port
    */
-  public Rollout apply(ServiceBuilder service) {
+  public Rollout ensure(ServiceBuilder service) {
+    Arguments.notNull("service", service);
+    ServiceSpec spec = service.build();
+    connection.copy().ifPresent(copy -> copy.cancel(spec.getAnnotations().getName()));
+    return declareByDigest(spec, Declaration.newBuilder().setStandalone(true));
+  }
+
+  /**
+   * Like {@link #ensure}, but sets only the fields that differ from the previous declaration, as
+   * {@link #declareChanges} does. Requires feature level 10, and the admin role.
+   */
+  public Rollout ensureChanges(ServiceBuilder service) {
+    Arguments.notNull("service", service);
+    return new ServiceDeclarer(connection).ensureChanges(service.build());
+  }
+
+  /**
+   * Like {@link #ensure}, for a service that belongs to this build of the application. Call it at
+   * every start. <b>A rollback to a build that does not declare an embedded service removes it.</b>
+   *
+   * <p>On a node with a {@code SwarmNode.Builder.version}, the declaration takes effect once all
+   * live copies have that version, after an upgrade or a rollback; see {@link Rollout#isDeferred}.
+   * A new service, or a job without a schedule, starts at once, but never on an older copy. A node
+   * without a version counts as the oldest build.
+   *
+   * @throws AlreadyExistsException if another service uses a published port
+   */
+  public Rollout declare(ServiceBuilder service) {
     Arguments.notNull("service", service);
     return declare(service.build(), 0);
   }
 
   /**
-   * Like {@link #apply(ServiceBuilder)}, but does nothing once a higher version has been applied.
-   * So an old copy that restarts during an upgrade does not revert the service. But old copies get
-   * the new tasks, and a rollback keeps the new spec: prefer {@code SwarmNode.Builder.version}.
+   * Like {@link #declare}, but sets only the fields that differ from the previous declaration. So a
+   * new label keeps an autoscaler's replicas, and a suspended job stays suspended. Each label is a
+   * field; a list, such as the constraints, is one field.
+   *
+   * <p>If the swarm has not stored a previous declaration, a changed one replaces the whole spec.
+   * Requires feature level 10, and the admin role.
+   */
+  public Rollout declareChanges(ServiceBuilder service) {
+    Arguments.notNull("service", service);
+    ServiceSpec spec = service.build();
+    return new ServiceDeclarer(connection)
+        .declare(
+            spec.getAnnotations().getName(),
+            VersionDeclaration.newBuilder().setSpec(spec).setChangedFieldsOnly(true));
+  }
+
+  /**
+   * Acts like {@link #declare}. On a node with a version it also warns, because the caller may mean
+   * {@link #ensure}.
+   *
+   * @throws AlreadyExistsException if another service uses a published port
+   */
+  public Rollout apply(ServiceBuilder service) {
+    return warnIfAmbiguous(declare(service), "");
+  }
+
+  /**
+   * Like {@link #declare}, but does nothing once a higher version has been applied. So an old copy
+   * that restarts during an upgrade does not revert the service. But old copies get the new tasks,
+   * and a rollback keeps the new spec: prefer {@code SwarmNode.Builder.version}.
    *
    * @param version at least 1, such as the application's build number; the node's version, if it
    *     has one
@@ -124,20 +180,24 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   /**
-   * Like {@link #apply(ServiceBuilder)}, but sets only the fields that differ from the previous
-   * declaration. So a new label keeps an autoscaler's replicas, and a suspended job stays
-   * suspended. Each label is a field; a list, such as the constraints, is one field.
-   *
-   * <p>If the swarm has not stored a previous declaration, a changed one replaces the whole spec.
-   * Requires feature level 10, and the admin role.
+   * Acts like {@link #declareChanges}. On a node with a version it also warns, because the caller
+   * may mean {@link #ensureChanges}.
    */
   public Rollout applyChanges(ServiceBuilder service) {
-    Arguments.notNull("service", service);
-    ServiceSpec spec = service.build();
-    return new ServiceDeclarer(connection)
-        .declare(
-            spec.getAnnotations().getName(),
-            VersionDeclaration.newBuilder().setSpec(spec).setChangedFieldsOnly(true));
+    return warnIfAmbiguous(declareChanges(service), "Changes");
+  }
+
+  private Rollout warnIfAmbiguous(Rollout rollout, String suffix) {
+    if (connection.copy().isPresent()) {
+      rollout.warn(
+          ("apply%1$s makes service %2$s part of build %3$d, so a rollback of the application can"
+               + " remove it: call declare%1$s to confirm that, or ensure%1$s to keep the service")
+              .formatted(
+                  suffix,
+                  rollout.service().getSpec().getAnnotations().getName(),
+                  connection.applicationVersion()));
+    }
+    return rollout;
   }
 
   /**
@@ -156,14 +216,21 @@ public final class Services extends SwarmObjects<Service> {
       return new ServiceDeclarer(connection)
           .declare(name, VersionDeclaration.newBuilder().setSpec(declared));
     }
+    return declareByDigest(declared, Declaration.newBuilder().setVersion(version));
+  }
+
+  private Rollout declareByDigest(ServiceSpec declared, Declaration.Builder settings) {
+    String name = declared.getAnnotations().getName();
     requireSupport(declared);
-    Declaration declaration =
-        Declaration.newBuilder().setDigest(SpecDigest.of(declared)).setVersion(version).build();
+    Declaration declaration = settings.setDigest(SpecDigest.of(declared)).build();
     ServiceSpec wanted = declared;
     try {
       wanted = resolveReferences(declared);
-      return create(
-          CreateServiceRequest.newBuilder().setSpec(wanted).setDeclaration(declaration).build());
+      // A user is no outdated copy, and so may create a retired service again.
+      settings.setStandalone(declaration.getStandalone() || connection.isRemote());
+      var request = CreateServiceRequest.newBuilder().setSpec(wanted).setDeclaration(settings);
+      ServiceWrite write = new ServiceWrite(connection);
+      return write.finishDeclaration(create(write, request.build()));
     } catch (AlreadyExistsException | NotFoundException | InvalidRequestException refused) {
       if (find(name)
           .filter(found -> found.getSpec().getAnnotations().getName().equals(name))
@@ -180,8 +247,17 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private Rollout redeclare(String name, ServiceSpec wanted, Declaration declaration) {
+    try {
+      return redeclareOnce(name, wanted, declaration);
+    } catch (ConflictException lostResponse) {
+      // The stored spec need not be the declared one, so only the leader can tell the outcome.
+      return redeclareOnce(name, wanted, declaration);
+    }
+  }
+
+  private Rollout redeclareOnce(String name, ServiceSpec wanted, Declaration declaration) {
     ServiceWrite write = new ServiceWrite(connection);
-    return write.finish(
+    return write.finishDeclaration(
         updateSpec(
             name,
             Service::getSpec,

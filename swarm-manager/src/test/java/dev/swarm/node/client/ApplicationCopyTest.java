@@ -7,15 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.StringValue;
-import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.testkit.TestNode;
 import dev.swarm.v1.ServiceRollout;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
-import dev.swarm.worker.engine.EngineOffer;
-import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.runtime.VersionGuardEngine;
@@ -148,7 +145,7 @@ class ApplicationCopyTest {
 
   private Engine engine(TestNode node) {
     int version = versions.getOrDefault(node.hostname(), 1);
-    return new VersionGuardEngine(new VersionedEngine(version), version);
+    return new VersionGuardEngine(new RecordingEngine(version), version);
   }
 
   private static ServiceBuilder service(String name, String payload) {
@@ -167,25 +164,12 @@ class ApplicationCopyTest {
     }
   }
 
-  private final class VersionedEngine extends ForwardingEngine {
+  private final class RecordingEngine extends VersionedEngine {
     private final int version;
 
-    VersionedEngine(int version) {
-      super(SimpleEngine.of("shard", task -> new CountDownLatch(1).await()));
+    RecordingEngine(int version) {
+      super(SimpleEngine.of("shard", task -> new CountDownLatch(1).await()), version);
       this.version = version;
-    }
-
-    @Override
-    public CompletionStage<EngineOffer> describe() {
-      return super.describe()
-          .thenApply(
-              offer ->
-                  new EngineOffer(
-                      offer.platform(),
-                      offer.resources(),
-                      offer.engine().toBuilder()
-                          .addPlugins(ApplicationVersion.plugin(version))
-                          .build()));
     }
 
     @Override

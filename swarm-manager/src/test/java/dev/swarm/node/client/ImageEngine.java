@@ -13,6 +13,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 final class ImageEngine extends SimpleEngine {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+  /** A task that publishes this port fails. */
+  static final int TAKEN_PORT = 8099;
+
   private final BlockingQueue<String> output;
 
   ImageEngine() {
@@ -26,6 +29,10 @@ final class ImageEngine extends SimpleEngine {
 
   @Override
   protected void run(TaskContext task) throws InterruptedException {
+    if (task.task().getEndpoint().getPortsList().stream()
+        .anyMatch(port -> port.getPublishedPort() == TAKEN_PORT)) {
+      throw new IllegalStateException("the port is in use");
+    }
     switch (task.task().getSpec().getContainer().getImage()) {
       case "fail" -> throw new IllegalStateException("out of cheese");
       case "exit", "exit:latest" -> {}

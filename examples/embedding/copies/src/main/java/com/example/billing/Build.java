@@ -11,8 +11,8 @@ enum Build {
   V1(1) {
     @Override
     void declare(Services services) {
-      services.applyChanges(service("subscriptions", "900").replicas(6).sharded());
-      services.applyChanges(service("postage", "80"));
+      services.declareChanges(service("subscriptions", "900").replicas(6).sharded());
+      services.declareChanges(service("postage", "80"));
     }
 
     @Override
@@ -25,8 +25,8 @@ enum Build {
   V2(2) {
     @Override
     void declare(Services services) {
-      services.applyChanges(service("subscriptions", "800 EUR").replicas(6).sharded());
-      services.applyChanges(service("reminders", "250 EUR"));
+      services.declareChanges(service("subscriptions", "800 EUR").replicas(6).sharded());
+      services.declareChanges(service("reminders", "250 EUR"));
       services.retire("postage");
     }
 

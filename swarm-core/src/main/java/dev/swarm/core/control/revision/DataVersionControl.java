@@ -63,10 +63,11 @@ public final class DataVersionControl {
         () ->
             (draft, context) ->
                 new DataVersionControl(type, asked.name(), new StagedChanges(draft, context))
-                    .apply(asked, request.getDryRun()));
+                    .apply(asked, request));
   }
 
-  private Verdict<ApplyDataResponse> apply(Payload<?> asked, boolean dryRun) {
+  private Verdict<ApplyDataResponse> apply(Payload<?> asked, ApplyDataRequest request) {
+    boolean dryRun = request.getDryRun();
     ApplyDataResponse.Builder reply = ApplyDataResponse.newBuilder();
     Optional<Payload<?>> old = type.current(staged.snapshot(), name);
     Optional<Rejection> refused;
@@ -79,6 +80,7 @@ public final class DataVersionControl {
     if (refused.isPresent()) {
       return Verdict.reject(refused.get());
     }
+    recordBuild(request.getApplicationVersion(), reply.getAction());
     Payload<?> current = current();
     reply.setVersion(current.versionNumber());
     reply.addAllWarnings(
@@ -89,6 +91,19 @@ public final class DataVersionControl {
     return dryRun
         ? Verdict.accept(List.of(), snapshot -> reply.build())
         : staged.accept(reply.build());
+  }
+
+  /** A declaration does not roll out a value that only an older build has set. */
+  private void recordBuild(long build, Action action) {
+    Payload<?> current = current();
+    long recorded = current.dataVersion().getApplicationVersion();
+    boolean created = action == Action.CREATED || action == Action.NEW_VERSION;
+    if (build > recorded
+        && (created || recorded != 0)
+        && staged.snapshot().featureLevel() >= FeatureLevel.DECLARED_VALUES) {
+      staged.add(
+          type.setVersion(current, current.dataVersion().toBuilder().setApplicationVersion(build)));
+    }
   }
 
   private Optional<Rejection> edit(
@@ -252,7 +267,7 @@ public final class DataVersionControl {
     DataVersion.Builder version = old.dataVersion().toBuilder();
     staged.add(
         type.setVersion(old, version.clone().setNumber(old.versionNumber()).setSuperseded(true)));
-    return create(asked, version.setNumber(highest + 1));
+    return create(asked, version.setNumber(highest + 1).clearApplicationVersion());
   }
 
   private Optional<Rejection> create(Payload<?> asked, DataVersion.Builder version) {

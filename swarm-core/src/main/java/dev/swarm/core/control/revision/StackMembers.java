@@ -1,10 +1,10 @@
 package dev.swarm.core.control.revision;
 
 import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.SpecDifferences;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Annotations;
-import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;
 import java.util.List;
@@ -34,26 +34,13 @@ public final class StackMembers {
   /** Compares two lists of specs that are sorted by name, as {@link #isSame} does. */
   static boolean areSame(List<ServiceSpec> left, List<ServiceSpec> right) {
     return left.stream()
-        .map(StackMembers::comparable)
+        .map(SpecDifferences::comparable)
         .toList()
-        .equals(right.stream().map(StackMembers::comparable).toList());
+        .equals(right.stream().map(SpecDifferences::comparable).toList());
   }
 
   /** Whether the specs differ only in registry credentials and forced restarts. */
   static boolean isSame(ServiceSpec left, ServiceSpec right) {
-    return comparable(left).equals(comparable(right));
-  }
-
-  static ServiceSpec comparable(ServiceSpec spec) {
-    ContainerSpec container = spec.getTask().getContainer();
-    if (spec.getTask().getForceUpdate() == 0 && !container.hasPullOptions()) {
-      return spec;
-    }
-    ServiceSpec.Builder plain = spec.toBuilder();
-    plain.getTaskBuilder().clearForceUpdate();
-    if (container.hasPullOptions()) {
-      plain.getTaskBuilder().getContainerBuilder().clearPullOptions();
-    }
-    return plain.build();
+    return SpecDifferences.comparable(left).equals(SpecDifferences.comparable(right));
   }
 }

@@ -1,4 +1,5 @@
 package dev.swarm.core.control.service;
+import dev.swarm.core.spec.SpecDigest;
 
 import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.control.Refuse;
@@ -15,12 +16,10 @@ import dev.swarm.core.rollout.LiveCopies;
 import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.UpdateRules;
 import dev.swarm.v1.DeclarationSet;
 import dev.swarm.v1.VersionDeclaration;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.ServiceSpec;
-import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,15 +51,17 @@ final class DeclarationActivator {
   }
 
   /**
-   * Does nothing if the declaration has been applied.
+   * Puts a declaration into effect.
    *
-   * @param repeat whether to deploy it again if its rollout was rolled back
+   * @param repeat whether a copy has just sent it; otherwise an applied one changes nothing
    */
   Activation activate(VersionDeclaration wanted, boolean repeat) throws RejectedException {
     if (!wanted.hasSpec()) {
       return service.isPresent() ? remove(service.get()) : Activation.none(set);
     }
-    if (service.isPresent() && wanted.equals(set.getApplied()) && !(repeat && rolledBack)) {
+    boolean held = rolledBack && service.filter(DeclarationRule::isPausedByOperator).isPresent();
+    if (service.isPresent()
+        && ((wanted.equals(set.getApplied()) && !repeat) || (held && isApplied(wanted)))) {
       return Activation.none(set);
     }
     try {
@@ -76,11 +77,15 @@ final class DeclarationActivator {
   }
 
   private Activation deploy(VersionDeclaration wanted) throws RejectedException {
-    ServiceSpec spec = DeclaredReferences.withIds(state, specFor(wanted), service.isEmpty());
+    Optional<DeclarationRule> rule =
+        service.map(found -> new DeclarationRule(state, context, found, wanted.getSpec()));
+    boolean repeated = service.isPresent() && isApplied(wanted) && !rolledBack;
+    ServiceSpec resolved =
+        DeclaredReferences.withIds(
+            state, specFor(wanted, rule.filter(unused -> repeated)), service.isEmpty());
+    ServiceSpec spec = rule.map(found -> found.withRetry(resolved)).orElse(resolved);
     DeclarationSet.Builder next = withoutSkipped(wanted).setApplied(wanted).clearRemovedSpec();
-    if (service.isPresent()
-        && spec.equals(service.get().spec())
-        && !hasFailedUpdate(service.get())) {
+    if (service.isPresent() && spec.equals(service.get().spec())) {
       if (rolledBack) {
         next.clearFallback(); // the rollback has put this declaration into effect
       }
@@ -93,9 +98,11 @@ final class DeclarationActivator {
     Decision<Boolean> write = (draft, unused) -> Verdict.accept(admitted.changes(), stored -> true);
     List<Change> changes = new ArrayList<>(changesOf(DataGate.guard(wanted.getKeepData(), write)));
     ServiceId id = admitted.service().id();
-    changes.add(Declarations.deployed(id, wanted.getSpec()));
+    if (!repeated) {
+      changes.add(Declarations.deployed(id, wanted.getSpec()));
+    }
     changes.addAll(cancelNewerTasks(admitted.service()));
-    if (!rolledBack) {
+    if (!repeated && !rolledBack) {
       next.setFallback(set.getApplied());
     }
     return new Activation(next.setServiceId(id.value()).build(), changes, admitted.warnings());
@@ -130,11 +137,27 @@ final class DeclarationActivator {
         List.of());
   }
 
-  private ServiceSpec specFor(VersionDeclaration wanted) throws RejectedException {
+  private boolean isApplied(VersionDeclaration wanted) {
+    return wanted.getSpec().equals(set.getApplied().getSpec());
+  }
+
+  /**
+   * @param repeated present if the service already has the declared spec, perhaps from another
+   *     version
+   */
+  private ServiceSpec specFor(VersionDeclaration wanted, Optional<DeclarationRule> repeated)
+      throws RejectedException {
     ServiceSpec declared = wanted.getSpec();
     ServiceSpec applied = set.getApplied().getSpec();
     ServiceSpec stored = service.map(Service::spec).orElse(set.getRemovedSpec());
-    ServiceSpec current = DeclaredReferences.withCurrentVersions(state, stored, declared);
+    boolean otherBuild = wanted.getVersion() != set.getApplied().getVersion();
+    ServiceSpec current =
+        repeated.isPresent()
+            ? repeated.get().withCurrentValues(otherBuild)
+            : DeclaredReferences.withCurrentVersions(state, stored, declared);
+    if (repeated.isPresent() && !otherBuild && current.equals(stored)) {
+      return stored;
+    }
     long own = ApplicationVersion.requiredBy(declared.getTask());
     if (declared.equals(applied) && current.equals(stored) && !rolledBack) {
       // The earlier version declared the same, so it may still run the tasks.
@@ -149,6 +172,9 @@ final class DeclarationActivator {
         spec = ChangedFields.apply(set.getFallback().getSpec(), declared, spec);
       }
     }
+    if (rolledBack) {
+      spec = Declarations.withScaling(state, service.orElseThrow().id(), SpecDigest.of(declared), spec);
+    }
     // An earlier restart is no difference.
     ServiceSpec.Builder next = spec.toBuilder();
     next.getTaskBuilder()
@@ -158,12 +184,6 @@ final class DeclarationActivator {
         HostAddressValidator.withStoredAddresses(
             current.getEndpoint().getPortsList(), next.build()),
         EmbeddedService.isEmbedded(spec) ? Math.max(own, wanted.getVersion()) : own);
-  }
-
-  /** Another version may succeed with the same spec, and submitting it resumes the update. */
-  private static boolean hasFailedUpdate(Service service) {
-    return UpdateRules.state(service) == UpdateState.PAUSED
-        && !UpdateRules.status(service).getPausedOnRequest();
   }
 
   /** The scheduler places all waiting tasks by the service's current constraints. */

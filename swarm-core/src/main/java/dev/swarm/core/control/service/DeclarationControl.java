@@ -14,7 +14,6 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.rollout.LiveCopies;
-import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -23,8 +22,6 @@ import dev.swarm.v1.DeclarationSet;
 import dev.swarm.v1.DeclareServiceRequest;
 import dev.swarm.v1.DeclareServiceResponse;
 import dev.swarm.v1.VersionDeclaration;
-import docker.swarmkit.v1.UpdateServiceRequest;
-import docker.swarmkit.v1.UpdateServiceResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -46,19 +43,25 @@ public final class DeclarationControl {
         () ->
             (draft, context) -> {
               try {
-                return declare(request.getName(), request.getDeclaration(), draft, context);
+                return declare(request, draft, context);
               } catch (RejectedException e) {
                 return Verdict.reject(e.rejection());
               }
             });
   }
 
-  private static Verdict.Accepted<DeclareServiceResponse> declare(
-      String name, VersionDeclaration declaration, Snapshot state, Decision.Context context)
+  static Verdict.Accepted<DeclareServiceResponse> declare(
+      DeclareServiceRequest request, Snapshot state, Decision.Context context)
       throws RejectedException {
+    String name = request.getName();
+    VersionDeclaration declaration = request.getDeclaration();
     Refuse.ifPresent(checkSupport(state, declaration.getVersion()));
-    DeclarationSet set =
-        add(find(state, name).orElseGet(() -> first(state, name, declaration)), declaration, state);
+    var reply = DeclareServiceResponse.newBuilder();
+    DeclarationSet known = find(state, name).orElseGet(() -> first(state, name, declaration));
+    if (request.getStandalone()) {
+      known = withoutBuilds(known, reply);
+    }
+    DeclarationSet set = add(known, declaration, state);
     LiveCopies copies = new LiveCopies(state, set);
     boolean chosen =
         new DeclarationChooser(set, copies).choose().filter(declaration::equals).isPresent();
@@ -67,7 +70,7 @@ public final class DeclarationControl {
             ? new DeclarationActivator(state, context, set).activate(declaration, true)
             : Activation.none(set);
 
-    var reply = DeclareServiceResponse.newBuilder().addAllWarnings(activation.warnings());
+    reply.addAllWarnings(activation.warnings());
     reply.setDeferred(
         !chosen || !(copies.agree() || DeclarationChooser.runsOnce(declaration.getSpec())));
     if (!chosen && !declaration.getSpec().equals(DeclaredService.specInEffect(set))) {
@@ -75,38 +78,45 @@ public final class DeclarationControl {
           "this declaration of service %s takes effect once all live copies have its version (now: %s)"
               .formatted(name, copies.describe()));
     }
+    Optional<String> notInEffect =
+        chosen ? Optional.empty() : Optional.of("the live copies have " + copies.describe());
     return new Verdict.Accepted<>(
         changes(state, activation),
         stored -> {
-          stored.serviceNamed(name).map(ToWire::service).ifPresent(reply::setService);
-          return reply.build();
+          var complete = reply.clone();
+          Service service = stored.serviceNamed(name).orElse(null);
+          if (service != null) {
+            complete.setService(ToWire.service(service));
+          }
+          if (service != null && declaration.hasSpec()) {
+            var rule = new DeclarationRule(stored, context, service, declaration.getSpec());
+            complete.addAllWarnings(rule.differences(notInEffect));
+          }
+          return complete.build();
         });
   }
 
-  /** Handles the declaration of a client without a version, if {@link #find} knows the service. */
-  static Verdict<UpdateServiceResponse> declareWithoutVersion(
-      Service old, UpdateServiceRequest request, Snapshot state, Decision.Context context) {
-    var declaration =
-        VersionDeclaration.newBuilder()
-            .setSpec(DeclaredReferences.withoutIds(state, request.getSpec()))
-            .build();
-    try {
-      Refuse.ifPresent(
-          ServiceSpecValidator.check(true, request.getSpec(), Optional.of(old.spec())));
-      var declared = declare(old.name(), declaration, state, context);
-      return Verdict.accept(
-          declared.changes(),
-          stored -> {
-            Service service = stored.services().find(old.id()).orElse(old);
-            return UpdateServiceResponse.newBuilder()
-                .setService(ToWire.service(service))
-                .setRollout(Rollouts.idOf(service))
-                .addAllWarnings(declared.reply().apply(stored).getWarningsList())
-                .build();
-          });
-    } catch (RejectedException e) {
-      return Verdict.reject(e.rejection());
+  /** Takes a service away from the builds that have declared or retired it. */
+  private static DeclarationSet withoutBuilds(
+      DeclarationSet set, DeclareServiceResponse.Builder reply) {
+    if (set.getServiceId().isEmpty()) {
+      return DeclarationSet.newBuilder().setName(set.getName()).build();
     }
+    if (set.getDeclarationsList().stream()
+        .anyMatch(each -> each.getVersion() != ApplicationVersion.NONE)) {
+      reply.addWarnings(
+          "service %s no longer belongs to the builds that have declared it"
+              .formatted(set.getName()));
+    }
+    return set.toBuilder().clearDeclarations().build();
+  }
+
+  /** Whether a build has removed the service, and a copy of that build or a later one lives. */
+  static boolean isRetired(Snapshot state, String name) {
+    return find(state, name).filter(set -> set.getServiceId().isEmpty()).stream()
+        .flatMap(set -> set.getDeclarationsList().stream())
+        .filter(each -> !each.hasSpec() && each.getVersion() != ApplicationVersion.NONE)
+        .anyMatch(removal -> LiveCopies.anyHas(state, live -> live >= removal.getVersion()));
   }
 
   /** Returns the change that keeps older copies from declaring a removed service again. */
@@ -156,6 +166,9 @@ public final class DeclarationControl {
     if (!request.hasDeclaration() || declaration.getVersion() < 0) {
       return Optional.of(
           Refuse.invalid("the request needs a declaration whose version is not negative"));
+    }
+    if (request.getStandalone() && declaration.getVersion() != ApplicationVersion.NONE) {
+      return Optional.of(Refuse.invalid("a standalone declaration must not have a version"));
     }
     if (!declaration.hasSpec()) {
       return NameRules.dnsLabel("service", request.getName());

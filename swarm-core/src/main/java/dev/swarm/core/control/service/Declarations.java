@@ -1,4 +1,5 @@
 package dev.swarm.core.control.service;
+import com.google.protobuf.ByteString;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.model.FeatureLevel;
@@ -17,6 +18,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** Decides whether the spec that an application declares at each start replaces the stored one. */
 final class Declarations {
@@ -37,15 +39,28 @@ final class Declarations {
     Declaration stored = stored(state, service.id());
     return !declared.getDigest().isEmpty()
         && (declared.getDigest().equals(stored.getDigest())
-            || isOutdated(declared, stored)
+            || whyIgnored(state, service, declared).isPresent()
             || spec.equals(service.spec()));
+  }
+
+  /** Returns why a declaration must change nothing, not even a secret's version. */
+  static Optional<String> whyIgnored(Snapshot state, Service service, Declaration declared) {
+    Declaration stored = stored(state, service.id());
+    if (isOutdated(declared, stored)) {
+      return Optional.of("version %d has been applied".formatted(stored.getVersion()));
+    }
+    return DeclarationRule.isPausedByOperator(service)
+            && declared.getDigest().equals(stored.getRolledBackDigest())
+        ? Optional.of("it was rolled back, and an operator has paused the update")
+        : Optional.empty();
   }
 
   /** Returns the change that records the declaration, if it is news. */
   static List<Change> record(Snapshot state, ServiceId service, Declaration declared) {
     Declaration stored = stored(state, service);
+    boolean repeated = declared.getDigest().equals(stored.getDigest());
     Declaration next =
-        Declaration.newBuilder()
+        (repeated ? stored.toBuilder() : Declaration.newBuilder())
             .setDigest(declared.getDigest())
             .setVersion(Math.max(declared.getVersion(), stored.getVersion()))
             .build();
@@ -58,20 +73,66 @@ final class Declarations {
   }
 
   /**
-   * Returns the change that forgets a declaration that was rolled back. It must accompany the
-   * service's next spec, after which nothing shows that there was a rollback.
+   * Returns the change that records what a service's next spec does to its declaration. It must
+   * accompany that spec, after which nothing shows that there was a rollback. A declaration that is
+   * rolled back before it completes is forgotten, unless an operator has rejected its canaries.
    *
    * @param returns whether that next spec itself returns to the previous version
    */
-  static Optional<Change> forgetIfRolledBack(Rollouts rollouts, BooleanSupplier returns) {
-    ServiceId service = rollouts.service().id();
-    return find(rollouts.state(), service)
-        .filter(
-            last ->
-                isRolledBack(rollouts.state(), last)
-                    || (returns.getAsBoolean()
-                        && rollouts.isUnfinishedSince(last.meta().version())))
-        .map(last -> put(service, last.declaration().toBuilder().clearDigest().build()));
+  static Optional<Change> afterUpdate(
+      Rollouts rollouts, SpecChange change, BooleanSupplier returns) {
+    Snapshot state = rollouts.state();
+    Service old = rollouts.service();
+    ServiceDeclaration last = find(state, old.id()).orElse(null);
+    if (last == null) {
+      return Optional.empty();
+    }
+    Declaration known = stored(state, old.id());
+    if (known.getDigest().isEmpty()) {
+      Declaration.Builder rolledBack = known.toBuilder();
+      if (!known.getRolledBackDigest().isEmpty() && !change.origin().restores() && !change.spec().getReplicated().equals(old.spec().getReplicated())) {
+        rolledBack.setReplicas(change.spec().getReplicated().getReplicas());
+      }
+      return Optional.of(rolledBack.build()).filter(next -> !next.equals(last.declaration())).map(next -> put(old.id(), next));
+    }
+    boolean byOperator = change.origin() != SpecChange.Origin.AUTOMATIC_ROLLBACK;
+    boolean rejectsCanaries = byOperator && old.stable().isPresent() && returns.getAsBoolean();
+    Declaration.Builder next = last.declaration().toBuilder();
+    if (!rejectsCanaries && !next.getOverruled() && returns.getAsBoolean() && rollouts.isUnfinishedSince(last.meta().version())) {
+      next.clearDigest();
+      if (state.featureLevel() >= FeatureLevel.DECLARED_VALUES) {
+        next.setRolledBackDigest(known.getDigest()).setReplicas(old.spec().getReplicated().getReplicas());
+      }
+      return Optional.of(put(old.id(), next.build()));
+    }
+    List<String> declined =
+        byOperator ? OutdatedValue.givenUp(state, old.spec(), change.spec()) : List.of();
+    if (state.featureLevel() >= FeatureLevel.DECLARED_VALUES
+        && (rejectsCanaries || !declined.isEmpty())) {
+      List<String> ids =
+          Stream.concat(next.getDeclinedIdsList().stream(), declined.stream())
+              .filter(id -> OutdatedValue.isCurrent(state, id))
+              .distinct()
+              .toList();
+      next.setOverruled(true).clearDeclinedIds().addAllDeclinedIds(ids);
+      return Optional.of(put(old.id(), next.build()));
+    }
+    // Stored again, the declaration is not older than the rollback, and so not undone by it.
+    return rejectsCanaries ? Optional.of(put(old.id(), last.declaration())) : Optional.empty();
+  }
+
+  /** Keeps the scaling of a service whose declaration is deployed again after a rollback. */
+  static ServiceSpec withScaling(Snapshot state, ServiceId service, ByteString digest, ServiceSpec spec) {
+    Declaration stored = stored(state, service);
+    if (!spec.hasReplicated() || !digest.equals(stored.getRolledBackDigest())) {
+      return spec;
+    }
+    return spec.toBuilder().setReplicated(spec.getReplicated().toBuilder().setReplicas(stored.getReplicas())).build();
+  }
+
+  /** Whether an operator has replaced this version of a secret or config with an earlier one. */
+  static boolean isDeclined(Snapshot state, ServiceId service, String versionId) {
+    return stored(state, service).getDeclinedIdsList().contains(versionId);
   }
 
   /** Returns the change that records the start of a declared spec's rollout. */
@@ -123,6 +184,7 @@ final class Declarations {
   private static boolean isRolledBack(Snapshot state, ServiceDeclaration last) {
     Service service = state.services().get(new ServiceId(last.id()));
     return service != null
+        && !last.declaration().getOverruled()
         && new Rollouts(state, service, state.at()).undoesUnfinished(last.meta().version());
   }
 

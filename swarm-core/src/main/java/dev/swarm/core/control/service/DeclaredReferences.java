@@ -66,6 +66,11 @@ final class DeclaredReferences {
   /** Moves the references that {@code declared} has by name to the current versions. */
   static ServiceSpec withCurrentVersions(Snapshot state, ServiceSpec spec, ServiceSpec declared)
       throws RejectedException {
+    return withIds(state, byName(spec, declared), false);
+  }
+
+  /** Removes the versions from the references that {@code declared} has by name. */
+  static ServiceSpec byName(ServiceSpec spec, ServiceSpec declared) {
     if (!TaskFiles.any(spec.getTask())) {
       return spec;
     }
@@ -84,7 +89,7 @@ final class DeclaredReferences {
         used.clearConfigId().setConfigName(name);
       }
     }
-    return withIds(state, named.build(), false);
+    return named.build();
   }
 
   private static boolean hasName(Table<String, ? extends Payload<?>> all, String id, String name) {

@@ -209,7 +209,7 @@ public final class ServiceAdmission {
             behindCanaries.filter(spec -> onTrial),
             Resubmissions.after(change, old, outcome.service()))
         .ifPresent(change::add);
-    Declarations.forgetIfRolledBack(rollouts, () -> !sameTasks && returns(old, outcome.service()))
+    Declarations.afterUpdate(rollouts, change, () -> !sameTasks && returns(old, outcome.service()))
         .ifPresent(change::add);
     return outcome.service();
   }

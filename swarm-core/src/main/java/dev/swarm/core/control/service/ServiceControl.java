@@ -62,6 +62,10 @@ public final class ServiceControl {
       Origin origin,
       Snapshot draft,
       Decision.Context context) {
+    var declaration = new UnversionedDeclarations(draft, context, spec, declared);
+    if (declaration.isRetired()) {
+      return declaration.createLater();
+    }
     return admit(
         new SpecChange(draft, context, origin, Optional.empty(), spec),
         declared,
@@ -146,19 +150,9 @@ public final class ServiceControl {
       return Verdict.reject(
           Refuse.precondition("service %s does not have a previous spec".formatted(old.name())));
     }
-    Declaration declared = request.getDeclaration();
-    if (!declared.getDigest().isEmpty() && DeclarationControl.find(draft, old.name()).isPresent()) {
-      return DeclarationControl.declareWithoutVersion(old, request, draft, context);
-    }
-    if (Declarations.keepsSpec(draft, old, spec, declared)) {
-      return Verdict.accept(
-          Declarations.record(draft, old.id(), declared),
-          snapshot ->
-              UpdateServiceResponse.newBuilder()
-                  .setService(ToWire.service(snapshot.services().find(old.id()).orElse(old)))
-                  .setRollout(Rollouts.idOf(old))
-                  .addAllWarnings(Declarations.warnings(draft, old, declared))
-                  .build());
+    if (!rollback && !request.getDeclaration().getDigest().isEmpty()) {
+      return new UnversionedDeclarations(draft, context, spec, request.getDeclaration())
+          .update(old);
     }
     SpecChange change;
     if (keepsSpec) {
@@ -179,7 +173,7 @@ public final class ServiceControl {
     }
     return admit(
         change,
-        declared,
+        Declaration.getDefaultInstance(),
         (admitted, stored) ->
             UpdateServiceResponse.newBuilder()
                 .setService(stored)

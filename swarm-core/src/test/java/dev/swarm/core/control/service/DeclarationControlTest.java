@@ -1,4 +1,8 @@
 package dev.swarm.core.control.service;
+import docker.swarmkit.v1.PortConfig.PublishMode;
+import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.control.revision.DataVersionControl;
+import dev.swarm.v1.ApplyDataRequest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -457,6 +461,57 @@ class DeclarationControlTest {
     createSecret();
     startAll(0);
     assertRollsOut("p0");
+  }
+
+  @Test
+  void newSecretAndOperatorsRollbacksNeedNoStateOfALaterFeatureLevel() {
+    String old = createSecret();
+    ServiceSpec.Builder spec = shards("p1");
+    addSecret(spec, "");
+    deploy(1, spec);
+    var value = ApplyDataRequest.newBuilder().setApplicationVersion(1);
+    value.getSecretBuilder().setData(ByteString.copyFromUtf8("new")).getAnnotationsBuilder().setName("key");
+    String current = cluster.accept(DataVersionControl.apply(value.build())).getId();
+    assertEquals(0, cluster.snapshot().secrets().find(current).orElseThrow().dataVersion().getApplicationVersion());
+
+    deploy(1, spec);
+    assertEquals(current, service().spec().getTask().getGeneric().getSecrets(0).getSecretId());
+    rollBack();
+    deploy(1, spec);
+    assertEquals(old, service().spec().getTask().getGeneric().getSecrets(0).getSecretId());
+
+    ServiceSpec.Builder canary = shards("p2");
+    canary.getAnnotationsBuilder().putLabels("dev.swarm.update-canary", "1");
+    deploy(1, canary);
+    rollBack();
+    declare(1, canary);
+    assertRollsOut("p1");
+    assertEquals(
+        Declaration.newBuilder().setDigest(SpecDigest.of(canary.build())).build(),
+        cluster.snapshot().table(StoredKinds.DECLARATIONS).find(service().id().value()).orElseThrow().declaration());
+  }
+
+  @Test
+  void standaloneDeclarationWithAVersionIsRejected() {
+    var request = DeclareServiceRequest.newBuilder().setName("app").setStandalone(true);
+    request.getDeclarationBuilder().setVersion(1).setSpec(shards("p2"));
+    assertEquals(Rejection.Kind.INVALID_ARGUMENT, rejection(DeclarationControl.declare(request.build())));
+  }
+
+  @Test
+  void portThatTheLeaderAddsToARouteIsNoDifference() {
+    ServiceSpec.Builder web = ServiceSpecFixtures.replicated("web", 1).toBuilder();
+    web.getAnnotationsBuilder().putLabels(DomainRoute.LABEL, "shop.example.com");
+    web.getEndpointBuilder().addPortsBuilder().setTargetPort(8000).setPublishMode(PublishMode.HOST);
+    declare(1, web);
+
+    DeclareServiceResponse reply = declare(1, web);
+    assertEquals("shop.example.com:8000", reply.getService().getSpec().getAnnotations().getLabelsOrThrow(DomainRoute.LABEL));
+    assertEquals(List.of(), reply.getWarningsList().stream().filter(text -> text.contains("differs")).toList());
+  }
+
+  private void rollBack() {
+    cluster.accept(ServiceControl.update(ClusterFixture.updateOf(service()).setRollback(UpdateServiceRequest.Rollback.PREVIOUS).build()));
   }
 
   private List<String> problems() {

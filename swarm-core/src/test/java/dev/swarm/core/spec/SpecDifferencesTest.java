@@ -1,4 +1,4 @@
-package dev.swarm.core.control.revision;
+package dev.swarm.core.spec;
 
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;

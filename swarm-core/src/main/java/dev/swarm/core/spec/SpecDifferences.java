@@ -1,7 +1,8 @@
-package dev.swarm.core.control.revision;
+package dev.swarm.core.spec;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,17 +12,31 @@ import java.util.Set;
  * Names the fields in which two service specs differ. Viewers read the result, so it has the values
  * of only numbers and the image.
  */
-final class SpecDifferences {
+public final class SpecDifferences {
   /** The fields whose names would tell a user nothing. */
   private static final Set<String> UNNAMED =
       Set.of("annotations", "task", "container", "generic", "replicated", "endpoint");
 
   private SpecDifferences() {}
 
-  static List<String> of(ServiceSpec before, ServiceSpec after) {
+  public static List<String> of(ServiceSpec before, ServiceSpec after) {
     List<String> found = new ArrayList<>();
-    compare("", StackMembers.comparable(before), StackMembers.comparable(after), found);
+    compare("", comparable(before), comparable(after), found);
     return found;
+  }
+
+  /** Removes the registry credentials and forced restarts. */
+  public static ServiceSpec comparable(ServiceSpec spec) {
+    ContainerSpec container = spec.getTask().getContainer();
+    if (spec.getTask().getForceUpdate() == 0 && !container.hasPullOptions()) {
+      return spec;
+    }
+    ServiceSpec.Builder plain = spec.toBuilder();
+    plain.getTaskBuilder().clearForceUpdate();
+    if (container.hasPullOptions()) {
+      plain.getTaskBuilder().getContainerBuilder().clearPullOptions();
+    }
+    return plain.build();
   }
 
   private static void compare(String path, Message before, Message after, List<String> found) {
