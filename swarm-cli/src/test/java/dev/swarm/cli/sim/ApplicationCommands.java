@@ -1,52 +1,163 @@
 package dev.swarm.cli.sim;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.cli.sim.outcome.Operation;
+import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.node.client.Rollout;
 import dev.swarm.node.client.ServiceBuilder;
+import dev.swarm.node.client.Services;
 import dev.swarm.node.client.Specs;
-import dev.swarm.v1.ApplicationsGrpc;
-import dev.swarm.v1.DeclareServiceRequest;
-import docker.swarmkit.v1.ServiceSpec;
+import dev.swarm.node.client.SwarmClient;
+import dev.swarm.node.client.WaitTimeoutException;
+import dev.swarm.worker.api.SwarmException;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.ConfigSpec;
+import docker.swarmkit.v1.RestartPolicy.RestartCondition;
+import docker.swarmkit.v1.SecretSpec;
 import docker.swarmkit.v1.UpdateConfig;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Runs {@code client declare SERVICE VERSION [PAYLOAD REPLICAS]}, as a copy of an application does
- * when it starts. A declaration without a payload retires the service.
+ * Runs {@code client declare SERVICE VERSION [PAYLOAD REPLICAS]} with the real Java client, as a
+ * copy of an application does: it applies the secret, the config and the service, and waits. The
+ * testing page describes the flags.
  */
-record ApplicationCommands(SimClient client) {
-  /** Like the Java client, retries until the leader knows the version. */
-  CompletionStage<Operation.Result> run() {
-    ScriptLine line = client.line();
-    var request = DeclareServiceRequest.newBuilder().setName(line.target());
-    request
-        .getDeclarationBuilder()
-        .setVersion(Long.parseLong(line.operands().get(1)))
-        .setChangedFieldsOnly(line.has("changes"));
-    if (line.operands().size() > 2) {
-      request.getDeclarationBuilder().setSpec(spec(line));
+final class ApplicationCommands {
+  private final SimClient client;
+  private final Operation operation;
+  private final ScriptLine line;
+  private final long version;
+  private final SimJavaClient java;
+  private final SwarmClient swarm;
+  private final Optional<SimWorkerHost> host;
+
+  /** The process that makes the calls, if the line names a host. */
+  private Optional<SimApplicationEngine> copy;
+
+  ApplicationCommands(SimClient client) {
+    this.client = client;
+    operation = client.operation();
+    line = client.line();
+    version = Long.parseLong(line.operands().get(1));
+    host = line.value("on").flatMap(client.simulation()::host);
+    copy = runningCopy();
+    java = new SimJavaClient(client, this::isAlive);
+    swarm = java.swarm(version);
+  }
+
+  CompletionStage<Result> run() {
+    return awaitStart()
+        .thenCompose(_ -> java.call(this::declare))
+        .whenComplete((_, _) -> operation.submittedAt(client.simulation().elapsed()))
+        .thenCompose(
+            rollout ->
+                rollout.map(this::await).orElse(CompletableFuture.completedStage(Result.ACCEPTED)))
+        .exceptionallyCompose(
+            error -> {
+              if (error.getCause() instanceof SwarmException thrown) {
+                operation.setError(String.valueOf(thrown.getMessage()));
+                return CompletableFuture.completedStage(Result.FAILED);
+              }
+              return CompletableFuture.failedStage(error);
+            });
+  }
+
+  private Optional<SimApplicationEngine> runningCopy() {
+    return host.flatMap(SimWorkerHost::application);
+  }
+
+  private CompletionStage<Boolean> awaitStart() {
+    if (host.isPresent()
+        && (runningCopy().isEmpty() || runningCopy().equals(copy))
+        && !hasRunEnded()) {
+      return client.pause().thenCompose(_ -> awaitStart());
     }
-    return client
-        .await(
+    copy = runningCopy();
+    return CompletableFuture.completedStage(true);
+  }
+
+  private boolean isAlive() {
+    return !hasRunEnded()
+        && runningCopy().equals(copy)
+        && copy.stream().allMatch(process -> process.version() == version);
+  }
+
+  private boolean hasRunEnded() {
+    return client.simulation().hasSettledSince(operation.began());
+  }
+
+  private Optional<Rollout> declare() {
+    Services services = swarm.services();
+    if (line.operands().size() == 2) {
+      services.retire(line.target());
+      return Optional.empty();
+    }
+    line.value("secret").ifPresent(this::applySecret);
+    line.value("config").ifPresent(this::applyConfig);
+    ServiceBuilder service = service();
+    operation.declared(service.build());
+    return Optional.of(
+        line.has("changes") ? services.applyChanges(service) : services.apply(service));
+  }
+
+  private void applySecret(String value) {
+    SecretSpec.Builder secret = SecretSpec.newBuilder().setAnnotations(named("secret"));
+    var unused =
+        swarm.secrets().apply(secret.setData(ByteString.copyFromUtf8(value)).build(), false);
+  }
+
+  private void applyConfig(String value) {
+    ConfigSpec.Builder config = ConfigSpec.newBuilder().setAnnotations(named("config"));
+    var unused =
+        swarm.configs().apply(config.setData(ByteString.copyFromUtf8(value)).build(), false);
+  }
+
+  private Annotations named(String kind) {
+    return Annotations.newBuilder().setName(line.target() + "-" + kind).build();
+  }
+
+  /** A wait without time polls once, so the pauses are in virtual time. */
+  private CompletionStage<Result> await(Rollout rollout) {
+    return java.call(
             () ->
-                client
-                    .call(ApplicationsGrpc.getDeclareServiceMethod(), request.build())
-                    .thenApply(_ -> SimClient.progress(true, false)))
-        .thenApply(this::checkNotRejected);
+                line.has("job")
+                    ? rollout.awaitCompletion(Duration.ZERO)
+                    : rollout.awaitRunning(Duration.ZERO))
+        .thenApply(
+            _ -> {
+              rollout.warnings().forEach(operation::warned);
+              return rollout.isDeferred() ? Result.ACCEPTED : Result.SUCCEEDED;
+            })
+        .exceptionallyCompose(
+            error ->
+                error.getCause() instanceof WaitTimeoutException
+                    ? client.pause().thenCompose(_ -> await(rollout))
+                    : CompletableFuture.failedStage(error));
   }
 
-  private Operation.Result checkNotRejected(Operation.Result result) {
-    if (result == Operation.Result.FAILED) {
-      client.simulation().reportViolation("a valid declaration is rejected: " + client.line());
-    }
-    return result == Operation.Result.SUCCEEDED ? Operation.Result.ACCEPTED : result;
-  }
-
-  private static ServiceSpec spec(ScriptLine line) {
+  private ServiceBuilder service() {
+    String payload = line.operands().get(2);
+    int replicas = Integer.parseInt(line.operands().get(3));
     ServiceBuilder service =
-        Specs.generic(line.target(), SimApplicationEngine.RUNTIME, line.operands().get(2))
-            .replicas(Integer.parseInt(line.operands().get(3)));
+        line.has("container")
+            ? Specs.container(line.target(), "app:" + payload)
+                .args(line.has("job") ? "finish" : "serve")
+            : Specs.generic(line.target(), SimApplicationEngine.RUNTIME, payload);
+    if (line.has("job")) {
+      service.job(replicas, replicas).restart(RestartCondition.NONE, Duration.ZERO);
+    } else {
+      service.replicas(replicas);
+    }
+    if (line.has("secret")) {
+      service.secret(named("secret").getName(), "secret");
+    }
+    if (line.has("config")) {
+      service.config(named("config").getName(), "config");
+    }
     if (line.has("sharded")) {
       service.sharded();
     }
@@ -57,9 +168,16 @@ record ApplicationCommands(SimClient client) {
                   .setParallelism(1)
                   .setOrder(UpdateConfig.UpdateOrder.START_FIRST));
     }
+    if (line.has("roll-back")) {
+      service.spec(
+          spec ->
+              spec.getUpdateBuilder()
+                  .setParallelism(1)
+                  .setFailureAction(UpdateConfig.FailureAction.ROLLBACK));
+    }
     if (line.has("canary")) {
       service.canaries(1).promoteAfter(Duration.ofSeconds(5));
     }
-    return service.build();
+    return service;
   }
 }

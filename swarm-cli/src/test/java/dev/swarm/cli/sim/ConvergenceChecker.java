@@ -93,8 +93,7 @@ final class ConvergenceChecker {
     if (VolumeOperations.all(now).anyMatch(VolumeOperation::isTransferring)) {
       return "a volume is still being moved or exported";
     }
-    String missing = missingOnHosts(now);
-    return missing.isEmpty() ? new DeclarationChecker(simulation).missing() : missing;
+    return missingOnHosts(now);
   }
 
   private String missing(Snapshot now, SimManager manager) {

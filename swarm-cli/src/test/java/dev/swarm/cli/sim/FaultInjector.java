@@ -1,18 +1,22 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.ScriptLine;
+import docker.swarmkit.v1.Task;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Carries out a script's {@code fault} lines, whose operands are hosts and managers. */
+/** Carries out a script's {@code fault} lines, whose operands are hosts, managers or services. */
 final class FaultInjector {
   /** A deposed leader can take this long to notice. */
   private static final Duration ELECTION = Duration.ofSeconds(6);
 
   private final Simulation simulation;
   private final SimRandom random;
+  private final List<String> failingServices = new ArrayList<>();
   private boolean workersAffected;
   private boolean daemonsStalled;
   private boolean clocksJumped;
@@ -44,6 +48,11 @@ final class FaultInjector {
     return clocksJumped;
   }
 
+  /** Whether the task fails soon after its start, as if its database were down. */
+  boolean fails(Task task) {
+    return failingServices.contains(task.getServiceAnnotations().getName());
+  }
+
   /** Starts the fault, and returns how long it lasts. */
   Duration inject(ScriptLine line) {
     String kind = line.words().get(1);
@@ -55,6 +64,10 @@ final class FaultInjector {
         kind.equals("starve")
             ? CpuStarvationInjector.LENGTH_MAX
             : line.duration("for").orElse(Duration.ofSeconds(6));
+    if (kind.equals("fail-tasks")) {
+      failingServices.addAll(line.operands());
+      simulation.time().after(length, () -> line.operands().forEach(failingServices::remove));
+    }
     for (String target : line.operands()) {
       simulation.host(target).ifPresent(host -> inject(kind, host, length, line));
       simulation.manager(target).ifPresent(manager -> inject(kind, manager, length, line));

@@ -83,6 +83,9 @@ final class ScriptGenerator {
       line.append(" --feature-level=")
           .append(FeatureLevel.FIRST + random.below(FeatureLevel.known() - FeatureLevel.FIRST));
     }
+    if (features.contains(Feature.APPLICATIONS) && random.percent(40)) {
+      line.append(" --version=0");
+    }
     if (features.contains(Feature.DRILL)) {
       line.append(" --drill=").append(random.of(List.of(SingleFaultScenario.Kind.values())));
     }
@@ -178,7 +181,7 @@ final class ScriptGenerator {
   private Optional<String> request(Feature kind, Snapshot state) {
     return switch (kind) {
       case SERVICES -> services.next(state);
-      case APPLICATIONS -> Optional.of(application.next());
+      case APPLICATIONS -> Optional.of(application.next(state));
       case CANARIES -> services.steerUpdate(state);
       case SCHEDULES -> services.run(state);
       case STACKS -> Optional.of(stacks.next());

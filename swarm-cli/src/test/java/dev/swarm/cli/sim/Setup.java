@@ -37,6 +37,11 @@ final class Setup {
     return number("feature-level", FeatureLevel.known());
   }
 
+  /** Returns the version with which the copies of an application start; zero is none. */
+  int applicationVersion() {
+    return number("version", 1);
+  }
+
   int taskHistoryLimit() {
     return number("task-history-limit", 5);
   }

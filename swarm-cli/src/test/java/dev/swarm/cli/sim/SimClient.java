@@ -23,7 +23,6 @@ import docker.swarmkit.v1.ListServicesResponse;
 import docker.swarmkit.v1.Service;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -90,15 +89,18 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
     if (error instanceof UsageError || error instanceof ComposeError || isRefusal(error)) {
       return simulation.acknowledged().hasChanged(operation) ? Result.FAILED : Result.REFUSED;
     }
-    Status.Code code = Status.fromThrowable(error).getCode();
-    if (code != Status.Code.UNAVAILABLE
-        && !(error instanceof StatusRuntimeException
-            && (error.getCause() instanceof IOException
-                || error.getCause() instanceof ReplicatedLog.NotLeaderException))
-        && !(code == Status.Code.INTERNAL && simulation.injectsExceptions())) {
+    Status status = Status.fromThrowable(error);
+    if (!isTransient(status)
+        && !(status.getCode() == Status.Code.INTERNAL && simulation.injectsExceptions())) {
       simulation.reportException(error);
     }
     return Result.UNKNOWN;
+  }
+
+  static boolean isTransient(Status status) {
+    return status.getCode() == Status.Code.UNAVAILABLE
+        || status.getCause() instanceof IOException
+        || status.getCause() instanceof ReplicatedLog.NotLeaderException;
   }
 
   private static boolean isRefusal(Throwable error) {
@@ -141,7 +143,7 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
             });
   }
 
-  private <Q, R> CompletionStage<R> send(MethodDescriptor<Q, R> method, Q request) {
+  <Q, R> CompletionStage<R> send(MethodDescriptor<Q, R> method, Q request) {
     return CompletableFuture.completedStage(request)
         .thenCompose(_ -> leader().api().call(method, request));
   }
@@ -173,7 +175,7 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
 
   private void poll(
       Supplier<CompletionStage<Progress>> progress, CompletableFuture<Result> result) {
-    sleep(POLL_INTERVAL)
+    pause()
         .thenCompose(_ -> progress.get())
         .whenComplete(
             (now, error) -> {
@@ -219,6 +221,11 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
                                   : result));
     }
     return all;
+  }
+
+  /** Waits between two attempts. */
+  CompletionStage<Boolean> pause() {
+    return sleep(POLL_INTERVAL);
   }
 
   private CompletionStage<Boolean> sleep(Duration length) {

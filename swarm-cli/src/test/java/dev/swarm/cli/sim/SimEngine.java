@@ -75,6 +75,7 @@ final class SimEngine implements Engine {
     private final Task task;
     private final List<CompletableFuture<Exit>> waiters = new ArrayList<>();
     private Phase phase = Phase.MAKING;
+    private Map<String, String> files = Map.of();
     private int exitCode;
     private final boolean unheard;
     private int operation;
@@ -390,6 +391,7 @@ final class SimEngine implements Engine {
                     "task %s is made on %s before network %s knows it there"
                         .formatted(task.getId(), host, network)));
     Instance made = new Instance(task, simulation.hasBug(InjectedBug.UNHEARD_END));
+    made.files = HeldFiles.of(task, dependencies);
     containers.put(task.getId(), made);
     boolean fails = simulation.tasksFail() && simRandom.oneIn(20);
     Duration pull = simRandom.percent(80) ? simRandom.millis(2, 50) : simRandom.millis(50, 4000);
@@ -445,6 +447,7 @@ final class SimEngine implements Engine {
                   simulation
                       .history()
                       .started(task, host.toString(), container.created, simulation.elapsed());
+              container.observed().holds(container.files);
               simulation.note(container.observed() + " starts");
               if (!isNative()) {
                 simulation.history().ranWithoutDaemon(container.observed());
@@ -481,7 +484,9 @@ final class SimEngine implements Engine {
 
   private void scheduleExit(Instance container) {
     String command = container.program();
-    if (command.contains("finish")
+    if (simulation.faults().fails(container.task)) {
+      simulation.time().after(simRandom.millis(50, 900), () -> container.exit(1));
+    } else if (command.contains("finish")
         || (container.task.hasJobIteration() && !simulation.faultsAreOn())) {
       simulation
           .time()

@@ -49,7 +49,7 @@ final class SimWorkerHost {
 
   private boolean hasSession;
   private int boots;
-  private long installedVersion = 1;
+  private long installedVersion;
   private Optional<SimApplicationEngine> application = Optional.empty();
   private Optional<SimEngine.Image> diskSnapshot = Optional.empty();
 
@@ -58,6 +58,7 @@ final class SimWorkerHost {
     this.index = index;
     this.nodeId = nodeId;
     this.simRandom = simRandom;
+    installedVersion = simulation.setup().applicationVersion();
     knownManagers = simulation.addresses();
     disk = new SimDisk(simulation, simRandom.split(), this::stall);
     engine = new SimEngine(simulation, this, simRandom.split());
@@ -280,6 +281,7 @@ final class SimWorkerHost {
   private Engine startApplication() {
     var embedded = new SimApplicationEngine(simulation, this, installedVersion);
     application = Optional.of(embedded);
+    simulation.history().copyStarted(toString(), installedVersion, simulation.elapsed());
     return new VersionGuardEngine(new Engines(List.of(engine, embedded)), installedVersion);
   }
 
@@ -370,6 +372,7 @@ final class SimWorkerHost {
 
   /** Stops the node like an application that embeds it: its tasks end, and it hands them over. */
   void shutDown() {
+    Optional<SimApplicationEngine> copy = application;
     stopAgent(
         () -> {
           var request = TakeBreakRequest.newBuilder();
@@ -377,8 +380,11 @@ final class SimWorkerHost {
               .getEndedBuilder()
               .setRuntime(
                   simulation.has(Feature.APPLICATIONS) ? SimApplicationEngine.RUNTIME : "container")
-              .addAllCompletedTaskIds(engine.completed());
-          engine.crash();
+              .addAllCompletedTaskIds(
+                  copy.map(SimApplicationEngine::completed).orElseGet(engine::completed));
+          if (copy.isEmpty()) {
+            engine.crash();
+          }
           if (engine.isNative()) {
             handOver(request.build(), knownManagers);
           }
@@ -424,6 +430,7 @@ final class SimWorkerHost {
     loop.ifPresent(SimEventLoop::kill);
     loop = Optional.empty();
     agent = Optional.empty();
+    application.ifPresent(SimApplicationEngine::die);
     application = Optional.empty();
     sessionChanged(false);
   }

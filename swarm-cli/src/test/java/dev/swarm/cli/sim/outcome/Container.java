@@ -1,5 +1,7 @@
 package dev.swarm.cli.sim.outcome;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.StringValue;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.time.Duration;
@@ -25,6 +27,7 @@ public final class Container {
   private final Duration created;
   private final Duration started;
   private final Map<String, Set<Write>> volumes = new TreeMap<>();
+  private Map<String, String> files = Map.of();
   private Duration healthy = RunHistory.NEVER;
   private Duration ended = RunHistory.NEVER;
   private End end = End.NONE;
@@ -39,6 +42,15 @@ public final class Container {
   /** Records the contents that the container found in a node-local volume at its start. */
   public void read(String volume, Set<Write> contents) {
     volumes.put(volume, Set.copyOf(contents));
+  }
+
+  /** Records the contents of the secrets and configs that the node gave it, by their targets. */
+  public void holds(Map<String, String> contents) {
+    files = contents;
+  }
+
+  Map<String, String> files() {
+    return files;
   }
 
   public void becameHealthy(Duration at) {
@@ -93,12 +105,26 @@ public final class Container {
     return image(task.getSpec());
   }
 
-  /** Returns the image as the user names it, also after the managers have pinned it to a push. */
+  /**
+   * Returns the image as the user names it, also after the managers have pinned it to a push. An
+   * embedded task's payload counts as a tag of {@code app}.
+   */
   public static String image(TaskSpec spec) {
+    if (spec.hasGeneric()) {
+      return "app:" + payload(spec);
+    }
     String image = spec.getContainer().getImage();
     return image.contains("@")
         ? image.substring(image.indexOf('/') + 1, image.indexOf('@'))
         : image;
+  }
+
+  public static String payload(TaskSpec spec) {
+    try {
+      return spec.getGeneric().getPayload().unpack(StringValue.class).getValue();
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError(e);
+    }
   }
 
   boolean isJob() {

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -56,6 +57,8 @@ public final class Operation {
   private final Duration began;
   private final List<Message> messages = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
+  private Duration submitted = RunHistory.NEVER;
+  private Optional<ServiceSpec> declared = Optional.empty();
   private Duration ended = RunHistory.NEVER;
   private Result result = Result.UNKNOWN;
   private String error = "";
@@ -107,6 +110,24 @@ public final class Operation {
     noteWarnings(message);
   }
 
+  /** Records the spec that a Java program passes to the client. */
+  public void declared(ServiceSpec spec) {
+    declared = Optional.of(spec);
+  }
+
+  /** Records when a declaration's writes ended, and its wait began. */
+  public void submittedAt(Duration at) {
+    submitted = at;
+  }
+
+  Duration submitted() {
+    return submitted;
+  }
+
+  public void warned(String warning) {
+    warnings.add(warning);
+  }
+
   public void end(Result outcome, Duration at) {
     result = outcome;
     ended = at;
@@ -118,6 +139,9 @@ public final class Operation {
 
   /** Returns the service specs that the user submitted, or was told that a rollback restores. */
   List<ServiceSpec> specs() {
+    if (declared.isPresent()) {
+      return List.of(declared.get());
+    }
     return messages.stream()
         .flatMap(
             message ->

@@ -17,7 +17,8 @@ public enum OutcomeRule {
           case DATA ->
               Stream.concat(
                   new RestoreCheck(history).violations(), new DataCheck(history).violations());
-          case TRUTH -> new TruthCheck(history).violations();
+          case TRUTH ->
+              Stream.concat(ApplyCheck.violations(history), new TruthCheck(history).violations());
           case NO_HARM -> new NoHarmCheck(history).violations();
           case ALERTS ->
               history

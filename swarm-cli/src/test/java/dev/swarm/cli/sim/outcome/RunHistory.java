@@ -26,6 +26,7 @@ public final class RunHistory {
   private final List<BackupFailure> backupFailures = new ArrayList<>();
   private final Map<String, List<String>> unfinishedMoves = new HashMap<>();
   private final Set<Container> withoutDaemon = new HashSet<>();
+  private final List<CopyStart> copies = new ArrayList<>();
   private final List<FailedStart> failedStarts = new ArrayList<>();
 
   private final List<SessionChange> sessions = new ArrayList<>();
@@ -36,6 +37,8 @@ public final class RunHistory {
   private final Map<Container.Write, Duration> reverted = new HashMap<>();
   private final Set<Container.Write> lostWhileUnused = new HashSet<>();
   private final Set<Operation> forgetful = new HashSet<>();
+
+  private record CopyStart(String host, long version, Duration at) {}
 
   private record FailedStart(Task task, Duration at) {}
 
@@ -69,6 +72,27 @@ public final class RunHistory {
         .distinct()
         .flatMap(host -> withoutSession(host).stream())
         .anyMatch(outage -> outage.overlaps(from, until));
+  }
+
+  /** Records the start of an application's copy. Version zero is none. */
+  public void copyStarted(String host, long version, Duration at) {
+    copies.add(new CopyStart(host, version, at));
+  }
+
+  /** Returns the version with which each host had last started its copy. */
+  Map<String, Long> versions(Duration at) {
+    Map<String, Long> versions = new HashMap<>();
+    copies.stream()
+        .filter(one -> one.at().compareTo(at) <= 0)
+        .forEach(one -> versions.put(one.host(), one.version()));
+    return versions;
+  }
+
+  boolean hasOnlyVersion(long version, Duration from, Duration until) {
+    return versions(from).values().stream().allMatch(one -> one == version)
+        && copies.stream()
+            .filter(one -> one.at().compareTo(from) > 0 && one.at().compareTo(until) <= 0)
+            .allMatch(one -> one.version() == version);
   }
 
   public void assigned(String task, Assignment assignment) {

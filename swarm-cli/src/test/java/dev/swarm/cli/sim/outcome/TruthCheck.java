@@ -35,6 +35,7 @@ record TruthCheck(RunHistory history) {
                   case "swarm health" -> health(one);
                   case "swarm stack plan", "swarm whatif" -> prediction(one);
                   case "swarm node drain" -> drain(one);
+                  case "client declare" -> Stream.empty(); // see ApplyCheck
                   default ->
                       one.specs().stream()
                           .flatMap(spec -> shortfall(spec, one).stream())
@@ -64,18 +65,7 @@ record TruthCheck(RunHistory history) {
     if (spec.getAnnotations().containsLabels(SCHEDULE)) {
       return outdatedRun(name, image, report);
     }
-    List<Container> serving =
-        history
-            .containers(name)
-            .filter(one -> one.healthy().compareTo(at) <= 0)
-            .filter(
-                one ->
-                    (one.runsAt(at) && !one.isJob())
-                        || one.ended(End.COMPLETED, Duration.ZERO, at)
-                        || endedUnreported(one, report)
-                        || wasJustMoved(one, at)
-                        || one.ended(End.CRASHED, at.minus(reportDelay()), at))
-            .toList();
+    List<Container> serving = serving(name, report);
     long found =
         serving.stream()
             .filter(one -> one.image().equals(image))
@@ -87,10 +77,30 @@ record TruthCheck(RunHistory history) {
       return Optional.of("%s has %d of %d replicas of %s".formatted(name, found, wanted, image));
     }
     return serving.stream()
-        .filter(one -> !isDisturbed(one, report) && spec.hasReplicated())
-        .filter(one -> one.runsAt(at.plus(stopDelay())) && !one.image().equals(image))
+        .filter(one -> spec.hasReplicated() && stays(one, report) && !one.image().equals(image))
         .findFirst()
         .map(one -> one + " still runs");
+  }
+
+  /** Returns the containers that the managers could count as running or completed in a report. */
+  List<Container> serving(String name, Operation report) {
+    Duration at = report.ended();
+    return history
+        .containers(name)
+        .filter(one -> one.healthy().compareTo(at) <= 0)
+        .filter(
+            one ->
+                (one.runsAt(at) && !one.isJob())
+                    || one.ended(End.COMPLETED, Duration.ZERO, at)
+                    || endedUnreported(one, report)
+                    || wasJustMoved(one, at)
+                    || one.ended(End.CRASHED, at.minus(reportDelay()), at))
+        .toList();
+  }
+
+  /** Whether the container still runs when its node has had time to stop it. */
+  boolean stays(Container container, Operation report) {
+    return !isDisturbed(container, report) && container.runsAt(report.ended().plus(stopDelay()));
   }
 
   /** Unless the job is changed again, each run that begins after the report has the new version. */
