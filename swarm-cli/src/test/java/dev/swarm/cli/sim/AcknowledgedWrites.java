@@ -109,10 +109,20 @@ final class AcknowledgedWrites {
                         && (stored.isPresent()
                             || other.is("swarm service rm")
                             || !other.mentions(name)));
-    if (older || !(rolledBack || overwritten)) {
+    if (older || !(rolledBack || overwritten || isDeclaredByBuild(name))) {
       simulation.reportViolation("an acknowledged change of service " + name + " is lost");
     }
     return false;
+  }
+
+  /** The leader puts a stored declaration into effect when the copies' versions change. */
+  private boolean isDeclaredByBuild(String service) {
+    return simulation
+        .history()
+        .operations()
+        .filter(one -> one.is("client declare") && one.mentions(service))
+        .map(Operation::line)
+        .anyMatch(line -> !line.has("customer") && !line.operands().get(1).equals("0"));
   }
 
   /** The leader rewrites parts of the proxy's service with each new route or certificate. */

@@ -91,9 +91,8 @@ final class ApplicationCommands {
   }
 
   private Optional<Rollout> declare() {
-    Services services = swarm.services();
     if (line.operands().size() == 2) {
-      services.retire(line.target());
+      swarm.services().retire(line.target());
       return Optional.empty();
     }
     line.value("secret").ifPresent(this::applySecret);
@@ -101,7 +100,19 @@ final class ApplicationCommands {
     ServiceBuilder service = service();
     operation.declared(service.build());
     return Optional.of(
-        line.has("changes") ? services.applyChanges(service) : services.apply(service));
+        new ApplyBugInjector(client.simulation(), swarm, line).declare(() -> submit(service)));
+  }
+
+  private Rollout submit(ServiceBuilder service) {
+    Services services = swarm.services();
+    boolean changes = line.has("changes");
+    if (line.has("customer") && !client.simulation().hasBug(InjectedBug.CUSTOMER_SERVICE_OF_BUILD)) {
+      return changes ? services.ensureChanges(service) : services.ensure(service);
+    }
+    if (line.has("apply")) {
+      return changes ? services.applyChanges(service) : services.apply(service);
+    }
+    return changes ? services.declareChanges(service) : services.declare(service);
   }
 
   private void applySecret(String value) {
@@ -127,11 +138,7 @@ final class ApplicationCommands {
                 line.has("job")
                     ? rollout.awaitCompletion(Duration.ZERO)
                     : rollout.awaitRunning(Duration.ZERO))
-        .thenApply(
-            _ -> {
-              rollout.warnings().forEach(operation::warned);
-              return rollout.isDeferred() ? Result.ACCEPTED : Result.SUCCEEDED;
-            })
+        .thenApply(_ -> rollout.isDeferred() ? Result.ACCEPTED : Result.SUCCEEDED)
         .exceptionallyCompose(
             error ->
                 error.getCause() instanceof WaitTimeoutException

@@ -3,6 +3,7 @@ package dev.swarm.cli.sim;
 import dev.swarm.core.store.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -11,6 +12,8 @@ import java.util.stream.IntStream;
  * services. Each build declares the service {@code app}, and perhaps the job {@code migrate}.
  */
 final class ApplicationGenerator {
+  static final Set<String> SERVICES = Set.of("app", "migrate", "tenant");
+
   private static final int BUILDS = 4;
 
   private final Choices choose;
@@ -19,6 +22,7 @@ final class ApplicationGenerator {
   private final boolean containers;
   private final boolean operators;
   private final boolean failures;
+ private final String customerFlags;
 
   /** The kinds of data that {@code app} reads. */
   private final List<String> files;
@@ -44,11 +48,12 @@ final class ApplicationGenerator {
     files =
         random.of(
             List.of(List.of(), List.of("secret"), List.of("config"), List.of("secret", "config")));
-    installed = new int[choose.setup().workers()];
+    customerFlags = choose.maybe(40, "--container") + choose.maybe(40, "--changes");
+ installed = new int[choose.setup().workers()];
     int unversioned =
         choose.setup().applicationVersion() > 0 ? 0 : random.of(List.of(1, BUILDS, BUILDS));
     String flags =
-        choose.maybe(50, "--changes")
+        choose.maybe(50, "--changes") + choose.maybe(30, "--apply")
             + (containers ? " --container" : "")
             + choose.maybe(
                 70,
@@ -146,8 +151,7 @@ final class ApplicationGenerator {
   private String forCustomer(int host) {
     return "client declare --customer%s%s tenant %d 1.%d %d"
         .formatted(
-            containers ? " --container" : "",
-            files.isEmpty() ? "" : " --secret=" + password,
+            customerFlags, files.isEmpty() ? "" : " --secret=" + password,
             builds.get(installed[host]).version(),
             random.below(2),
             1 + random.below(2));

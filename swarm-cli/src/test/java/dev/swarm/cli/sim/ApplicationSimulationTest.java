@@ -8,19 +8,33 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Upgrades and rolls back an application during the faults that each seed draws. */
+/** Deploys and operates an application during the faults that each seed draws. */
 @ExtendWith(QuietLog.class)
 class ApplicationSimulationTest {
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Integer.getInteger("sim.seeds", TestSuite.FULL ? 40 : 5));
+    long first = Long.getLong("sim.first", 1);
+    return LongStream.range(
+        first, first + Integer.getInteger("sim.seeds", TestSuite.FULL ? 40 : 5));
+  }
+
+  /** Every fourth seed also has services that the application does not know. */
+  static ScriptGenerator generator(long seed) {
+    Set<Feature> features = EnumSet.of(Feature.APPLICATIONS);
+    if (seed % 4 == 0) {
+      features.addAll(Set.of(Feature.SERVICES, Feature.JOBS));
+    }
+    Feature.draw(seed).stream().filter(Feature::isFault).forEach(features::add);
+    return new ScriptGenerator(seed, features);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void copiesGetNoNewerTaskAndRunTheirDeclarationOnceTheyAgree(long seed) {
-    Set<Feature> features = EnumSet.of(Feature.APPLICATIONS);
-    Feature.draw(seed).stream().filter(Feature::isFault).forEach(features::add);
-    ScriptGenerator generator = new ScriptGenerator(seed, features);
-    new Simulation(generator.setup()).simulate(generator);
+  void copiesGetNoNewerTaskAndRunWhatTheyDeclare(long seed) {
+    ScriptGenerator generator = generator(seed);
+    SimulationFailure.of(() -> new Simulation(generator.setup()).simulate(generator))
+        .ifPresent(
+            failure -> {
+              throw failure.shrink(Simulation.ENFORCED);
+            });
   }
 }

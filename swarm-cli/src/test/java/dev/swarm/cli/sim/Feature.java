@@ -49,7 +49,9 @@ enum Feature {
   ENGINE_NODES,
   ROLE_CHANGES,
   CLIENTS,
-  /** Each host is a copy of an application. Never drawn: the other requests assume containers. */
+  /**
+   * Each host is a copy of an application. Never drawn, but see {@link ApplicationSimulationTest}.
+   */
   APPLICATIONS,
 
   // Faults that last for the whole run.

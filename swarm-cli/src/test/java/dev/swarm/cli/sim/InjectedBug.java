@@ -112,6 +112,20 @@ enum InjectedBug {
   NEEDED_IMAGE_COLLECTED(PushedImageInvariant.MISSING),
   /** A deploy succeeds without waiting for its tasks. */
   DEPLOY_SUCCEEDS_EARLY("TRUTH: a reported success is false"),
+  /** A repeated declaration does nothing, although its secret has a new value. */
+  APPLY_KEEPS_OLD_SECRET("TRUTH: an apply succeeds, but something else runs"),
+  /** A repeated declaration does nothing, although its rollout has failed. */
+  APPLY_REPEATS_OLD_ERROR("TRUTH: an apply fails without a failed task"),
+  /** A declaration does not warn about an operator's change. */
+  APPLY_HIDES_DIFFERENCE("TRUTH: an apply succeeds, but something else runs"),
+  /** An unchanged declaration sets its number of replicas again. */
+  APPLY_UNDOES_SCALING("TRUTH: an unchanged declaration undoes a command"),
+  /** An unchanged declaration replaces the tasks. */
+  APPLY_RESTARTS_TASKS("TRUTH: an unchanged declaration starts a task"),
+  /** An older build's secret reaches the tasks of a newer build. */
+  OLDER_BUILD_ROTATES_SECRET("TRUTH: an older build starts a rollout"),
+  /** A customer's service belongs to the build, so that a rollback removes it. */
+  CUSTOMER_SERVICE_OF_BUILD("TRUTH: a declaration is not in effect in the end"),
   /** An ordered deploy does not wait for the promotion of a dependency. */
   DEPLOY_PASSES_CANARIES("NO_HARM: a version spreads without promotion"),
   /** A drain or a node's removal does not name the volumes that it leaves. */
@@ -224,6 +238,13 @@ enum InjectedBug {
           UNHEARD_END,
           ALERT_LOST,
           ALERT_NEVER_ENDS,
+          APPLY_KEEPS_OLD_SECRET,
+          APPLY_REPEATS_OLD_ERROR,
+          APPLY_HIDES_DIFFERENCE,
+          APPLY_UNDOES_SCALING,
+          APPLY_RESTARTS_TASKS,
+          OLDER_BUILD_ROTATES_SECRET,
+          CUSTOMER_SERVICE_OF_BUILD,
           HASTY_ROTATION ->
           sound;
     };

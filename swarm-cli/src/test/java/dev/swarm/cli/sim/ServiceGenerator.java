@@ -54,6 +54,7 @@ final class ServiceGenerator {
         .among(
             state.services().stream()
                 .filter(suitable)
+                .filter(service -> !ApplicationGenerator.SERVICES.contains(service.name()))
                 .filter(service -> service.spec().getTask().getContainer().getArgsCount() > 0)
                 .map(Service::name))
         .flatMap(state::serviceNamed);

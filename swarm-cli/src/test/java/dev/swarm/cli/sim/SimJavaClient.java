@@ -55,7 +55,13 @@ final class SimJavaClient extends Channel {
   SwarmClient swarm(long version) {
     return SwarmClient.of(version == 0 ? () -> this : new ApplicationCopy(version, () -> this))
         .withTimeout(Duration.ofDays(1))
-        .withWarningListener(client.operation()::warned);
+        .withWarningListener(this::warn);
+  }
+
+  private void warn(String warning) {
+    if (!client.simulation().hasBug(InjectedBug.APPLY_HIDES_DIFFERENCE)) {
+      client.operation().warned(warning);
+    }
   }
 
   /** Calls one method of the client, which must not sleep. */

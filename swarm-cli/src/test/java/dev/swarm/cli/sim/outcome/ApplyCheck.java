@@ -54,7 +54,7 @@ record ApplyCheck(RunHistory history, String service) {
     TruthCheck truth = new TruthCheck(history);
     List<Container> serving = truth.serving(service, call);
     List<Container> staying = serving.stream().filter(one -> truth.stays(one, call)).toList();
-    boolean warned = call.warnings().findAny().isPresent();
+    boolean warned = declared.wasToldOfDifference();
     boolean otherSpec = warned && commands(at).anyMatch(ApplyCheck::changesTasks);
     boolean otherCount = warned && commands(at).anyMatch(ApplyCheck::changesReplicas);
     boolean otherFiles = warned && commands(at).anyMatch(ApplyCheck::holdsFiles);
@@ -86,10 +86,15 @@ record ApplyCheck(RunHistory history, String service) {
     Operation call = declared.call();
     return call.result() != Result.FAILED
             || isOvertaken(declared)
-            || hasFailure(call.began().minus(NEWS), call.ended())
+            || hasFailure(call.began().minus(NEWS), call.ended()) || (declared.wasToldOfDifference() && hasFailedCommand(call.began()))
         ? Optional.empty()
         : Optional.of(
             "an apply fails without a failed task: %s throws [%s]".formatted(call, call.error()));
+  }
+
+  /** Only the operator repeats or rolls back an update of their own that has failed. */
+  private boolean hasFailedCommand(Duration at) {
+    return commands(at).anyMatch(command -> hasFailure(command.began(), at));
   }
 
   /** Judges a declaration that is alone between two idle periods. */
@@ -252,12 +257,9 @@ record ApplyCheck(RunHistory history, String service) {
   private boolean succeededBetween(Declaration first, Duration until) {
     return declarations()
         .dropWhile(one -> !one.equals(first))
+        .filter(one -> !one.wasToldOfDifference())
         .map(Declaration::call)
-        .anyMatch(
-            call ->
-                call.result() == Result.SUCCEEDED
-                    && call.warnings().findAny().isEmpty()
-                    && call.ended().compareTo(until) <= 0);
+        .anyMatch(call -> call.result() == Result.SUCCEEDED && call.ended().compareTo(until) <= 0);
   }
 
   private boolean hasFault(Duration at) {

@@ -45,6 +45,10 @@ record Declaration(Operation call) {
     return files;
   }
 
+  boolean wasToldOfDifference() {
+    return call.warnings().anyMatch(warning -> warning.contains("differs from its declaration"));
+  }
+
   /** Whether both have the same version and spec. Their secrets and configs may differ. */
   boolean hasSpecOf(Declaration other) {
     return spec().equals(other.spec());
