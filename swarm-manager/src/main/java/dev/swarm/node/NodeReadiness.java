@@ -54,6 +54,7 @@ final class NodeReadiness {
     // Read before the role, because a promotion clears it.
     boolean awaitsPromotion =
         bootstrapper.get().map(AutomaticSwarmBootstrapper::awaitsPromotion).orElse(bootstraps);
+    Optional<String> peers = bootstrapper.get().flatMap(AutomaticSwarmBootstrapper::obstacle);
     String error = status().error();
     if (!error.isEmpty()) {
       return Optional.of(error);
@@ -68,13 +69,13 @@ final class NodeReadiness {
     Optional<String> session =
         member.isConnected() ? Optional.empty() : Optional.of("it has no session with a leader");
     if (member.isManager()) {
-      return managerObstacle(member).or(() -> session);
+      return managerObstacle(member).or(() -> session).or(() -> peers);
     }
     return session.isEmpty() && awaitsPromotion
         ? Optional.of(
             "it may be a listed peer, but is not a manager yet: its name must lead to it, and the"
-                + " swarm must have fewer managers than listed peers")
-        : session;
+                + " manager that it replaces must have stopped")
+        : session.or(() -> peers);
   }
 
   private static Optional<String> managerObstacle(Membership member) {

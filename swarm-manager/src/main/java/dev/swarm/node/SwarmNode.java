@@ -178,7 +178,11 @@ public final class SwarmNode implements AutoCloseable {
                   bootstrap.get(),
                   dataDir.resolve("bootstrap"),
                   new RandomIds(random).next(),
-                  new SwarmNodeBootstrapAdapter(this, lifecycle, lifecycle.defaults().advertise()),
+                  new SwarmNodeBootstrapAdapter(
+                      this,
+                      lifecycle,
+                      lifecycle.defaults().advertise(),
+                      bootstrap.get().isEmbedded()),
                   NodeThreads.executor("swarm-bootstrap"),
                   Thread::sleep,
                   random));

@@ -2,6 +2,9 @@ package dev.swarm.node;
 
 import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.bootstrap.PeerReplacement;
+import dev.swarm.core.bootstrap.PeerSurvey;
+import dev.swarm.core.bootstrap.Seats;
+import dev.swarm.core.bootstrap.VoterChange;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
@@ -41,8 +44,10 @@ import org.slf4j.LoggerFactory;
  *
  * @param advertised the configured advertise address; unless empty, it overrides the address found
  *     in the peer list
+ * @param embedded whether the node is an application's copy, and not a daemon
  */
-record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String advertised)
+record SwarmNodeBootstrapAdapter(
+    SwarmNode node, NodeLifecycle lifecycle, String advertised, boolean embedded)
     implements BootstrapNodeOperations {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmNodeBootstrapAdapter.class);
 
@@ -90,7 +95,8 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
 
   @Override
   public void promote(String nodeId, int most) {
-    if (node.status().controlAvailable()) {
+    if (node.status().controlAvailable()
+        && !self().map(BootstrapMember::getLeaderFollowsList).orElse(false)) {
       WorkerPromoter.ask(node.channel(), nodeId, most);
     }
   }
@@ -121,10 +127,29 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
                         .isPresent());
     manager
         .filter(own -> own.voters().votes(new NodeId(member.nodeId())))
-        .map(own -> own.requests().snapshot())
-        .filter(state -> state.cluster().isPresent())
-        .ifPresent(state -> self.setGeneration(Generations.of(state)));
+        .ifPresent(own -> describeVoter(own, self));
     return self.build();
+  }
+
+  private void describeVoter(Manager manager, BootstrapMember.Builder self) {
+    Snapshot state = manager.requests().snapshot();
+    if (state.cluster().isEmpty()) {
+      return;
+    }
+    self.setGeneration(Generations.of(state));
+    if (embedded) {
+      boolean leads = manager.leads();
+      self.setFoundedEpochMillis(state.cluster().get().meta().createdAtMillis())
+          .addAllSeats(Seats.of(state, manager.voters()))
+          .setLeads(leads)
+          .setLeaderFollowsList(
+              leads
+                  || manager
+                      .otherLeader()
+                      .flatMap(leader -> state.nodes().find(new NodeId(leader.id())))
+                      .filter(Copies::followsPeerList)
+                      .isPresent());
+    }
   }
 
   @Override
@@ -263,6 +288,23 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
   }
 
   @Override
+  public boolean changeVoters(PeerSurvey survey) throws IOException {
+    Manager leader = node.manager().filter(Manager::leads).orElse(null);
+    if (leader == null) {
+      return false;
+    }
+    Optional<String> step =
+        Waits.await(
+            leader
+                .requests()
+                .submit(VoterChange.decide(survey, leader.voters(), leader.voters()::isReachable)),
+            WRITE_TIMEOUT,
+            "cannot adapt the managers to the bootstrap peers");
+    step.ifPresent(LOG::info);
+    return step.isPresent();
+  }
+
+  @Override
   public void replace(PeerReplacement replacement) throws IOException {
     Manager leader = node.manager().filter(Manager::leads).orElse(null);
     if (leader != null) {
@@ -286,6 +328,11 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
    */
   @Override
   public BootstrapSwarm joinInfo() {
+    long founded =
+        self()
+            .filter(BootstrapMember::getHasLeader)
+            .map(BootstrapMember::getFoundedEpochMillis)
+            .orElse(0L);
     return node.manager()
         .filter(Manager::isReady)
         .flatMap(manager -> manager.requests().snapshot().cluster())
@@ -293,6 +340,8 @@ record SwarmNodeBootstrapAdapter(SwarmNode node, NodeLifecycle lifecycle, String
             cluster ->
                 BootstrapSwarm.newBuilder()
                     .setWorkerToken(cluster.object().getRootCa().getJoinTokens().getWorker())
+                    .setClusterId(node.clusterId().orElse(""))
+                    .setFoundedEpochMillis(founded)
                     // The list may still have former addresses.
                     .addAllManagers(
                         Stream.concat(

@@ -1,6 +1,7 @@
 package dev.swarm.core.bootstrap;
 
 import dev.swarm.core.control.node.Readmission;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;
@@ -39,6 +40,11 @@ public final class Copies {
 
   public static boolean isCopy(Node node) {
     return node.description().getEngine().getPluginsList().contains(PLUGIN);
+  }
+
+  /** Whether this node makes each {@link VoterChange} while it leads. Version 0.3.0 does not. */
+  public static boolean followsPeerList(Node node) {
+    return isCopy(node) && node.description().getFeatureLevel() > FeatureLevel.PROJECT_STATE;
   }
 
   /**
@@ -104,7 +110,9 @@ public final class Copies {
   private static boolean isDisposable(Snapshot state, Node node) {
     NodeSpec spec = node.spec();
     boolean untouched =
-        isCopy(node) && node.isActive() && spec.getAnnotations().getLabelsCount() == 0;
+        isCopy(node)
+            && node.isActive()
+            && spec.getAnnotations().getLabelsMap().keySet().stream().allMatch(Seats.LABEL::equals);
     return node.role() == NodeRole.WORKER
         && spec.getDesiredRole() == NodeRole.WORKER
         && (isReplaced(node) || untouched)

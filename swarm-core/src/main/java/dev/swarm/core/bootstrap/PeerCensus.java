@@ -2,9 +2,13 @@ package dev.swarm.core.bootstrap;
 
 import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapMember;
+import dev.swarm.v1.BootstrapSwarm;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -20,6 +24,8 @@ public final class PeerCensus {
     SPLIT,
     /** Most peers are in another swarm, and this swarm has no quorum. */
     SUPERSEDED,
+    /** An earlier swarm has a leader. It has the state to keep, however few peers it has. */
+    OUTRANKED,
     /**
      * Too many voters have lost their disks. The member is a listed peer, and so keeps the others
      * from forming a new swarm.
@@ -28,9 +34,14 @@ public final class PeerCensus {
 
     /** Whether a copy without an operator gives up its swarm. */
     public boolean endsSwarm() {
-      return this == SUPERSEDED || this == QUORUM_LOST;
+      return this == SUPERSEDED || this == OUTRANKED || this == QUORUM_LOST;
     }
   }
+
+  /** Every member orders two swarms alike, so they cannot both give way. */
+  private static final Comparator<BootstrapSwarm> BY_AGE =
+      Comparator.comparingLong(BootstrapSwarm::getFoundedEpochMillis)
+          .thenComparing(BootstrapSwarm::getClusterId);
 
   private final BootstrapMember self;
   private final Set<String> voters;
@@ -61,6 +72,44 @@ public final class PeerCensus {
     return new PeerCensus(self, voters, listed, answers).finding();
   }
 
+  /** Whether one of the offers is from an earlier swarm with a leader. Only a voter can tell. */
+  public static boolean isOutranked(BootstrapMember self, Collection<BootstrapSwarm> offers) {
+    return self.getFoundedEpochMillis() != 0
+        && offers.stream()
+            .filter(offer -> isLed(offer) && !offer.getClusterId().equals(self.getClusterId()))
+            .anyMatch(offer -> BY_AGE.compare(offer, swarmOf(self)) < 0);
+  }
+
+  /**
+   * Returns the swarm to join: the earliest with a leader, or else the one that most managers
+   * offer.
+   */
+  public static Optional<BootstrapSwarm> choose(Collection<BootstrapSwarm> offers) {
+    List<BootstrapSwarm> open =
+        offers.stream().filter(offer -> offer.getManagersCount() > 0).toList();
+    List<String> tokens = open.stream().map(BootstrapSwarm::getWorkerToken).toList();
+    return open.stream()
+        .filter(PeerCensus::isLed)
+        .min(BY_AGE)
+        .or(
+            () ->
+                open.stream()
+                    .max(
+                        Comparator.comparingInt(
+                            offer -> Collections.frequency(tokens, offer.getWorkerToken()))));
+  }
+
+  private static boolean isLed(BootstrapSwarm offer) {
+    return offer.getFoundedEpochMillis() != 0;
+  }
+
+  private static BootstrapSwarm swarmOf(BootstrapMember member) {
+    return BootstrapSwarm.newBuilder()
+        .setClusterId(member.getClusterId())
+        .setFoundedEpochMillis(member.getFoundedEpochMillis())
+        .build();
+  }
+
   /**
    * Drops a promise's vote for a peer that has since lost its disk, and so will never initialize a
    * swarm. That is certain only if every listed name leads to another machine.
@@ -83,16 +132,21 @@ public final class PeerCensus {
     List<BootstrapMember> own = members().filter(this::isOwn).toList();
     boolean hasLeader = self.getHasLeader() || own.stream().anyMatch(BootstrapMember::getHasLeader);
     long answering = own.stream().filter(peer -> voters.contains(peer.getNodeId())).count();
-    long unlisted = Math.max(0, voters.size() - listed);
+    long unlisted = Math.max(voters.size() - listed, votersOfAnotherList(own));
     boolean isListed = own.stream().anyMatch(peer -> peer.getNodeId().equals(self.getNodeId()));
     long surviving = answering + Math.max(unlisted, !isListed && votes(self) ? 1 : 0);
+    int unknown = listed - answers.size();
     if (areMostInAnotherSwarm()) {
-      return hasLeader || isQuorum(surviving) ? Finding.SPLIT : Finding.SUPERSEDED;
+      if (hasLeader && areOthersLater()) {
+        return Finding.NONE;
+      }
+      // After the list has grown, the peers that have not started yet can complete a quorum.
+      boolean mayRecover = isQuorum(votes(self) ? surviving + unknown : surviving);
+      return hasLeader || mayRecover ? Finding.SPLIT : Finding.SUPERSEDED;
     }
     if (hasLeader || !isListed || voters.isEmpty()) {
       return Finding.NONE;
     }
-    int unknown = listed - answers.size();
     // Only a voter knows the voters for certain, so the others wait until no voter is left.
     if (!votes(self) && (unknown > 0 || own.stream().anyMatch(PeerCensus::votes))) {
       return Finding.NONE;
@@ -103,6 +157,23 @@ public final class PeerCensus {
     return outside == 0 || isQuorum(surviving + unknown) || isQuorum(voters.size() - newDisks)
         ? Finding.NONE
         : Finding.QUORUM_LOST;
+  }
+
+  /** Counts the voters that this list omits. No answer shows that they have lost their disks. */
+  private long votersOfAnotherList(List<BootstrapMember> answering) {
+    return self.getSeatsList().stream()
+        .filter(seat -> seat.getVotes() && !self.getPeersList().contains(seat.getName()))
+        .filter(
+            seat -> answering.stream().noneMatch(peer -> peer.getNodeId().equals(seat.getNodeId())))
+        .count();
+  }
+
+  /** Whether the other swarm will give way by itself. */
+  private boolean areOthersLater() {
+    return self.getFoundedEpochMillis() != 0
+        && members()
+            .filter(peer -> !isOwn(peer) && votes(peer))
+            .allMatch(peer -> BY_AGE.compare(swarmOf(self), swarmOf(peer)) < 0);
   }
 
   private Stream<BootstrapMember> members() {

@@ -80,15 +80,15 @@ public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> can
     return node.spec().getDesiredRole() == NodeRole.MANAGER;
   }
 
-  private static boolean isGone(Node node, Instant now) {
+  static boolean isGone(Node node, Instant now) {
     Instant since = node.status().since();
     return Copies.isCopy(node)
         ? !now.isBefore(since.plus(COPY_GONE_AFTER))
         : node.isDown() && !now.isBefore(since.plus(GONE_AFTER));
   }
 
-  /** The peer inherits the labels that constraints may need. */
-  private static List<Change> replace(Node former, Node peer) {
+  /** The peer inherits the seat, and the labels that constraints may need. */
+  static List<Change> replace(Node former, Node peer) {
     NodeSpec.Builder demoted = former.spec().toBuilder().setDesiredRole(NodeRole.WORKER);
     demoted.getAnnotationsBuilder().putLabels(Copies.REPLACED_BY, peer.id().value());
     NodeSpec.Builder replacement = peer.spec().toBuilder();
@@ -96,6 +96,10 @@ public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> can
         .getAnnotationsBuilder()
         .putAllLabels(former.spec().getAnnotations().getLabelsMap())
         .putAllLabels(peer.spec().getAnnotations().getLabelsMap());
+    if (!Seats.nameOf(former).isEmpty()) {
+      demoted.getAnnotationsBuilder().putLabels(Seats.LABEL, "");
+      replacement.getAnnotationsBuilder().putLabels(Seats.LABEL, Seats.nameOf(former));
+    }
     return List.of(
         new Change.PutNode(former.withSpec(demoted.build())),
         new Change.PutNode(peer.withSpec(replacement.build())));

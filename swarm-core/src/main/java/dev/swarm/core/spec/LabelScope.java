@@ -35,6 +35,7 @@ public enum LabelScope {
                   StackLabel.FORMER_KEY,
                   UpgradePin.LABEL,
                   "dev.swarm.backup.helper",
+                  "dev.swarm.bootstrap-peer",
                   "dev.swarm.held-name",
                   "dev.swarm.network.driver",
                   "dev.swarm.network.id",

@@ -49,6 +49,10 @@ class PeerCensusTest {
           the voter decides first   | x:joined     | a b c     | 3 | x:joined y:empty c      | NONE
           a voter may be left       | x:joined     | a b c     | 3 | x:joined y:empty        | NONE
           no voter is left          | x:joined     | a b c     | 3 | x:joined y:empty z:empty | QUORUM_LOST
+          the list has grown        | a            | a b c     | 7 | a w:new x:new y:new z:new | SPLIT
+          the others are later      | a:led:early  | a         | 3 | a x:new:late y:new:late | NONE
+          the others are older copies | a:led:early | a        | 3 | a x:new y:new           | SPLIT
+          the list omits two voters | a:renamed    | a b c     | 3 | a x:empty y:empty       | NONE
           the peers were demoted    | a:worker     | m n o     | 3 | a:worker b:worker z:empty | NONE
           """)
   void swarmEndsOnlyIfItsQuorumIsGone(
@@ -93,6 +97,11 @@ class PeerCensusTest {
         case "joined" -> member.clearManagerAddress().clearGeneration().setCandidate(true);
         case "promoted" -> member.clearGeneration().setAwaitsVote(true);
         case "led" -> member.setHasLeader(true);
+        case "early" -> member.setFoundedEpochMillis(1);
+        case "late" -> member.setFoundedEpochMillis(2);
+        case "renamed" ->
+            Stream.of("b", "c")
+                .forEach(id -> member.addSeatsBuilder().setNodeId(id).setName(id).setVotes(true));
         case "restored" -> member.setGeneration(7);
         case "locked" -> answer.clearMember();
         case "empty" -> answer.clearMember().setHere(BootstrapNothing.getDefaultInstance());

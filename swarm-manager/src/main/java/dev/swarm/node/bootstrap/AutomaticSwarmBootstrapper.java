@@ -17,8 +17,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,6 +148,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   }
 
   private void step() throws IOException {
+    memory.callers().age();
     BootstrapNodeOperations.MembershipState state = node.membershipState();
     joiningSteps = state == BootstrapNodeOperations.MembershipState.JOINING ? joiningSteps + 1 : 0;
     if (state != BootstrapNodeOperations.MembershipState.INSIDE) {
@@ -195,6 +194,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
         node.leave();
       }
       case SWARM_ENDED -> {
+        node.self().ifPresent(self -> memory.callers().forget(self.getClusterId()));
         memory.setRemoved(true); // first, so that the node also joins again after a crash
         node.quarantine();
       }
@@ -246,8 +246,14 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
 
   private void discoverPeers() throws IOException {
     PeerResponses peerResponses = look();
+    Optional<BootstrapSwarm> swarm = peerResponses.swarm();
+    if (swarm.isPresent()) {
+      join(swarm.get(), peerResponses);
+      return;
+    }
     switch (peerResponses.result().state()) {
-      case Try.State.Settled() -> join(peerResponses);
+      case Try.State.Settled() ->
+          logOnce("a swarm already exists, but none of its managers responds");
       case Try.State.Complete() -> {
         if (peerResponses.result().isAsked()) {
           runElection(peerResponses);
@@ -267,17 +273,11 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     logOnce("waiting for bootstrap peers: " + peerResponses.missing(options.peers()));
   }
 
-  private void join(PeerResponses peerResponses) throws IOException {
-    Optional<BootstrapSwarm> swarm = peerResponses.swarm();
-    if (swarm.isEmpty()) {
-      logOnce("a swarm already exists, but none of its managers responds");
-      return;
-    }
-    logOnce(
-        "joining the existing swarm through " + String.join(", ", swarm.get().getManagersList()));
+  private void join(BootstrapSwarm swarm, PeerResponses peerResponses) throws IOException {
+    logOnce("joining the existing swarm through " + String.join(", ", swarm.getManagersList()));
     memory.setCandidate(true);
-    joinToken = swarm.map(BootstrapSwarm::getWorkerToken);
-    node.join(swarm.get(), PeerAnswers.ownAddress(peerResponses.answers(), memory.machine()));
+    joinToken = Optional.of(swarm.getWorkerToken());
+    node.join(swarm, PeerAnswers.ownAddress(peerResponses.answers(), memory.machine()));
     memory.settle();
   }
 
@@ -304,24 +304,11 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   }
 
   /**
-   * The bootstrap peers' responses to one discovery or Paxos request, and the resulting election
-   * state.
+   * The bootstrap peers' responses to one discovery or Paxos request, the resulting election state,
+   * and the swarm to join.
    */
-  private record PeerResponses(Try result, Map<HostPort, BootstrapAnswer> answers) {
-    /** Returns the swarm that most managers offer; a peer may still be in an earlier swarm. */
-    Optional<BootstrapSwarm> swarm() {
-      List<BootstrapSwarm> offers =
-          answers.values().stream()
-              .map(BootstrapAnswer::getSettled)
-              .filter(offer -> offer.getManagersCount() > 0)
-              .toList();
-      List<String> tokens = offers.stream().map(BootstrapSwarm::getWorkerToken).toList();
-      return offers.stream()
-          .max(
-              Comparator.comparingInt(
-                  offer -> Collections.frequency(tokens, offer.getWorkerToken())));
-    }
-
+  private record PeerResponses(
+      Try result, Map<HostPort, BootstrapAnswer> answers, Optional<BootstrapSwarm> swarm) {
     String missing(List<HostPort> peers) {
       return String.join(
           ", ",
@@ -360,7 +347,8 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
       Try.Heard reply = new Try.Heard(each.getValue().getMachine(), answer);
       result = result.on(question, each.getKey().toString(), reply);
     }
-    return new PeerResponses(result, answers);
+    return new PeerResponses(
+        result, answers, PeerCensus.choose(memory.callers().withInvitations(answers.values())));
   }
 
   /**
@@ -369,7 +357,15 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
    */
   public boolean awaitsPromotion() {
     return !follower.hasAskedAs(/* manager= */ false)
-        || (memory.isCandidate() && (memory.isListed() || hasListedHostname));
+        || (memory.isCandidate()
+            && (options.isEmbedded()
+                ? follower.readiness().mustVote()
+                : memory.isListed() || hasListedHostname));
+  }
+
+  /** Returns why the peers' answers keep this member from being ready. Does not block. */
+  public Optional<String> obstacle() {
+    return options.isEmbedded() ? follower.readiness().obstacle() : Optional.empty();
   }
 
   /** Describes a split or a lost quorum that needs an operator. */

@@ -6,7 +6,9 @@ import dev.swarm.core.net.HostPort;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The settings with which identical nodes form a swarm, without {@code init} or {@code join}. The
@@ -39,7 +41,8 @@ public final class Bootstrap {
   /**
    * Returns settings with which a majority of the peers initializes the swarm.
    *
-   * @param peers each as {@code HOST} or {@code HOST:PORT}; the same list on every node
+   * @param peers each as {@code HOST} or {@code HOST:PORT}; the same list on every node, except
+   *     while a deploy changes it
    * @param secret at least 32 characters, with which the nodes authenticate each other
    * @throws IllegalArgumentException if a peer is malformed or repeated, or the secret is too short
    */
@@ -116,6 +119,25 @@ public final class Bootstrap {
     return peers.stream()
         .filter(peer -> peer.port() == listen.getPort())
         .anyMatch(peer -> (peer.host().toLowerCase(Locale.ROOT) + ".").startsWith(prefix));
+  }
+
+  /** Returns settings that ask other names. Malformed names are left out. */
+  Bootstrap withPeers(Stream<String> names) {
+    return new Bootstrap(
+        names.flatMap(name -> parsed(name).stream()).toList(), secret, expect, listen, embedded);
+  }
+
+  private static Optional<HostPort> parsed(String name) {
+    try {
+      return Optional.of(HostPort.exact(name));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the list to report to other copies. A daemon reports none. */
+  List<String> reportedPeers() {
+    return embedded ? peers.stream().map(HostPort::toString).toList() : List.of();
   }
 
   List<HostPort> peers() {

@@ -24,6 +24,7 @@ final class BootstrapElectionStore {
   private boolean removed; // guarded by this
   private int managedGeneration; // guarded by this
   private volatile boolean listed;
+  private final Callers callers = new Callers();
 
   private BootstrapElectionStore(
       Path file,
@@ -63,6 +64,10 @@ final class BootstrapElectionStore {
 
   String machine() {
     return machine;
+  }
+
+  Callers callers() {
+    return callers;
   }
 
   synchronized boolean isSettled() {

@@ -1,6 +1,8 @@
 package dev.swarm.node.bootstrap;
 
 import dev.swarm.core.bootstrap.PeerReplacement;
+import dev.swarm.core.bootstrap.PeerSurvey;
+import dev.swarm.core.bootstrap.VoterChange;
 import dev.swarm.v1.BootstrapMember;
 import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.v1.BootstrapSwarm;
@@ -43,7 +45,7 @@ public interface BootstrapNodeOperations {
 
   /**
    * Promotes the worker {@code nodeId} if the local node is a manager and the swarm has fewer than
-   * {@code most} managers.
+   * {@code most} managers. Does nothing if the leader follows the peer list by itself.
    */
   void promote(String nodeId, int most);
 
@@ -106,6 +108,13 @@ public interface BootstrapNodeOperations {
 
   /** Uses the present addresses of the swarm's managers. */
   default void follow(List<BootstrapMember> managers) {}
+
+  /**
+   * Takes the next {@link VoterChange} if the local manager leads. Returns whether there was one.
+   */
+  default boolean changeVoters(PeerSurvey survey) throws IOException {
+    return false;
+  }
 
   /** Runs the replacement if the local manager leads. */
   default void replace(PeerReplacement replacement) throws IOException {}

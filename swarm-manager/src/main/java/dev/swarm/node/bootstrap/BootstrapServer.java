@@ -152,6 +152,9 @@ final class BootstrapServer implements Closeable {
         BootstrapCodec.of(memory.machine(), answer, node.joinInfo()).toBuilder();
     if (!asked.getNodeId().isEmpty()) {
       node.askedBy(asked, from.getHostAddress());
+      if (options.isEmbedded()) {
+        memory.callers().record(asked);
+      }
       node.self().ifPresent(self -> reply.setMember(describe(self, asked.getNodeId())));
     }
     return reply.build();
@@ -160,6 +163,7 @@ final class BootstrapServer implements Closeable {
   private BootstrapMember describe(BootstrapMember self, String asker) {
     return self.toBuilder()
         .setCandidate(memory.isCandidate())
+        .addAllPeers(options.reportedPeers())
         .setReadmissionToken(node.readmissionToken(asker))
         .setAskerRemoved(node.hasRemoved(asker))
         .build();

@@ -3,14 +3,19 @@ package dev.swarm.node.bootstrap;
 import dev.swarm.core.bootstrap.PeerCensus;
 import dev.swarm.core.bootstrap.PeerCensus.Finding;
 import dev.swarm.core.bootstrap.PeerReplacement;
+import dev.swarm.core.bootstrap.PeerSurvey;
 import dev.swarm.core.bootstrap.Question;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapMember;
+import dev.swarm.v1.BootstrapQuestion;
+import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.SwarmException;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,13 +30,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a member in touch with the listed peers when they change their addresses or lose their
- * disks. It sends nothing while the node is connected and the managers are complete.
+ * disks. A daemon sends nothing while it is connected and the managers are complete. Among embedded
+ * copies, the leader and the listed workers keep asking, because the list can change.
  */
 final class PeerFollower {
   private static final Logger LOG = LoggerFactory.getLogger(PeerFollower.class);
 
   /** About 4 s, in which a swarm that has a quorum elects a leader. */
   private static final int ROUNDS_TO_CONFIRM = 4;
+
+  /** Limits how many names a member asks beyond its own list. */
+  private static final int OTHER_NAMES_MAX = 32;
 
   /** Whether the node stays a member, or why it must join again. */
   enum Outcome {
@@ -46,6 +55,7 @@ final class PeerFollower {
   private final Executor blocking;
   private final RandomGenerator random;
   private final SecretMismatches mismatches = new SecretMismatches();
+  private final CopyReadiness readiness;
   private Finding finding = Finding.NONE;
   private long rounds;
   private volatile Optional<String> warning = Optional.empty();
@@ -65,10 +75,11 @@ final class PeerFollower {
     this.node = node;
     this.blocking = blocking;
     this.random = random;
+    readiness = new CopyReadiness(options, NodeAddresses.hostname());
   }
 
   Outcome step() throws IOException {
-    BootstrapMember self = node.self().orElse(null);
+    BootstrapMember self = self().orElse(null);
     if (self == null) {
       return Outcome.STAYS;
     }
@@ -83,30 +94,35 @@ final class PeerFollower {
             || !hasAskedAs(manages)
             || finding != Finding.NONE
             || (!connected && !wasConnected)
-            || node.lacksManagers(options.peers().size());
+            || node.lacksManagers(options.peers().size())
+            || (options.isEmbedded() && followsList(self, manages));
     wasConnected = connected;
     if (!asks) {
       return Outcome.STAYS;
     }
+    BootstrapQuestion question =
+        BootstrapCodec.of(new Question.Look()).toBuilder()
+            .setNodeId(self.getNodeId())
+            .setClusterId(self.getClusterId())
+            .setMachine(memory.machine())
+            .addAllPeers(self.getPeersList())
+            .setNonce(random.nextLong())
+            .build();
     Map<HostPort, BootstrapAnswer> answers =
-        PeerAnswers.ask(
+        ask(
             options,
-            BootstrapCodec.of(new Question.Look()).toBuilder()
-                .setNodeId(self.getNodeId())
-                .setClusterId(self.getClusterId())
-                .setMachine(memory.machine())
-                .setNonce(random.nextLong())
-                .build(),
-            mismatches,
-            blocking);
+            self.getLeads()
+                ? question.toBuilder().setInvitation(node.joinInfo()).build()
+                : question);
     if (hasSwarmEnded(answers.values())) {
       return Outcome.SWARM_ENDED;
     }
-    List<BootstrapMember> members =
-        answers.values().stream()
-            .map(BootstrapAnswer::getMember)
-            .filter(member -> member.getClusterId().equals(self.getClusterId()))
-            .toList();
+    List<BootstrapMember> peers = List.copyOf(ownMembers(self, answers).values());
+    Map<String, BootstrapMember> byName = ownMembers(self, answers);
+    if (options.isEmbedded()) {
+      askOtherNames(self, question, byName);
+    }
+    Collection<BootstrapMember> members = byName.values();
     boolean restored =
         members.stream().anyMatch(member -> member.getGeneration() > memory.managedGeneration());
     if (options.isEmbedded() && members.stream().anyMatch(BootstrapMember::getAskerRemoved)) {
@@ -116,6 +132,11 @@ final class PeerFollower {
     if (options.isEmbedded() && restored && !manages) {
       memory.setCandidate(true); // a restore demotes all managers
     }
+    PeerSurvey survey = new PeerSurvey(self, byName);
+    if (!manages && survey.isListedAgain()) {
+      memory.setCandidate(true);
+    }
+    readiness.update(survey, connected, isAsked(), node.voters());
     askedAsManager = Optional.of(manages);
     members.stream()
         .filter(member -> !member.getReadmissionToken().isEmpty())
@@ -135,31 +156,95 @@ final class PeerFollower {
       // The move waits for a leader, which needs the next steps.
       move = CompletableFuture.runAsync(() -> moveTo(listed), blocking);
     }
-    Set<NodeId> candidates = ids(members.stream().filter(BootstrapMember::getCandidate));
+    if (self.getLeads() && node.changeVoters(survey)) {
+      return Outcome.STAYS;
+    }
+    Set<NodeId> candidates =
+        ids(peers.stream().filter(member -> member.getCandidate() && !survey.hasSeat(member)));
     if (!candidates.isEmpty()) {
-      node.replace(new PeerReplacement(options.peers().size(), ids(members.stream()), candidates));
+      node.replace(new PeerReplacement(options.peers().size(), ids(peers.stream()), candidates));
     }
     return Outcome.STAYS;
   }
 
+  private Optional<BootstrapMember> self() {
+    return node.self().map(self -> self.toBuilder().addAllPeers(options.reportedPeers()).build());
+  }
+
+  /** An invitation from another swarm's leader can be the only sign of a split. */
+  private boolean followsList(BootstrapMember self, boolean manages) {
+    return self.getLeads()
+        || !readiness.hasSettled()
+        || (manages
+            ? PeerCensus.isOutranked(self, memory.callers().withInvitations(List.of()))
+            : isAsked() || (memory.isCandidate() && readiness.mustVote()));
+  }
+
+  private boolean isAsked() {
+    return !memory.callers().questions().isEmpty();
+  }
+
+  private Map<HostPort, BootstrapAnswer> ask(Bootstrap peers, BootstrapQuestion question) {
+    return PeerAnswers.ask(peers, question, mismatches, blocking);
+  }
+
+  /** Adds the members that only other lists or the seats name, as while the list changes. */
+  private void askOtherNames(
+      BootstrapMember self, BootstrapQuestion question, Map<String, BootstrapMember> byName) {
+    Set<String> asked = new HashSet<>(self.getPeersList());
+    int most = asked.size() + OTHER_NAMES_MAX;
+    List<String> ofCallers =
+        memory.callers().questions().stream()
+            .filter(call -> self.getLeads() && call.getClusterId().equals(self.getClusterId()))
+            .flatMap(call -> call.getPeersList().stream())
+            .toList();
+    while (true) {
+      Stream<String> reported =
+          Stream.concat(Stream.of(self), byName.values().stream())
+              .flatMap(PeerSurvey::namesKnownTo);
+      List<String> next =
+          Stream.concat(reported, ofCallers.stream())
+              .distinct()
+              .filter(name -> !asked.contains(name))
+              .limit(most - asked.size())
+              .toList();
+      if (next.isEmpty()) {
+        return;
+      }
+      asked.addAll(next);
+      byName.putAll(ownMembers(self, ask(options.withPeers(next.stream()), question)));
+    }
+  }
+
+  private static Map<String, BootstrapMember> ownMembers(
+      BootstrapMember self, Map<HostPort, BootstrapAnswer> answers) {
+    Map<String, BootstrapMember> byName = new LinkedHashMap<>();
+    answers.forEach(
+        (name, answer) -> {
+          if (answer.getMember().getClusterId().equals(self.getClusterId())) {
+            byName.put(name.toString(), answer.getMember());
+          }
+        });
+    return byName;
+  }
+
+  private Finding census(BootstrapMember self, Collection<BootstrapAnswer> answers) {
+    return PeerCensus.isOutranked(self, memory.callers().withInvitations(answers))
+        ? Finding.OUTRANKED
+        : PeerCensus.decide(self, node.voters(), options.peers().size(), answers);
+  }
+
   private boolean hasSwarmEnded(Collection<BootstrapAnswer> answers) {
     // The node is described again, because it may have found a leader while it waited for answers.
-    Finding now =
-        node.self()
-            .map(self -> PeerCensus.decide(self, node.voters(), options.peers().size(), answers))
-            .orElse(Finding.NONE);
+    Finding now = self().map(self -> census(self, answers)).orElse(Finding.NONE);
     rounds = now == finding ? rounds + 1 : 1;
     finding = now;
+    readiness.setOutranked(now == Finding.OUTRANKED);
     if (now != Finding.NONE && rounds < ROUNDS_TO_CONFIRM) {
       return false;
     }
     if (options.isEmbedded() && now.endsSwarm()) {
-      LOG.warn(
-          "this node's swarm has no leader, and {}: stopping the tasks and joining the peers as a"
-              + " new node",
-          now == Finding.SUPERSEDED
-              ? "most bootstrap peers are in another swarm"
-              : "too many of its managers have lost their disks");
+      LOG.warn("{}: stopping the tasks and joining the peers as a new node", whyEnded(now));
       return true;
     }
     Optional<String> next = warningFor(now);
@@ -170,9 +255,19 @@ final class PeerFollower {
     return false;
   }
 
+  private static String whyEnded(Finding finding) {
+    if (finding == Finding.OUTRANKED) {
+      return "a bootstrap peer is in an earlier swarm that has a leader";
+    }
+    return "this node's swarm has no leader, and "
+        + (finding == Finding.SUPERSEDED
+            ? "most bootstrap peers are in another swarm"
+            : "too many of its managers have lost their disks");
+  }
+
   private static Optional<String> warningFor(Finding finding) {
     return switch (finding) {
-      case NONE -> Optional.empty();
+      case NONE, OUTRANKED -> Optional.empty();
       case SPLIT, SUPERSEDED ->
           Optional.of(
               "most bootstrap peers are in another swarm, so this node's tasks may run twice: to"
@@ -191,9 +286,14 @@ final class PeerFollower {
     return warning;
   }
 
+  CopyReadiness readiness() {
+    return readiness;
+  }
+
   /** Forgets the findings about a swarm that the node has left. */
   void reset() {
     askedAsManager = Optional.empty();
+    readiness.reset();
     finding = Finding.NONE;
     warning = Optional.empty();
   }

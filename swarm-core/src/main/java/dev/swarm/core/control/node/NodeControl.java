@@ -90,7 +90,7 @@ public final class NodeControl {
     if (old.meta().version() != request.getNodeVersion().getIndex()) {
       return Verdict.reject(Rejection.stale());
     }
-    Optional<Rejection> refused = roleChange(old, request.getSpec(), voters, draft);
+    Optional<Rejection> refused = refusalOfRoleChange(old, request.getSpec(), voters, draft);
     if (refused.isPresent()) {
       return Verdict.reject(refused.get());
     }
@@ -123,7 +123,8 @@ public final class NodeControl {
                 .build());
   }
 
-  private static Optional<Rejection> roleChange(
+  /** Returns why the node cannot get the desired role in {@code spec}, if it cannot. */
+  public static Optional<Rejection> refusalOfRoleChange(
       Node old, NodeSpec spec, Voters voters, Snapshot draft) {
     NodeRole before = old.spec().getDesiredRole();
     NodeRole after = spec.getDesiredRole();
