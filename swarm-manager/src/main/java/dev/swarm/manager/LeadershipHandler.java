@@ -26,7 +26,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Starts and stops leader-only work when leadership changes. A new leader initializes the cluster
@@ -41,6 +43,7 @@ final class LeadershipHandler implements CommitListener {
   private final LeaderChannel leader;
   private final LeaderGate gate;
   private final EventLoop events;
+  private final Supplier<CompletionStage<Void>> tokensRaised;
   private final Consumer<Throwable> errorHandler;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
@@ -57,6 +60,7 @@ final class LeadershipHandler implements CommitListener {
    * Creates a handler.
    *
    * @param events retries calls that wait for a leader
+   * @param tokensRaised completes once no outdated fencing token can be handed out
    * @param errorHandler receives an unexpected failure to commit a cluster's initialization or
    *     {@code --force-new-cluster}
    */
@@ -68,6 +72,7 @@ final class LeadershipHandler implements CommitListener {
       LeaderChannel leader,
       LeaderGate gate,
       EventLoop events,
+      Supplier<CompletionStage<Void>> tokensRaised,
       Consumer<Throwable> errorHandler) {
     this.requests = requests;
     this.options = options;
@@ -76,6 +81,7 @@ final class LeadershipHandler implements CommitListener {
     this.leader = leader;
     this.gate = gate;
     this.events = events;
+    this.tokensRaised = tokensRaised;
     this.errorHandler = errorHandler;
     forceNewClusterPending = options.forceNewCluster();
     health.setServing("Control", false);
@@ -200,6 +206,10 @@ final class LeadershipHandler implements CommitListener {
       return;
     }
     forceNewClusterPending = false;
+    var unused = tokensRaised.get().thenRun(this::serve);
+  }
+
+  private void serve() {
     synchronized (this) {
       if (!leads || closed) {
         return; // leadership was lost during the first commit

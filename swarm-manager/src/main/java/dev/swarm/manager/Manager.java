@@ -216,6 +216,7 @@ public final class Manager implements AutoCloseable {
             leader,
             gate,
             memberEvents,
+            this::tokensRaised,
             this::stopAfterFatalError);
     control.listen(leadershipHandler);
     confirmer = new LeadershipConfirmer(log.log()::leadership, control, clock);
@@ -280,6 +281,9 @@ public final class Manager implements AutoCloseable {
       log.ended().whenComplete(this::logEnded);
       log.onUnreachableCandidate(this::relocate);
       blocking.execute(this::keepMembership);
+      if (measured.isOn()) {
+        var unused = leadershipHandler.ready().thenRun(checkups.monitor()::start);
+      }
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
@@ -351,7 +355,8 @@ public final class Manager implements AutoCloseable {
   private List<GrpcService> services(FeatureContext context) {
     NodeServices nodes = new NodeServices(context, dispatcher, log);
     List<GrpcService> services = new ArrayList<>(nodes.forAgents(options, broker));
-    services.addAll(nodes.forManagers(health, images.storage(), checkups.own()));
+    services.addAll(
+        nodes.forManagers(health, images.storage(), checkups.own(), membership.coldStart()));
     ApiServices api =
         new ApiServices(
             context,
@@ -598,6 +603,10 @@ public final class Manager implements AutoCloseable {
     return link;
   }
 
+  private CompletionStage<Void> tokensRaised() {
+    return membership.coldStart().running();
+  }
+
   private CompletionStage<Void> caughtUp() {
     GrpcServers open = grpcServers;
     return open == null ? CompletableFuture.completedFuture(null) : open.caughtUp();
@@ -655,6 +664,15 @@ public final class Manager implements AutoCloseable {
   /** Returns the latest result of {@link #diagnose} or {@link #health}, if any. */
   public Optional<Diagnosis> lastDiagnosis() {
     return checkups.cluster().lastDiagnosis();
+  }
+
+  /**
+   * Returns the result of the periodic health check, which the first call starts if the manager has
+   * no metrics. Empty if no check has finished for a minute. Never blocks.
+   */
+  @PublicApi.Excluded
+  public Optional<Diagnosis> monitoredHealth() {
+    return checkups.monitor().latest();
   }
 
   /**

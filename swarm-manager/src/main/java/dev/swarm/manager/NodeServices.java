@@ -27,6 +27,7 @@ import dev.swarm.manager.image.ImageReplicasService;
 import dev.swarm.manager.image.ImageStorage;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.loop.FeatureContext;
+import dev.swarm.manager.members.ColdStartDetector;
 import dev.swarm.manager.members.ManagersService;
 import dev.swarm.manager.members.RoleKeeper;
 import dev.swarm.manager.servicelogs.LogBroker;
@@ -73,14 +74,20 @@ record NodeServices(FeatureContext context, Dispatcher dispatcher, ManagerRaftLo
 
   /** Returns the services for other managers. Health checks must work without a leader. */
   List<GrpcService> forManagers(
-      HealthService health, ImageStorage pushedImages, OwnCheckup ownCheckup) {
+      HealthService health,
+      ImageStorage pushedImages,
+      OwnCheckup ownCheckup,
+      ColdStartDetector coldStart) {
     ControlLoop control = context.control();
     return List.of(
         GrpcService.of(health, LOG_MEMBER, OF_NODES).onAnyManager(),
         GrpcService.of(new ImageReplicasService(pushedImages), LOG_MEMBER, OF_NODES).onAnyManager(),
         GrpcService.of(
                 new ManagerCheckupService(
-                    ownCheckup, () -> control.snapshot().index(), log::position),
+                    ownCheckup,
+                    () -> control.snapshot().index(),
+                    log::position,
+                    coldStart::continuity),
                 LOG_MEMBER,
                 OF_NODES)
             .onAnyManager(),

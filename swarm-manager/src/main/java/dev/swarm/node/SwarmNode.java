@@ -134,7 +134,10 @@ public final class SwarmNode implements AutoCloseable {
     Supplier<Channel> channel = this::clientChannel;
     client =
         SwarmClient.of(
-            version == ApplicationVersion.NONE ? channel : new ApplicationCopy(version, channel));
+                version == ApplicationVersion.NONE
+                    ? channel
+                    : new ApplicationCopy(version, channel))
+            .withMeasures(builder.measures);
     backupCodec = new BackupCodec(clock, random);
     EngineHost engine = EngineHost.of(builder.docker, NodeThreads::start);
     repositories =
@@ -855,7 +858,10 @@ public final class SwarmNode implements AutoCloseable {
       return this;
     }
 
-    /** Sets the receiver of the manager's metrics. By default, none are collected. */
+    /**
+     * Sets the receiver of the metrics of the manager, reconcilers and watches. By default, none
+     * are collected.
+     */
     public Builder measures(Measures receiver) {
       Arguments.notNull("receiver", receiver);
       measures = receiver;

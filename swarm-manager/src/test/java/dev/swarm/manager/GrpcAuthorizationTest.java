@@ -94,6 +94,7 @@ class GrpcAuthorizationTest {
       rows(
           """
           Health/Check ManagerCheckup/CheckManager ManagerCheckup/TellFeatureLevel
+          ManagerCheckup/GetContinuity
           Raft/RequestVote Raft/StartLeaderElection Raft/Heartbeat Raft/AppendEntries
           Raft/Heartbeats Raft/InstallSnapshot Raft/ReadSnapshot
           ImageReplicas/GetStoredBlob ImageReplicas/HoldImage ImageReplicas/ListStoredImages

@@ -94,6 +94,7 @@ class LeadershipHandlerTest {
         leader,
         new LeaderGate(() -> false, Optional::empty, events),
         events,
+        () -> CompletableFuture.completedFuture(null),
         faults::add);
   }
 

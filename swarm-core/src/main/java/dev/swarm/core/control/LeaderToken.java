@@ -1,11 +1,10 @@
 package dev.swarm.core.control;
 
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
-import dev.swarm.core.store.Generations;
+import dev.swarm.core.store.FencingTokens;
 import java.util.List;
 
 /** Issues a leader's fencing token. Like a task's, it derives from the index of a Raft entry. */
@@ -19,8 +18,6 @@ public final class LeaderToken {
   public static Decision<Long> issue() {
     return (draft, context) ->
         Verdict.accept(
-            List.of(NO_OP),
-            committed ->
-                Generations.absolute(committed, context.index()) * TaskInstance.TOKENS_PER_TASK);
+            List.of(NO_OP), committed -> FencingTokens.at(committed.cluster(), context.index()));
   }
 }

@@ -143,6 +143,9 @@ public final class FeatureLevel {
   /** The format version that adds who set a secret's or config's value, and who declined it. */
   public static final int DECLARED_VALUES = 11;
 
+  /** The format version in which fencing tokens rise after all managers have restarted. */
+  public static final int TOKEN_OFFSET = 11;
+
   private static final int KNOWN = RESUBMISSIONS;
 
   private FeatureLevel() {}

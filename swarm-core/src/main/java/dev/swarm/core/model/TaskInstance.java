@@ -14,4 +14,8 @@ public record TaskInstance(String id, Meta meta, InstanceInfo info) {
   public TaskInstance withMeta(Meta changed) {
     return new TaskInstance(id, changed, info);
   }
+
+  public TaskInstance withToken(long token) {
+    return new TaskInstance(id, meta, info.toBuilder().setFencingToken(token).build());
+  }
 }

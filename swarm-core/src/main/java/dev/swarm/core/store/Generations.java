@@ -74,9 +74,14 @@ public final class Generations {
    * start low, because some of Docker's clients hold them in 32 bits.
    */
   public static Start first(Instant now) {
+    return new Start(NEVER_RESTORED, 1, indexAt(now));
+  }
+
+  /** Returns the {@link #absolute} index that corresponds to a time. */
+  static long indexAt(Instant now) {
     long millis =
         Math.clamp(Duration.between(ORIGIN, now).toMillis(), 1, Integer.MAX_VALUE * 1000L);
-    return new Start(NEVER_RESTORED, 1, (millis << VERSION_BITS) / 1000);
+    return (millis << VERSION_BITS) / 1000;
   }
 
   /**

@@ -364,7 +364,7 @@ final class SnapshotEditor {
             StoredKinds.TASK_INSTANCES,
             TaskInstances.of(
                 task,
-                Generations.absolute(cluster, task.meta().version()),
+                FencingTokens.at(cluster, task.meta().version()),
                 service,
                 previous,
                 featureLevel())));

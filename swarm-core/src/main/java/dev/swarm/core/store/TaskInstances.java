@@ -26,17 +26,17 @@ final class TaskInstances {
   /**
    * Returns the values of {@code task}.
    *
-   * @param index the entry's absolute index, which rises across services, restores and swarms
+   * @param token the entry's fencing token, which rises across services, restores and swarms
    * @param previous the slot's latest task in the same run
    */
   static TaskInstance of(
-      Task task, long index, Service service, Optional<TaskInstance> previous, int featureLevel) {
+      Task task, long token, Service service, Optional<TaskInstance> previous, int featureLevel) {
     InstanceInfo.Builder info =
         previous.map(last -> last.info().toBuilder()).orElseGet(() -> newRun(task, service));
     info.setAttempt(info.getAttempt() + 1)
         .setShards(
             featureLevel < FeatureLevel.DECLARATIONS ? 0 : EmbeddedService.shards(service.spec()))
-        .setFencingToken(index * TaskInstance.TOKENS_PER_TASK);
+        .setFencingToken(token);
     return new TaskInstance(task.id().value(), Meta.NONE, info.build());
   }
 

@@ -17,13 +17,16 @@ import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.FencingTokens;
 import dev.swarm.core.store.StoredKinds;
 import docker.swarmkit.v1.InstanceInfo;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class EmbeddedSlotsTest {
@@ -176,5 +179,29 @@ class EmbeddedSlotsTest {
     cluster.report(old.getLast().id(), TaskState.SHUTDOWN);
     cluster.settle();
     assertSlots(1);
+  }
+
+  @Test
+  void coldStartRenewsTheTokensOfOnlyTheTasksThatHaveNotStarted() {
+    cluster.running(spec(2, false));
+    Task running = live().getFirst();
+    Task failed = live().getLast();
+    cluster.report(failed.id(), TaskState.FAILED);
+    cluster.settle();
+    Task waiting = live().getLast();
+    List<InstanceInfo> before = Stream.of(running, failed, waiting).map(this::instance).toList();
+
+    long index = cluster.snapshot().index() + 1;
+    Instant restart = Instant.parse("2030-01-01T00:00:00Z");
+    cluster.apply(FencingTokens.raise(cluster.snapshot(), index, restart).toArray(Change[]::new));
+
+    long raised = FencingTokens.at(cluster.snapshot().cluster(), index);
+    assertTrue(raised > before.get(2).getFencingToken());
+    assertEquals(
+        List.of(
+            before.get(0),
+            before.get(1),
+            before.get(2).toBuilder().setFencingToken(raised).build()),
+        Stream.of(running, failed, waiting).map(this::instance).toList());
   }
 }

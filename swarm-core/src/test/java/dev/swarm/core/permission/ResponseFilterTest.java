@@ -49,7 +49,7 @@ class ResponseFilterTest {
       Certificate.csr Cluster.blacklisted_certificates Cluster.encryption_key_lamport_clock
       Cluster.former_heartbeat_period Cluster.generation Task.instance Task.volume_claims
       Cluster.heartbeat_period_changed_at Cluster.index_offset Cluster.last_backup_at
-      Cluster.maintenance Cluster.restored_at
+      Cluster.maintenance Cluster.restored_at Cluster.token_offset
       Cluster.network_bootstrap_keys Cluster.unlock_keys ClusterSpec.acceptance_policy
       ConfigReference.runtime ConfigSpec.data ContainerSpec.args ContainerSpec.command
       ContainerSpec.privileges ContainerSpec.pull_options DataVersion.revoked_values

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 public final class HealthFeature {
   private final OwnCheckup own;
   private final Checkup cluster;
+  private final HealthMonitor monitor;
 
   public HealthFeature(
       FeatureContext context,
@@ -36,6 +37,11 @@ public final class HealthFeature {
             localChannel,
             context.clock(),
             context.blocking());
+    monitor = new HealthMonitor(cluster::diagnose, context.memberEvents(), context.clock());
+  }
+
+  public HealthMonitor monitor() {
+    return monitor;
   }
 
   public OwnCheckup own() {

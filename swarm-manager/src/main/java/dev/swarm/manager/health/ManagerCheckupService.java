@@ -5,6 +5,8 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.v1.CheckManagerRequest;
 import dev.swarm.v1.CheckManagerResponse;
+import dev.swarm.v1.GetContinuityRequest;
+import dev.swarm.v1.GetContinuityResponse;
 import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.TellFeatureLevelRequest;
 import dev.swarm.v1.TellFeatureLevelResponse;
@@ -21,9 +23,14 @@ public final class ManagerCheckupService extends ManagerCheckupGrpc.ManagerCheck
   private final OwnCheckup own;
   private final LongSupplier appliedIndex;
   private final Supplier<Optional<LogPosition>> position;
+  private final Supplier<GetContinuityResponse> continuity;
 
   public ManagerCheckupService(
-      OwnCheckup own, LongSupplier appliedIndex, Supplier<Optional<LogPosition>> position) {
+      OwnCheckup own,
+      LongSupplier appliedIndex,
+      Supplier<Optional<LogPosition>> position,
+      Supplier<GetContinuityResponse> continuity) {
+    this.continuity = continuity;
     this.own = own;
     this.appliedIndex = appliedIndex;
     this.position = position;
@@ -48,6 +55,13 @@ public final class ManagerCheckupService extends ManagerCheckupGrpc.ManagerCheck
   public void tellFeatureLevel(
       TellFeatureLevelRequest request, StreamObserver<TellFeatureLevelResponse> observer) {
     observer.onNext(TellFeatureLevelResponse.newBuilder().setKnown(FeatureLevel.known()).build());
+    observer.onCompleted();
+  }
+
+  @Override
+  public void getContinuity(
+      GetContinuityRequest request, StreamObserver<GetContinuityResponse> observer) {
+    observer.onNext(continuity.get());
     observer.onCompleted();
   }
 }

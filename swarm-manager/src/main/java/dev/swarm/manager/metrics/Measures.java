@@ -1,10 +1,13 @@
 package dev.swarm.manager.metrics;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.port.Cancellable;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 
 /**
- * Receives a manager's timing and size metrics. Called from any thread, including latency-critical
- * ones, so it must be fast and must not block or throw.
+ * Receives the metrics of a manager, and of reconcilers and watches. Called from any thread,
+ * including latency-critical ones, so it must be fast and must not block or throw.
  */
 @PublicApi
 public interface Measures {
@@ -38,8 +41,47 @@ public interface Measures {
     REPLACEMENT
   }
 
+  /** The numbers that a reconciler reports about its present state. */
+  enum ReconcilerCount {
+    /** Keys that are due, and whose call has not begun. */
+    QUEUED,
+    /** Calls that are running. */
+    RUNNING,
+    /** Calls that have run for 30 s. */
+    BLOCKED,
+    /** Keys whose last call failed. */
+    FAILING
+  }
+
   void took(Work work, long nanos);
 
   /** Records that a Raft entry of this size was applied. Called on every manager. */
   void applied(int bytes);
+
+  /**
+   * Adds a reconciler, until the result is cancelled.
+   *
+   * @param name the kind of its objects and the keys of its labels, such as {@code service:queue};
+   *     several reconcilers can have one name
+   * @param counts may be called at any time, from any thread
+   */
+  default Cancellable reconcilerStarted(String name, ToIntFunction<ReconcilerCount> counts) {
+    return () -> {};
+  }
+
+  /** Records a reconciler's call, unless a lost leadership or a close has interrupted it. */
+  default void reconciled(String name, long nanos, boolean failed) {}
+
+  /**
+   * Adds a watch, until the result is cancelled. Each reconciler has one too.
+   *
+   * @param kind of its objects, such as {@code service}
+   * @param stale whether the watch has had a listing, but is not current
+   */
+  default Cancellable watchStarted(String kind, BooleanSupplier stale) {
+    return () -> {};
+  }
+
+  /** Records that a watch is current again after it has lost its connection. */
+  default void watchReconnected(String kind) {}
 }

@@ -28,8 +28,9 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * Registers Micrometer gauges for cluster objects, counted on each scrape, and for the latest
- * health report. As in Docker Engine, the object counts are zero while no manager runs.
+ * Registers Micrometer gauges for cluster objects, counted on each scrape, and for the health
+ * report, which the manager then renews every few seconds. As in Docker Engine, the object counts
+ * are zero while no manager runs.
  */
 @PublicApi
 public final class ClusterGauges implements MeterBinder {
@@ -149,7 +150,7 @@ public final class ClusterGauges implements MeterBinder {
     return counted.byState()[state.ordinal()];
   }
 
-  /** These gauges are NaN before the first health report. */
+  /** These gauges are NaN without a recent health report. */
   private void health(MeterRegistry registry) {
     health(
         registry,
@@ -266,7 +267,7 @@ public final class ClusterGauges implements MeterBinder {
   }
 
   private Optional<Diagnosis> diagnosis() {
-    return manager.get().flatMap(Manager::lastDiagnosis);
+    return manager.get().flatMap(Manager::monitoredHealth);
   }
 
   private void services(
@@ -312,9 +313,8 @@ public final class ClusterGauges implements MeterBinder {
         "swarm.health." + name,
         description,
         () ->
-            manager
-                .get()
-                .flatMap(Manager::lastHealth)
+            diagnosis()
+                .map(Diagnosis::report)
                 .<Number>flatMap(report -> metric.apply(report).map(number -> number))
                 .orElse(Double.NaN));
   }

@@ -1,6 +1,7 @@
 package dev.swarm.manager.micrometer;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.manager.metrics.Measures;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -8,11 +9,14 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 
 /**
- * Records a manager's timers and counters in a Micrometer registry. In Prometheus, the metrics that
- * Docker Engine also exports have Docker's names.
+ * Records the metrics of a manager, reconcilers and watches in a Micrometer registry. In
+ * Prometheus, the metrics that Docker Engine also exports have Docker's names.
  */
 @PublicApi
 public final class MicrometerMeasures implements Measures {
@@ -48,10 +52,14 @@ public final class MicrometerMeasures implements Measures {
   };
 
   private final Map<Work, Timer> timers = new EnumMap<>(Work.class);
+  private final Map<String, ReconcilerMeters> reconcilers = new ConcurrentHashMap<>();
+  private final Map<String, WatchMeters> watches = new ConcurrentHashMap<>();
+  private final MeterRegistry registry;
   private final Counter entries;
   private final Counter bytes;
 
   public MicrometerMeasures(MeterRegistry registry) {
+    this.registry = registry;
     for (Work work : Work.values()) {
       timers.put(work, timer(registry, work));
     }
@@ -124,5 +132,33 @@ public final class MicrometerMeasures implements Measures {
   public void applied(int size) {
     entries.increment();
     bytes.increment(size);
+  }
+
+  @Override
+  public Cancellable reconcilerStarted(String name, ToIntFunction<ReconcilerCount> counts) {
+    return reconciler(name).add(counts);
+  }
+
+  @Override
+  public void reconciled(String name, long nanos, boolean failed) {
+    reconciler(name).record(nanos, failed);
+  }
+
+  private ReconcilerMeters reconciler(String name) {
+    return reconcilers.computeIfAbsent(name, key -> new ReconcilerMeters(registry, name, USUAL));
+  }
+
+  @Override
+  public Cancellable watchStarted(String kind, BooleanSupplier stale) {
+    return watch(kind).add(stale);
+  }
+
+  @Override
+  public void watchReconnected(String kind) {
+    watch(kind).reconnected();
+  }
+
+  private WatchMeters watch(String kind) {
+    return watches.computeIfAbsent(kind, key -> new WatchMeters(registry, kind));
   }
 }

@@ -3,6 +3,7 @@ package dev.swarm.node.client;
 import com.google.protobuf.Message;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.worker.api.PermissionDeniedException;
 import dev.swarm.worker.api.SwarmException;
@@ -51,6 +52,7 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
   private final Consumer<Event<T>> listener;
   private final CountDownLatch listed = new CountDownLatch(1);
   private final Thread thread = NodeThreads.factory("swarm-watch").newThread(this::run);
+  private volatile Cancellable metrics = () -> {};
   private volatile @Nullable SwarmException failure;
   private volatile Map<String, T> cache = new ConcurrentSkipListMap<>();
   private volatile long listingBytes;
@@ -67,6 +69,7 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
   }
 
   ObjectWatch<T> start() {
+    metrics = objects.connection.measures().watchStarted(objects.kind, this::isStale);
     thread.start();
     return this;
   }
@@ -87,6 +90,11 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
   @Override
   public boolean isCurrent() {
     return connected && !closed && !plus(confirmedAt, idleInterval().plus(GRACE)).isExpired();
+  }
+
+  /** A watch that waits for its first listing, as on a worker, has no outdated objects. */
+  private boolean isStale() {
+    return listed.getCount() == 0 && !isCurrent();
   }
 
   /** Whether a cached object may lack its derived fields. */
@@ -187,6 +195,9 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
     listingBytes = fresh.values().stream().mapToLong(Message::getSerializedSize).sum();
     listedAt = now();
     confirmedAt = start; // the process may have been paused since
+    if (!connected && listed.getCount() == 0) {
+      objects.connection.measures().watchReconnected(objects.kind);
+    }
     connected = true;
     listed.countDown();
     old.keySet().stream()
@@ -259,6 +270,7 @@ public final class ObjectWatch<T extends Message> implements ObjectCache<T>, Aut
   @Override
   public void close() {
     closed = true;
+    metrics.cancel();
     thread.interrupt();
   }
 }

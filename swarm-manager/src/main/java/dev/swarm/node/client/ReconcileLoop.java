@@ -5,10 +5,14 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.retry.Backoff;
 import dev.swarm.host.NodeThreads;
+import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
+import dev.swarm.manager.metrics.Measures;
+import dev.swarm.manager.metrics.Measures.ReconcilerCount;
 import dev.swarm.worker.api.SwarmException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +28,9 @@ import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class ReconcileLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReconcileLoop.class);
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofMinutes(1));
+  private static final Clock CLOCK = new SystemClock();
   private static final int CONCURRENCY = 4;
   private static final int THREADS_MAX = 1000;
   private static final int PENDING_MAX = 10_000;
@@ -59,6 +66,7 @@ public final class ReconcileLoop implements AutoCloseable {
     final String key;
     final Thread thread = NodeThreads.factory("swarm-reconcile").newThread(() -> run(this));
     Cancellable timer = () -> {}; // guarded by the loop
+    boolean begun; // guarded by the loop
     volatile boolean blocked;
     volatile boolean cancelled;
 
@@ -68,6 +76,8 @@ public final class ReconcileLoop implements AutoCloseable {
   }
 
   private final String name;
+  private final String metricsName;
+  private final Measures measures;
   private final ObjectWatch<?> watch;
   private final Handler handler;
   private final Callable<OptionalLong> confirmLeadership;
@@ -84,6 +94,7 @@ public final class ReconcileLoop implements AutoCloseable {
   private boolean active;
   private long listedUnder; // the token under which the cache was listed; 0 before the first call
 
+  private volatile Cancellable metrics = () -> {};
   private volatile boolean busy;
   private volatile boolean closed;
 
@@ -108,6 +119,11 @@ public final class ReconcileLoop implements AutoCloseable {
     watch = cache;
     name =
         objects.kind + "s" + (labels.isEmpty() ? "" : " with the labels " + new TreeMap<>(labels));
+    // The labels' values could be unlimited in number.
+    metricsName =
+        objects.kind
+            + (labels.isEmpty() ? "" : ":" + String.join(",", new TreeSet<>(labels.keySet())));
+    measures = objects.connection.measures();
     handler = (key, token) -> reconciler.reconcile(key, cache, token);
     this.confirmLeadership = confirmLeadership;
     timers =
@@ -133,6 +149,7 @@ public final class ReconcileLoop implements AutoCloseable {
       Callable<OptionalLong> confirmLeadership,
       Optional<EventLoop> clock) {
     ReconcileLoop loop = new ReconcileLoop(objects, labels, reconciler, confirmLeadership, clock);
+    loop.metrics = loop.measures.reconcilerStarted(loop.metricsName, loop::count);
     var unused = loop.watch.start();
     return loop;
   }
@@ -218,16 +235,26 @@ public final class ReconcileLoop implements AutoCloseable {
   private void run(Call call) {
     Requeue result = null;
     try {
-      long token = awaitToken(call);
-      result =
-          Objects.requireNonNull(
-              handler.reconcile(call.key, token), "the reconciler returned null");
+      result = reconcile(call, awaitToken(call));
     } catch (Throwable e) {
       if (!call.cancelled) {
         Callbacks.warn(LOG, "reconciling " + call.key + " failed, and will be retried", e);
       }
     } finally {
       finished(call, result);
+    }
+  }
+
+  private Requeue reconcile(Call call, long token) throws Exception {
+    long start = CLOCK.nanoTime();
+    Requeue result = null;
+    try {
+      result = handler.reconcile(call.key, token);
+      return Objects.requireNonNull(result, "the reconciler returned null");
+    } finally {
+      if (!call.cancelled) {
+        measures.reconciled(metricsName, CLOCK.nanoTime() - start, result == null);
+      }
     }
   }
 
@@ -251,6 +278,7 @@ public final class ReconcileLoop implements AutoCloseable {
     if (call.cancelled || token != listedUnder || !watch.isCurrent()) {
       return false;
     }
+    call.begun = true;
     call.timer = timers.schedule(SLOW_AFTER, () -> markSlow(call));
     return true;
   }
@@ -306,6 +334,19 @@ public final class ReconcileLoop implements AutoCloseable {
     delay.ifPresent(wait -> scheduled.put(key, timers.schedule(wait, () -> enqueue(key))));
   }
 
+  private synchronized int count(ReconcilerCount count) {
+    return switch (count) {
+      case QUEUED -> due.size() + calls(call -> !call.begun);
+      case RUNNING -> calls(call -> call.begun);
+      case BLOCKED -> calls(call -> call.blocked);
+      case FAILING -> backoffs.size();
+    };
+  }
+
+  private int calls(Predicate<Call> condition) {
+    return (int) running.values().stream().filter(condition).count();
+  }
+
   /** Returns the health problems. They omit keys and exceptions, which every viewer could read. */
   @PublicApi.Excluded
   public synchronized List<NodeCondition> conditions() {
@@ -333,6 +374,7 @@ public final class ReconcileLoop implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    metrics.cancel();
     watch.close();
     setActive(false);
     closeTimers.run();

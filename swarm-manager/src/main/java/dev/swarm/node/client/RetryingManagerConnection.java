@@ -4,6 +4,7 @@ import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.retry.Backoff;
 import dev.swarm.host.grpc.GrpcStatusText;
+import dev.swarm.manager.metrics.Measures;
 import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.manager.tls.RequestIds;
 import dev.swarm.v1.KeepData;
@@ -52,9 +53,11 @@ final class RetryingManagerConnection {
   private final Duration firstAttemptTimeout;
   private final KeepData keepData;
   private final Consumer<String> warningListener;
+  private final Measures measures;
 
   RetryingManagerConnection(Supplier<? extends Channel> manager, Duration timeout) {
-    this(manager, timeout, FIRST_ATTEMPT_TIMEOUT, KeepData.KEEP_DATA_NONE, LOG::warn);
+    this(
+        manager, timeout, FIRST_ATTEMPT_TIMEOUT, KeepData.KEEP_DATA_NONE, LOG::warn, Measures.NONE);
   }
 
   private RetryingManagerConnection(
@@ -62,12 +65,14 @@ final class RetryingManagerConnection {
       Duration timeout,
       Duration firstAttemptTimeout,
       KeepData keepData,
-      Consumer<String> warningListener) {
+      Consumer<String> warningListener,
+      Measures measures) {
     this.manager = manager;
     this.timeout = timeout;
     this.firstAttemptTimeout = firstAttemptTimeout;
     this.keepData = keepData;
     this.warningListener = warningListener;
+    this.measures = measures;
   }
 
   /** Gives each attempt time to send a large request, because a retry sends all of it again. */
@@ -77,21 +82,32 @@ final class RetryingManagerConnection {
         timeout,
         FIRST_ATTEMPT_TIMEOUT.plusSeconds(bytes / SLOW_UPLOAD_BYTES_PER_SECOND),
         keepData,
-        warningListener);
+        warningListener,
+        measures);
   }
 
   RetryingManagerConnection withTimeout(Duration timeout) {
     return new RetryingManagerConnection(
-        manager, timeout, FIRST_ATTEMPT_TIMEOUT, keepData, warningListener);
+        manager, timeout, FIRST_ATTEMPT_TIMEOUT, keepData, warningListener, measures);
   }
 
   RetryingManagerConnection withKeepData(KeepData keepData) {
     return new RetryingManagerConnection(
-        manager, timeout, firstAttemptTimeout, keepData, warningListener);
+        manager, timeout, firstAttemptTimeout, keepData, warningListener, measures);
   }
 
   RetryingManagerConnection withWarningListener(Consumer<String> listener) {
-    return new RetryingManagerConnection(manager, timeout, firstAttemptTimeout, keepData, listener);
+    return new RetryingManagerConnection(
+        manager, timeout, firstAttemptTimeout, keepData, listener, measures);
+  }
+
+  RetryingManagerConnection withMeasures(Measures receiver) {
+    return new RetryingManagerConnection(
+        manager, timeout, firstAttemptTimeout, keepData, warningListener, receiver);
+  }
+
+  Measures measures() {
+    return measures;
   }
 
   /** Returns the losses that a write must not cause. Fails if the leader might ignore them. */

@@ -5,6 +5,7 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.host.tls.UserCredential;
+import dev.swarm.manager.metrics.Measures;
 import dev.swarm.v1.DescribeRestoreRequest;
 import dev.swarm.v1.DescribeRestoreResponse;
 import dev.swarm.v1.FinishRestoreRequest;
@@ -177,6 +178,15 @@ public final class SwarmClient implements AutoCloseable {
   public SwarmClient withWarningListener(Consumer<String> listener) {
     Arguments.notNull("listener", listener);
     return new SwarmClient(retryingManagerConnection.withWarningListener(listener));
+  }
+
+  /**
+   * Returns a client that reports the metrics of its watches and reconcilers. A node's client
+   * already reports to the node's receiver.
+   */
+  public SwarmClient withMeasures(Measures receiver) {
+    Arguments.notNull("receiver", receiver);
+    return new SwarmClient(retryingManagerConnection.withMeasures(receiver));
   }
 
   /** Returns the operations on services. */

@@ -163,22 +163,12 @@ public final class NodeMetrics implements AutoCloseable {
             : List.of(
                 MultiGauge.Row.of(Tags.of("swarm_id", now.swarm(), "node_id", now.node()), 1)),
         true);
+    Optional<Diagnosis> health = now.manager().flatMap(Manager::monitoredHealth);
     services.ifPresent(
-        gauges ->
-            gauges.update(
-                now.manager()
-                    .flatMap(Manager::lastHealth)
-                    .map(report -> report.facts().services())
-                    .orElse(List.of())));
-    services.ifPresent(
-        gauges ->
-            gauges.updateProblems(
-                now.manager()
-                    .flatMap(Manager::lastDiagnosis)
-                    .map(Diagnosis::problems)
-                    .orElse(List.of())));
-    // A scrape starts a health check unless one is running. Scrapes show the last finished check.
-    now.manager().ifPresent(Manager::health);
+        gauges -> {
+          gauges.update(health.map(found -> found.report().facts().services()).orElse(List.of()));
+          gauges.updateProblems(health.map(Diagnosis::problems).orElse(List.of()));
+        });
     return registry.scrape();
   }
 

@@ -26,7 +26,7 @@ final class Failpoints {
    */
   private static final Pattern BACKGROUND =
       Pattern.compile(
-          "Heartbeats?|Assignments|List.*|Get(Node|Config|Cluster)|ReadIndex|CheckManager|ConfirmRead|CommitNothing|TellFeatureLevel");
+          "Heartbeats?|Assignments|List.*|Get(Node|Config|Cluster|Continuity)|ReadIndex|CheckManager|ConfirmRead|CommitNothing|TellFeatureLevel");
 
   /** A manager only forwards its other calls, or answers them for nodes that do not change. */
   private static final Pattern BETWEEN_MANAGERS =

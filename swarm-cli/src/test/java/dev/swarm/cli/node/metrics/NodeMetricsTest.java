@@ -122,6 +122,9 @@ class NodeMetricsTest {
   @ValueSource(strings = {"metrics/alerts.yml", "metrics/dashboard.json", "metrics.md"})
   void metricsNamedInTheDocsExist(String file) throws IOException {
     try (NodeMetrics metrics = metrics()) {
+      // Only an application has reconcilers and watches.
+      metrics.manager().reconciled("service", 1, false);
+      metrics.manager().watchReconnected("service");
       Set<String> there =
           found(SERIES, metrics.scrape() + scrapeServices(service("web", 3)) + scrapeProblem());
       // This metric is registered only after the first request.

@@ -8,6 +8,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.FencingTokens;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.HeldPaths;
@@ -41,7 +42,10 @@ public final class Restoration {
     Generations.Start start = Generations.after(kept, now);
     List<Change> changes = new ArrayList<>();
     kept.cluster()
-        .ifPresent(cluster -> changes.add(withOrchestrationPaused(start.storedIn(cluster), true)));
+        .map(
+            cluster ->
+                FencingTokens.afterRestore(start.storedIn(cluster), start.index(), kept, now))
+        .ifPresent(cluster -> changes.add(withOrchestrationPaused(cluster, true)));
     kept.nodes().stream()
         .sorted(Comparator.comparing(Node::id))
         .map(node -> awaited(node, at))

@@ -1,0 +1,96 @@
+package dev.swarm.core.store;
+
+import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskInstance;
+import dev.swarm.core.model.TaskState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Derives fencing tokens from Raft indexes. Swarms that share a database know nothing of each
+ * other, so the clock orders them: the swarm that started last has the highest tokens.
+ */
+public final class FencingTokens {
+  /** Fits one Raft entry. Further tasks get a higher token when they have been rejected once. */
+  private static final int RENEWED_MAX = 4000;
+
+  /** A smaller lead of a backup's tokens may come from the restoring machine's clock. */
+  private static final Duration FAR_AHEAD = Duration.ofDays(1);
+
+  /** Leaves 256 entries per second between two restores, and adds under a day to their lead. */
+  private static final int RESTORE_SLOWDOWN = 4096;
+
+  private FencingTokens() {}
+
+  /** Returns the token of the Raft entry {@code index}. */
+  public static long at(Optional<Cluster> cluster, long index) {
+    return position(cluster, index) * TaskInstance.TOKENS_PER_TASK;
+  }
+
+  private static long position(Optional<Cluster> cluster, long index) {
+    return Generations.absolute(cluster, index)
+        + cluster.map(stored -> stored.object().getTokenOffset()).orElse(0L);
+  }
+
+  /**
+   * Returns the changes that raise the tokens from the entry {@code index} on to those of a swarm
+   * that is created at the time {@code now}, unless they are higher. Tasks that have not started
+   * get such a token too.
+   */
+  public static List<Change> raise(Snapshot state, long index, Instant now) {
+    long lag = Generations.indexAt(now) - position(state.cluster(), index);
+    if (lag <= 0 || state.featureLevel() < FeatureLevel.TOKEN_OFFSET) {
+      return List.of();
+    }
+    Cluster cluster = state.cluster().orElseThrow();
+    Cluster raised = withOffset(cluster, cluster.object().getTokenOffset() + lag);
+    long token = at(Optional.of(raised), index);
+    List<Change> changes = new ArrayList<>(List.of(new Change.PutCluster(raised)));
+    unstarted(state)
+        .limit(RENEWED_MAX)
+        .map(old -> old.withToken(token))
+        .forEach(renewed -> changes.add(new Change.Put<>(StoredKinds.TASK_INSTANCES, renewed)));
+    return changes;
+  }
+
+  /** Takes only a slot's newest task, which must stay above the others. */
+  private static Stream<TaskInstance> unstarted(Snapshot state) {
+    return state.tasks().stream()
+        .filter(task -> task.isRunnable() && task.state().isBefore(TaskState.RUNNING))
+        .filter(task -> isNewest(state, task))
+        .flatMap(task -> state.table(StoredKinds.TASK_INSTANCES).find(task.id().value()).stream())
+        .sorted(Comparator.comparing(TaskInstance::id));
+  }
+
+  private static boolean isNewest(Snapshot state, Task task) {
+    List<TaskId> slot = state.slot(task.serviceId(), task.slot()).tasks();
+    return !slot.isEmpty() && slot.getLast().equals(task.id());
+  }
+
+  /**
+   * Returns {@code restored}, whose first Raft entry is {@code index}, with tokens above the
+   * backup's. If those are far ahead of the clock, a later restore still gets higher ones.
+   */
+  public static Cluster afterRestore(Cluster restored, long index, Snapshot backup, Instant now) {
+    if (backup.featureLevel() < FeatureLevel.TOKEN_OFFSET) {
+      return restored;
+    }
+    long first = Math.max(index, position(backup.cluster(), backup.index()) + 1);
+    if (first > Generations.indexAt(now.plus(FAR_AHEAD))) {
+      first += Generations.indexAt(now) / RESTORE_SLOWDOWN;
+    }
+    return withOffset(restored, first - index);
+  }
+
+  private static Cluster withOffset(Cluster cluster, long offset) {
+    return cluster.withObject(cluster.object().toBuilder().setTokenOffset(offset).build());
+  }
+}

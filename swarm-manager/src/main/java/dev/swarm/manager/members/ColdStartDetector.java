@@ -1,0 +1,161 @@
+package dev.swarm.manager.members;
+
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.FencingTokens;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.loop.CommitListener;
+import dev.swarm.v1.GetContinuityResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Raises the fencing tokens after a cold start, in which all managers were stopped together.
+ * Another swarm may have used the same database meanwhile.
+ *
+ * <p>A manager that starts asks the other voters whether they are part of a running swarm. If one
+ * is, so is this manager from then on. If none is, the leader raises the tokens. An election, a
+ * rolling restart or a regained quorum raises nothing, so it cannot make a stale swarm outbid the
+ * live one.
+ */
+public final class ColdStartDetector implements CommitListener {
+  private static final Duration RETRY = Duration.ofMillis(200);
+
+  private final ReplicatedLog log;
+  private final Requests requests;
+  private final EventLoop events;
+  private final Clock clock;
+  private final String self;
+  private final Function<Peer, CompletionStage<GetContinuityResponse>> ask;
+  private final CompletableFuture<Void> running = new CompletableFuture<>();
+  private Leadership leadership = new Leadership("", 0, false); // on the event loop
+  private boolean checking; // on the event loop
+
+  /** {@code ask} must complete or fail soon, because a new leader waits for it. */
+  ColdStartDetector(
+      ReplicatedLog log,
+      Requests requests,
+      EventLoop events,
+      Clock clock,
+      String self,
+      Function<Peer, CompletionStage<GetContinuityResponse>> ask) {
+    this.log = log;
+    this.requests = requests;
+    this.events = events;
+    this.clock = clock;
+    this.self = self;
+    this.ask = ask;
+  }
+
+  /** Completes once the tokens need no raise. A leader must not serve earlier. */
+  public CompletionStage<Void> running() {
+    return running.minimalCompletionStage();
+  }
+
+  /** Returns this manager's answer to another one. Thread-safe. */
+  public GetContinuityResponse continuity() {
+    return GetContinuityResponse.newBuilder()
+        .setRunning(running.isDone())
+        .setNowEpochMillis(clock.now().toEpochMilli())
+        .build();
+  }
+
+  @Override
+  public void committed(Snapshot snapshot, List<Delta> deltas) {}
+
+  @Override
+  public void leadership(Leadership now) {
+    // This includes a swarm that is about to be created.
+    if (now.self() && requests.snapshot().featureLevel() < FeatureLevel.TOKEN_OFFSET) {
+      running.complete(null);
+    }
+    if (!running.isDone()) {
+      events.execute(
+          () -> {
+            leadership = now;
+            check();
+          });
+    }
+  }
+
+  private void check() {
+    Leadership now = leadership;
+    if (running.isDone() || checking || now.leaderId().isEmpty()) {
+      return;
+    }
+    checking = true;
+    List<CompletableFuture<Optional<GetContinuityResponse>>> answers =
+        log.peers().stream()
+            .filter(peer -> !peer.id().equals(self))
+            .filter(peer -> now.self() || peer.id().equals(now.leaderId()))
+            .map(this::answerOf)
+            .toList();
+    var unused =
+        CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+            .thenCompose(
+                all -> {
+                  if (running.isDone() || !now.self()) {
+                    return CompletableFuture.completedFuture(null);
+                  }
+                  return raise(answers.stream().flatMap(answer -> answer.join().stream()));
+                })
+            .whenComplete((done, failure) -> checked(failure));
+  }
+
+  private CompletableFuture<Optional<GetContinuityResponse>> answerOf(Peer peer) {
+    return ask.apply(peer)
+        .thenApply(
+            answer -> {
+              if (answer.getRunning()) {
+                running.complete(null);
+              }
+              return Optional.of(answer);
+            })
+        .exceptionally(unreachable -> Optional.empty())
+        .toCompletableFuture();
+  }
+
+  private CompletionStage<Void> raise(Stream<GetContinuityResponse> others) {
+    List<Long> clocks =
+        Stream.concat(Stream.of(continuity()), others)
+            .map(GetContinuityResponse::getNowEpochMillis)
+            .sorted()
+            .toList();
+    // The lower median, because tokens from a future date can never be lowered again.
+    Instant now = Instant.ofEpochMilli(clocks.get((clocks.size() - 1) / 2));
+    return requests
+        .submit(
+            (draft, context) ->
+                Verdict.accept(FencingTokens.raise(draft, context.index(), now), state -> state))
+        .thenRun(() -> running.complete(null));
+  }
+
+  private void checked(@Nullable Throwable failure) {
+    if (failure != null && !(failure.getCause() instanceof RejectedException)) {
+      running.complete(null); // the control loop has logged its internal error, or has stopped
+    }
+    if (!running.isDone()) {
+      events.schedule(
+          RETRY,
+          () -> {
+            checking = false;
+            check();
+          });
+    }
+  }
+}
