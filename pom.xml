@@ -92,6 +92,10 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <micrometer.version>1.17.4</micrometer.version>
+    <!-- Not in dependencyManagement, because this BOM must not select an application's Spring. -->
+    <spring-boot.version>4.1.0</spring-boot.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring.version>7.0.8</spring.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>

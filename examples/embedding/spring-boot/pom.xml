@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A node in a Spring Boot application. After "mvn package": java -jar target/greeter.jar -->
+<!-- A sharded worker on Spring Boot. See docs/spring-boot.md. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>
@@ -23,6 +23,10 @@
       <artifactId>spring-boot-starter-web</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.swarm</groupId>
       <artifactId>swarm-manager</artifactId>
       <version>${swarm.version}</version>
@@ -30,7 +34,7 @@
   </dependencies>
 
   <build>
-    <finalName>greeter</finalName>
+    <finalName>worker</finalName>
     <plugins>
       <plugin>
         <groupId>org.springframework.boot</groupId>

@@ -653,6 +653,18 @@ class ArchitectureTest {
   }
 
   @Test
+  void onlyTheSpringPackageUsesSpringAndNoOtherPackageUsesIt() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.swarm.node.spring")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("org.springframework..", "dev.swarm.node.spring")
+        .because("Spring is an optional dependency")
+        .check(imported);
+  }
+
+  @Test
   void onlyTheCliAndTheTestKitDependOnTheNodePackage() {
     noClasses()
         .that()

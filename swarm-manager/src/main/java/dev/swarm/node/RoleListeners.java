@@ -23,6 +23,10 @@ final class RoleListeners {
   }
 
   Cancellable add(Consumer<LocalRole> listener) {
+    return add(listener, versioned);
+  }
+
+  Cancellable add(Consumer<LocalRole> listener, boolean retried) {
     Object key = new Object();
     Consumer<LocalRole> recording =
         role -> {
@@ -37,7 +41,7 @@ final class RoleListeners {
     return RoleWatcher.start(
         node::role,
         () -> node.phase() == NodePhase.CLOSED,
-        versioned ? recording : listener,
+        retried ? recording : listener,
         () -> failing.contains(key),
         () -> failing.remove(key));
   }

@@ -111,6 +111,7 @@ public final class SwarmNode implements AutoCloseable {
   private final RoleListeners roleListeners;
   private final Optional<Bootstrap> bootstrap;
   private final Path dataDir;
+  private final List<Supplier<Workload>> workloads;
   private final NodeReconcilers reconcilers = new NodeReconcilers(this);
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile Optional<AutomaticSwarmBootstrapper> bootstrapper = Optional.empty();
@@ -118,6 +119,7 @@ public final class SwarmNode implements AutoCloseable {
   private SwarmNode(Builder builder) throws IOException {
     bootstrap = builder.bootstrap;
     dataDir = builder.dataDir;
+    workloads = List.copyOf(builder.workloads);
     long version = builder.config.version();
     roleListeners = new RoleListeners(this, version != ApplicationVersion.NONE);
     List<Supplier<List<NodeCondition>>> conditions =
@@ -171,8 +173,12 @@ public final class SwarmNode implements AutoCloseable {
    * If that fails, {@link #status} reports the reason.
    */
   public void resume() throws IOException {
+    var declarer = new WorkloadDeclarer(this, workloads.stream().map(Supplier::get).toList());
     adoption.recover();
     lifecycle.resume();
+    if (!workloads.isEmpty()) {
+      var unused = roleListeners.add(declarer, true);
+    }
     if (bootstrap.isPresent()) {
       SecureRandom random = new SecureRandom();
       bootstrapper =
@@ -220,6 +226,12 @@ public final class SwarmNode implements AutoCloseable {
    */
   public boolean isReady() {
     return readiness.obstacle().isEmpty();
+  }
+
+  /** Returns the reason while this node {@linkplain #isReady is not ready}. Does not block. */
+  @PublicApi.Excluded
+  public Optional<String> whyNotReady() {
+    return readiness.obstacle();
   }
 
   /**
@@ -755,6 +767,7 @@ public final class SwarmNode implements AutoCloseable {
     private final Path dataDir;
     private final NodeConfig config;
     private final List<Engine> engines = new ArrayList<>();
+    private final List<Supplier<Workload>> workloads = new ArrayList<>();
     private DockerRuntime docker = DockerRuntime.withoutEngine().build();
     private Consumer<String> adoptionCheckpoint = unused -> {};
     private Optional<Bootstrap> bootstrap = Optional.empty();
@@ -785,6 +798,24 @@ public final class SwarmNode implements AutoCloseable {
     public Builder engineFactory(EngineFactory factory) {
       Arguments.notNull("factory", factory);
       config.addEngineFactory(factory);
+      return this;
+    }
+
+    /**
+     * Lets the node run a workload's tasks, and declare its service as soon as the node is a
+     * manager. The tasks stop when the node is closed.
+     */
+    public Builder workload(Workload workload) {
+      Arguments.notNull("workload", workload);
+      return deferredWorkload(() -> workload);
+    }
+
+    /** Like {@link #workload}, for one that is first needed in {@link SwarmNode#resume}. */
+    @PublicApi.Excluded
+    public Builder deferredWorkload(Supplier<Workload> workload) {
+      Arguments.notNull("workload", workload);
+      config.addEngineFactory((nodeId, directory) -> workload.get().newEngine());
+      workloads.add(workload);
       return this;
     }
 

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Starts real nodes on loopback ports, and closes them in reverse order. */
-final class EmbeddedNodes implements AutoCloseable {
+public final class EmbeddedNodes implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final Path directory;
@@ -86,7 +86,7 @@ final class EmbeddedNodes implements AutoCloseable {
     }
   }
 
-  static void await(String description, Callable<Boolean> condition) {
+  public static void await(String description, Callable<Boolean> condition) {
     long start = System.nanoTime();
     @Nullable Exception last = null;
     while (System.nanoTime() - start < TIMEOUT.toNanos()) {
@@ -106,7 +106,9 @@ final class EmbeddedNodes implements AutoCloseable {
   static ProcessBuilder childJvm(Class<?> main, String... arguments) {
     String classPath =
         Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> !entry.matches(".*/(jetty|micrometer|AmazonCorretto\\w+)-[^/]*\\.jar"))
+            .filter(
+                entry ->
+                    !entry.matches(".*/(jetty|micrometer|spring|AmazonCorretto\\w+)-[^/]*\\.jar"))
             .collect(Collectors.joining(File.pathSeparator));
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -85,6 +85,7 @@ class NullArgumentsTest {
               Specs.container("web", "nginx"),
               Specs.overlay("net"),
               Specs.stack(),
+              Workload.singleton("report", task -> {}),
               JoinRequest.of(""),
               InitRequest.of(""),
               AdoptRequest.defaults(),
@@ -98,7 +99,12 @@ class NullArgumentsTest {
       }
     }
     for (Class<?> type :
-        List.of(Specs.class, ComposeFile.class, DockerRuntime.class, SimpleEngine.class)) {
+        List.of(
+            Specs.class,
+            ComposeFile.class,
+            DockerRuntime.class,
+            SimpleEngine.class,
+            Workload.class)) {
       check(type, null, unchecked);
     }
     assertEquals(List.of(), unchecked);

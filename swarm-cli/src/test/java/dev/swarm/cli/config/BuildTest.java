@@ -19,7 +19,6 @@ class BuildTest {
     "pom.xml, <version>%s</version>",
     "examples/embedding/pom.xml, <swarm.version>%s<",
     "examples/embedding/spring-boot/pom.xml, <swarm.version>%s<",
-    "swarm-cli/src/test/resources/embedding/spring-boot-3.xml, <swarm.version>%s<",
     "docs/embedding.md, <version>%s</version>",
     "CHANGELOG.md, '## %s'"
   })

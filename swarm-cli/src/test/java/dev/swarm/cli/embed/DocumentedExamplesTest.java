@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,6 +36,8 @@ class DocumentedExamplesTest {
   void embeddingDocsMatchExampleProjectSources() throws IOException {
     assertEquals(
         List.of(
+            example("cluster", "OneTask"),
+            example("cluster", "Shards"),
             example("cluster", "TwoNodes"),
             example("worker", "JoinAsWorker"),
             example("cluster", "com/example/GreeterEngine"),
@@ -49,6 +52,16 @@ class DocumentedExamplesTest {
     assertTrue(example.lines().count() <= 25, example);
     for (String block : javaBlocks("README.md")) {
       assertTrue(example.contains(block), block);
+    }
+  }
+
+  @Test
+  void springGuideShowsTheWholeExampleWhichHasAtMost30Lines() throws IOException {
+    String example = example("spring-boot", "com/example/boot/WorkerApplication");
+    assertEquals(List.of(example), javaBlocks("docs/spring-boot.md"));
+    assertTrue(example.lines().count() <= 30, example);
+    try (Stream<Path> files = Files.walk(ROOT.resolve("examples/embedding/spring-boot/src"))) {
+      assertEquals(1, files.filter(file -> file.toString().endsWith(".java")).count());
     }
   }
 }

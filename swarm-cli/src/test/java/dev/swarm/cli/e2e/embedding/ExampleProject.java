@@ -1,10 +1,13 @@
 package dev.swarm.cli.e2e.embedding;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.NeedsJdk21;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.manager.Manager;
 import dev.swarm.worker.Worker;
+import dev.swarm.worker.api.SwarmVersion;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.net.URI;
@@ -26,6 +29,17 @@ import org.slf4j.Logger;
  */
 final class ExampleProject {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final Path RESOURCES = Path.of("src/test/resources/embedding");
+  private static final String NETTY_BOM =
+      """
+      <dependencyManagement><dependencies><dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>4.2.22.Final</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency></dependencies></dependencyManagement>
+      """;
   private static final Duration BUILD_LIMIT = Duration.ofMinutes(9);
   private static final String SHORT_LIVED_JVM = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
@@ -46,7 +60,7 @@ final class ExampleProject {
               "swarm-manager",
               "swarm-manager",
               Manager.class,
-              "dev/swarm/(manager|node|testkit)|META-INF/services/org.apache.ratis"));
+              "dev/swarm/(manager|node|testkit)|META-INF/(services/org.apache.ratis|spring)"));
 
   private final Path project;
 
@@ -55,14 +69,17 @@ final class ExampleProject {
   }
 
   /**
-   * Compiles and tests the example, except the module of {@link CopiesExampleIT}.
+   * Compiles and tests the example, except the modules of {@link CopiesExampleIT} and {@link
+   * SpringBootExampleIT}.
    *
-   * @param packages whether to build the shaded jar and the Spring Boot modules too
+   * @param packages whether to build the shaded jar and release 0.3.0's Spring Boot example too
    */
   static ExampleProject build(Path directory, boolean packages) throws IOException {
     return build(
         directory,
-        packages ? List.of("-pl", "!copies", "package") : List.of("-pl", "cluster,worker", "test"));
+        packages
+            ? List.of("-pl", "!copies,!spring-boot,!spring-boot-3", "package")
+            : List.of("-pl", "cluster,worker", "test"));
   }
 
   /** Runs Maven with these goals and options. */
@@ -71,13 +88,14 @@ final class ExampleProject {
     linkThirdPartyArtifacts(repository);
     install(repository.resolve("dev/swarm"));
     Path project = directory.resolve("project");
-    Path sources = ROOT.resolve("examples/embedding");
-    for (Path file : files(sources, "(?!(.*/)?target/).*")) {
-      copy(sources.resolve(file), project.resolve(file));
-    }
-    for (String module : List.of("boot-bom-first", "oldest-libraries", "spring-boot-3")) {
+    copySources(ROOT.resolve("examples/embedding"), project);
+    for (String module : List.of("boot-bom-first", "oldest-libraries")) {
+      copy(RESOURCES.resolve(module + ".xml"), project.resolve(module, "pom.xml"));
       addModule(project, module);
     }
+    addReleasedBootExample(project);
+    addBoot3Variant(project, "spring-boot");
+    addBoot3Variant(project, "released-boot");
     List<String> maven =
         new ArrayList<>(List.of("mvn", "-B", "-q", "-Dmaven.repo.local=" + repository));
     maven.addAll(List.of("-f", "" + project));
@@ -108,11 +126,40 @@ final class ExampleProject {
     return JavaCommand.onJava21(JavaCommand.command(classPath(module), mainClassAndArguments));
   }
 
+  /** Adds the Spring Boot example of release 0.3.0, which has its own node, on this build. */
+  private static void addReleasedBootExample(Path project) throws IOException {
+    Path module = project.resolve("released-boot");
+    copySources(RESOURCES.resolve("released-boot"), module);
+    editPom(module, "<swarm.version>0.3.0<", "<swarm.version>" + SwarmVersion.CURRENT + "<");
+    editPom(module, "<artifactId>spring-boot<", "<artifactId>released-boot<");
+    addModule(project, "released-boot");
+  }
+
+  /** Adds a copy of a module on Spring Boot 3.5, with Netty's BOM as the guide says. */
+  private static void addBoot3Variant(Path project, String name) throws IOException {
+    Path module = project.resolve(name + "-3");
+    copySources(project.resolve(name), module);
+    editPom(module, "<artifactId>" + name + "<", "<artifactId>" + name + "-3<");
+    editPom(module, "<version>4.1.0<", "<version>3.5.16<");
+    editPom(module, "</properties>", "</properties>" + NETTY_BOM);
+    addModule(project, name + "-3");
+  }
+
   private static void addModule(Path project, String name) throws IOException {
-    copy(Path.of("src/test/resources/embedding", name + ".xml"), project.resolve(name, "pom.xml"));
-    Path pom = project.resolve("pom.xml");
-    String modules = "<module>" + name + "</module></modules>";
-    Files.writeString(pom, Files.readString(pom).replace("</modules>", modules));
+    editPom(project, "</modules>", "<module>" + name + "</module></modules>");
+  }
+
+  private static void editPom(Path module, String text, String replacement) throws IOException {
+    Path pom = module.resolve("pom.xml");
+    String content = Files.readString(pom);
+    assertTrue(content.contains(text), pom + " lacks " + text);
+    Files.writeString(pom, content.replace(text, replacement));
+  }
+
+  private static void copySources(Path from, Path to) throws IOException {
+    for (Path file : files(from, "(?!(.*/)?target/).*")) {
+      copy(from.resolve(file), to.resolve(file));
+    }
   }
 
   private static void linkThirdPartyArtifacts(Path repository) throws IOException {

@@ -23,6 +23,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -111,9 +112,10 @@ final class ExampleProjectIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"spring-boot", "spring-boot-3"})
+  @ValueSource(strings = {"released-boot", "released-boot-3"})
   @FullSuiteOnly
-  void springBootJarRunsAJobAndStops(String module, @TempDir Path directory) throws Exception {
+  void releasedSpringBootExampleRunsAJobAndStops(String module, @TempDir Path directory)
+      throws Exception {
     int port = FreePorts.port();
     Path log = directory.resolve("boot.log");
     List<String> command =
@@ -190,6 +192,20 @@ final class ExampleProjectIT {
   void modularWorkerNeedsNoAddedModules(@TempDir Path directory) throws Exception {
     Path classes = directory.resolve("classes");
     assertWorkerRunsAJob(WorkerPackaging.modular(project.classPath("worker"), classes), directory);
+  }
+
+  @Test
+  void neitherAPlainProgramNorTheDistributionGetsAJarForSpring() throws IOException {
+    List<String> jars = new ArrayList<>(List.of(project.classPath("cluster").split(":")));
+    assertFalse(jars.stream().anyMatch(jar -> jar.contains("/micrometer-")), jars::toString);
+    try (Stream<Path> files = Files.walk(Path.of(System.getProperty("swarm.e2e.home")))) {
+      files.map(Path::toString).forEach(jars::add);
+    }
+    assertEquals(
+        List.of(),
+        jars.stream()
+            .filter(jar -> jar.matches(".*/(spring|commons-logging)-[^/]*[.]jar"))
+            .toList());
   }
 
   @Test

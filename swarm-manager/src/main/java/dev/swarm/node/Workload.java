@@ -1,0 +1,139 @@
+package dev.swarm.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.core.Arguments;
+import dev.swarm.core.PublicApi;
+import dev.swarm.core.Sha256;
+import dev.swarm.core.control.NameRules;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.node.client.ServiceBuilder;
+import dev.swarm.node.client.Specs;
+import dev.swarm.node.client.SwarmClient;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.SimpleEngine;
+import docker.swarmkit.v1.SecretSpec;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Code that the copies of an application divide among themselves: a service and its engine in one.
+ * Give every copy the same workloads, with {@link SwarmNode.Builder#workload}. Immutable.
+ *
+ * <p>Each task runs on one copy at a time. A copy without a leader for 15 s interrupts its tasks,
+ * and their replacements wait for that. A task that returns or throws starts again. After a long
+ * pause of its JVM, a task can still run twice, so guard its writes with its fencing token.
+ */
+@PublicApi
+public final class Workload {
+  private static final Duration DISCONNECT_LIMIT = Duration.ofSeconds(15);
+
+  private final String name;
+  private final SimpleEngine.Body body;
+  private final Consumer<ServiceBuilder> settings;
+  private final Map<String, ByteString> secrets;
+
+  private Workload(
+      String name,
+      SimpleEngine.Body body,
+      Consumer<ServiceBuilder> settings,
+      Map<String, ByteString> secrets) {
+    this.name = name;
+    this.body = body;
+    this.settings = settings;
+    this.secrets = secrets;
+  }
+
+  /**
+   * Returns a workload with one task.
+   *
+   * @param name the service's name
+   * @throws IllegalArgumentException if no service can have that name
+   */
+  public static Workload singleton(String name, SimpleEngine.Body body) {
+    Arguments.notNull("name", name, "body", body);
+    require(NameRules.dnsLabel("service", name));
+    return new Workload(name, body, service -> service.replicas(1), Map.of());
+  }
+
+  /**
+   * Returns a workload with one task for each shard. A task's {@code slot()} is its shard, from 1
+   * to {@code shards()}.
+   *
+   * @param name the service's name
+   * @throws IllegalArgumentException if no service can have that name, or there is no shard
+   */
+  public static Workload sharded(String name, int shards, SimpleEngine.Body body) {
+    Arguments.notNull("name", name, "body", body);
+    if (shards < 1) {
+      throw new IllegalArgumentException("a workload needs at least one shard, but has " + shards);
+    }
+    return singleton(name, body).withService(service -> service.replicas(shards).sharded());
+  }
+
+  /**
+   * Gives the tasks a secret, which they read with {@code secret(name)}. If a copy starts with
+   * another value, the tasks restart with that value.
+   *
+   * @throws IllegalArgumentException if the name is invalid, or the value is empty
+   */
+  public Workload withSecret(String name, String value) {
+    Arguments.notNull("name", name, "value", value);
+    require(NameRules.fileName("secret", name));
+    if (value.isEmpty()) {
+      throw new IllegalArgumentException("the secret '" + name + "' must not be empty");
+    }
+    Map<String, ByteString> all = new LinkedHashMap<>(secrets);
+    all.put(name, ByteString.copyFrom(value, UTF_8));
+    return new Workload(this.name, body, settings.andThen(service -> service.secret(name)), all);
+  }
+
+  /** Sets other fields of the service, such as its payload, constraints or schedule. */
+  public Workload withService(Consumer<ServiceBuilder> edit) {
+    Arguments.notNull("edit", edit);
+    return new Workload(name, body, settings.andThen(edit), secrets);
+  }
+
+  String name() {
+    return name;
+  }
+
+  Engine newEngine() {
+    return SimpleEngine.of(runtime(), body);
+  }
+
+  private ServiceBuilder service() {
+    ServiceBuilder service = Specs.generic(name, runtime(), "").stopOnDisconnect(DISCONNECT_LIMIT);
+    settings.accept(service);
+    return service;
+  }
+
+  void declare(SwarmClient swarm) {
+    secrets.forEach(
+        (secret, value) -> {
+          SecretSpec.Builder spec = SecretSpec.newBuilder().setData(value);
+          spec.getAnnotationsBuilder().setName(secret);
+          var unused = swarm.secrets().apply(spec.build(), false);
+        });
+    var unused = swarm.services().declareChanges(service());
+  }
+
+  /**
+   * Part of the stored spec, so it must never change. Some service names are not valid runtimes.
+   */
+  private String runtime() {
+    return NameRules.runtime(name).isEmpty()
+        ? name
+        : "workload" + Sha256.hex(name).substring(0, 16);
+  }
+
+  private static void require(Optional<Rejection> problem) {
+    if (problem.isPresent()) {
+      throw new IllegalArgumentException(problem.get().message());
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package dev.swarm.node;
+
+import static dev.swarm.node.EmbeddedNodes.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.engine.SimpleEngine;
+import dev.swarm.worker.engine.TaskContext;
+import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.TaskState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WorkloadTest {
+  private final EmbeddedNodes nodes;
+  private final Queue<String> running = new ConcurrentLinkedQueue<>();
+
+  WorkloadTest(@TempDir Path directory) {
+    nodes = new EmbeddedNodes(directory);
+  }
+
+  @AfterEach
+  void closeNodes() {
+    nodes.close();
+  }
+
+  private SimpleEngine.Body recording(Function<TaskContext, String> description) {
+    return task -> {
+      String entry = description.apply(task);
+      running.add(entry);
+      try {
+        new CountDownLatch(1).await();
+      } finally {
+        running.remove(entry);
+      }
+    };
+  }
+
+  private void awaitRunning(String... expected) {
+    await(
+        List.of(expected) + " run",
+        () -> running.stream().sorted().toList().equals(List.of(expected)));
+  }
+
+  private SwarmNode start(String name, Workload... workloads) throws IOException {
+    SwarmNode.Builder builder = nodes.builder(name);
+    List.of(workloads).forEach(builder::workload);
+    return nodes.start(builder);
+  }
+
+  @Test
+  void singletonMovesWhenItsCopyCloses() throws IOException {
+    SwarmNode a = start("a", Workload.singleton("nightly-report", recording(task -> "a")));
+    SwarmNode b = start("b", Workload.singleton("nightly-report", recording(task -> "b")));
+    a.init(nodes.address("a"));
+    awaitRunning("a");
+    var spec = a.client().services().get("nightly-report").getSpec();
+    assertTrue(OnDisconnect.of(spec.getAnnotations()).isPresent());
+
+    String token = a.client().joinTokens().worker();
+    EmbeddedNodes.join(() -> b.join(token, nodes.address("a")), b::status);
+    a.client().nodes().setAvailability(a.id(), Availability.DRAIN);
+    awaitRunning("b");
+    a.client().nodes().setAvailability(a.id(), Availability.ACTIVE);
+
+    b.close();
+    assertFalse(running.contains("b"));
+    awaitRunning("a");
+    assertEquals(
+        List.of(),
+        a.client().tasks().list().stream()
+            .filter(task -> task.getStatus().getState() == TaskState.RUNNING)
+            .filter(task -> !task.getNodeId().equals(a.id()))
+            .toList());
+  }
+
+  @Test
+  void restartWithOtherShardsAndAnotherSecretChangesTheTasks() throws IOException {
+    SimpleEngine.Body body =
+        recording(
+            task -> task.slot() + "/" + task.shards() + new String(task.secret("key"), UTF_8));
+    try (SwarmNode node = start("a", Workload.sharded("billing", 2, body).withSecret("key", "x"))) {
+      node.init(nodes.address("a"));
+      awaitRunning("1/2x", "2/2x");
+    }
+    try (var unused = start("a", Workload.sharded("billing", 2, body).withSecret("key", "y"))) {
+      awaitRunning("1/2y", "2/2y");
+    }
+    start("a", Workload.sharded("billing", 3, body).withSecret("key", "y"));
+    awaitRunning("1/3y", "2/3y", "3/3y");
+  }
+
+  @Test
+  void rejectedWorkloadIsRetriedAndDoesNotHoldUpTheOthers() throws IOException {
+    Workload waiting =
+        Workload.singleton("waiting", recording(task -> "waiting"))
+            .withService(service -> service.secret("late"));
+    SwarmNode node = start("a", waiting, Workload.singleton("db", recording(task -> "db")));
+    node.init(nodes.address("a"));
+    awaitRunning("db");
+
+    node.client().secrets().create("late", new byte[1]);
+    awaitRunning("db", "waiting");
+  }
+
+  @Test
+  void workloadIsDeclaredAgainInANewSwarm() throws IOException {
+    SwarmNode node = start("a", Workload.singleton("report", recording(task -> "report")));
+    node.init(nodes.address("a"));
+    awaitRunning("report");
+    node.leave(true);
+    awaitRunning();
+
+    node.init(nodes.address("a"));
+    awaitRunning("report");
+  }
+
+  @Test
+  void invalidWorkloadsAreRejected() {
+    Workload valid = Workload.singleton("report", task -> {});
+    assertThrows(IllegalArgumentException.class, () -> Workload.singleton("a b", task -> {}));
+    assertThrows(IllegalArgumentException.class, () -> Workload.sharded("a", 0, task -> {}));
+    assertThrows(IllegalArgumentException.class, () -> valid.withSecret("a/b", "x"));
+    assertThrows(IllegalArgumentException.class, () -> valid.withSecret("key", ""));
+    var twice = assertThrows(InvalidRequestException.class, () -> start("a", valid, valid));
+    assertEquals(
+        "cannot start the node: two workloads have the name 'report'; rename one of them",
+        twice.getMessage());
+  }
+}
