@@ -1,8 +1,4 @@
 package dev.swarm.core.control.service;
-import docker.swarmkit.v1.PortConfig.PublishMode;
-import dev.swarm.core.spec.DomainRoute;
-import dev.swarm.core.control.revision.DataVersionControl;
-import dev.swarm.v1.ApplyDataRequest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.control.revision.DataVersionControl;
 import dev.swarm.core.control.secret.SecretControl;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.health.ProblemKind;
@@ -26,6 +23,7 @@ import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.SpecDigest;
 import dev.swarm.core.stage.ClusterFixture;
@@ -33,6 +31,7 @@ import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.Declaration;
 import dev.swarm.v1.DeclarationSet;
 import dev.swarm.v1.DeclareServiceRequest;
@@ -42,6 +41,7 @@ import dev.swarm.v1.RunJobRequest;
 import dev.swarm.v1.VersionDeclaration;
 import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.NodeDescription;
+import docker.swarmkit.v1.PortConfig.PublishMode;
 import docker.swarmkit.v1.RemoveSecretRequest;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.ReplicatedJob;
@@ -470,9 +470,21 @@ class DeclarationControlTest {
     addSecret(spec, "");
     deploy(1, spec);
     var value = ApplyDataRequest.newBuilder().setApplicationVersion(1);
-    value.getSecretBuilder().setData(ByteString.copyFromUtf8("new")).getAnnotationsBuilder().setName("key");
+    value
+        .getSecretBuilder()
+        .setData(ByteString.copyFromUtf8("new"))
+        .getAnnotationsBuilder()
+        .setName("key");
     String current = cluster.accept(DataVersionControl.apply(value.build())).getId();
-    assertEquals(0, cluster.snapshot().secrets().find(current).orElseThrow().dataVersion().getApplicationVersion());
+    assertEquals(
+        0,
+        cluster
+            .snapshot()
+            .secrets()
+            .find(current)
+            .orElseThrow()
+            .dataVersion()
+            .getApplicationVersion());
 
     deploy(1, spec);
     assertEquals(current, service().spec().getTask().getGeneric().getSecrets(0).getSecretId());
@@ -488,14 +500,19 @@ class DeclarationControlTest {
     assertRollsOut("p1");
     assertEquals(
         Declaration.newBuilder().setDigest(SpecDigest.of(canary.build())).build(),
-        cluster.snapshot().table(StoredKinds.DECLARATIONS).find(service().id().value()).orElseThrow().declaration());
+        cluster
+            .snapshot()
+            .table(StoredKinds.DECLARATIONS)
+            .find(service().id().value())
+            .orElseThrow()
+            .declaration());
   }
 
   @Test
   void standaloneDeclarationWithAVersionIsRejected() {
     var request = DeclareServiceRequest.newBuilder().setName("app").setStandalone(true);
     request.getDeclarationBuilder().setVersion(1).setSpec(shards("p2"));
-    assertEquals(Rejection.Kind.INVALID_ARGUMENT, rejection(DeclarationControl.declare(request.build())));
+    assertEquals(Rejection.Kind.INVALID, rejection(DeclarationControl.declare(request.build())));
   }
 
   @Test
@@ -506,12 +523,20 @@ class DeclarationControlTest {
     declare(1, web);
 
     DeclareServiceResponse reply = declare(1, web);
-    assertEquals("shop.example.com:8000", reply.getService().getSpec().getAnnotations().getLabelsOrThrow(DomainRoute.LABEL));
-    assertEquals(List.of(), reply.getWarningsList().stream().filter(text -> text.contains("differs")).toList());
+    assertEquals(
+        "shop.example.com:8000",
+        reply.getService().getSpec().getAnnotations().getLabelsOrThrow(DomainRoute.LABEL));
+    assertEquals(
+        List.of(),
+        reply.getWarningsList().stream().filter(text -> text.contains("differs")).toList());
   }
 
   private void rollBack() {
-    cluster.accept(ServiceControl.update(ClusterFixture.updateOf(service()).setRollback(UpdateServiceRequest.Rollback.PREVIOUS).build()));
+    cluster.accept(
+        ServiceControl.update(
+            ClusterFixture.updateOf(service())
+                .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
+                .build()));
   }
 
   private List<String> problems() {
