@@ -4,9 +4,11 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupPlanOrBuilder;
 import dev.swarm.v1.BackupSettings;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.StoredBackupOrBuilder;
 import dev.swarm.v1.VolumeBackup;
 import java.time.DayOfWeek;
 import java.time.Duration;
@@ -50,10 +52,7 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
     List<StoredBackup> stored = BackupCatalog.stored(state);
     long missing = missing(BackupCatalog.backups(state));
     List<StoredBackup> present = stored.stream().map(this::withoutMissing).toList();
-    Set<String> kept =
-        kept(
-            present.stream().filter(StoredBackup::hasState).toList(),
-            plan.getTarget().getSettings());
+    Set<String> kept = kept(present.stream().filter(StoredBackup::hasState).toList(), plan);
     Map<String, List<VolumeBackup>> newer = new HashMap<>();
     Set<String> unused = new TreeSet<>(plan.getExpiredSnapshotsList());
     listed.forEach(
@@ -70,10 +69,7 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
       if (missing == 0 && !kept.contains(backup.getId())) {
         List<VolumeBackup> last =
             backup.getVolumesList().stream()
-                .filter(
-                    volume ->
-                        backup.getIndex() > plan.getForgottenVolumesOrDefault(volume.getName(), 0)
-                            && isLastGood(volume, newer))
+                .filter(volume -> !isForgotten(backup, volume, plan) && isLastGood(volume, newer))
                 .toList();
         backup.clearState().clearVolumes().addAllVolumes(last);
       }
@@ -99,6 +95,11 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
     unused.retainAll(listed.keySet());
     changes.add(BackupCatalog.put(plan.clearExpiredSnapshots().addAllExpiredSnapshots(unused)));
     return changes;
+  }
+
+  private static boolean isForgotten(
+      StoredBackupOrBuilder backup, VolumeBackup volume, BackupPlanOrBuilder plan) {
+    return backup.getIndex() <= plan.getForgottenVolumesOrDefault(volume.getName(), 0);
   }
 
   private static boolean isLastGood(VolumeBackup volume, Map<String, List<VolumeBackup>> newer) {
@@ -137,7 +138,7 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
   }
 
   /** A backup with a future date expires in its turn, and costs no other backup its place. */
-  private static Set<String> kept(List<StoredBackup> newestFirst, BackupSettings settings) {
+  private static Set<String> kept(List<StoredBackup> newestFirst, BackupPlanOrBuilder plan) {
     if (newestFirst.isEmpty()) {
       return Set.of();
     }
@@ -146,30 +147,32 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
         newestFirst.stream()
             .filter(backup -> !BackupDates.isFuture(BackupDates.of(backup), now))
             .toList();
+    BackupSettings settings = plan.getTarget().getSettings();
     Set<String> kept = new HashSet<>();
     for (List<StoredBackup> backups : List.of(newestFirst, plausible)) {
       kept.addAll(kept(backups, settings, now));
-      goodBackupsOfEmptiedVolumes(backups).forEach(good -> kept.addAll(kept(good, settings, now)));
+      goodBackupsOfEmptiedVolumes(backups, plan)
+          .forEach(good -> kept.addAll(kept(good, settings, now)));
     }
     return kept;
   }
 
   /** A backup of an empty replacement must not take the place of one that has the volume's data. */
   private static Stream<List<StoredBackup>> goodBackupsOfEmptiedVolumes(
-      List<StoredBackup> backups) {
+      List<StoredBackup> backups, BackupPlanOrBuilder plan) {
     return backups.stream()
-        .flatMap(BackupRetention::emptiedVolumes)
+        .flatMap(backup -> emptiedVolumes(backup, plan))
         .distinct()
         .map(
             name ->
                 backups.stream()
-                    .filter(backup -> emptiedVolumes(backup).noneMatch(name::equals))
+                    .filter(backup -> emptiedVolumes(backup, plan).noneMatch(name::equals))
                     .toList());
   }
 
-  private static Stream<String> emptiedVolumes(StoredBackup backup) {
+  private static Stream<String> emptiedVolumes(StoredBackup backup, BackupPlanOrBuilder plan) {
     return backup.getVolumesList().stream()
-        .filter(VolumeBackup::getLacksEarlierData)
+        .filter(volume -> volume.getLacksEarlierData() && !isForgotten(backup, volume, plan))
         .map(VolumeBackup::getName);
   }
 
