@@ -11,10 +11,12 @@ import dev.swarm.node.client.Requeue;
 import dev.swarm.node.client.Services;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.TaskContext;
+import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -67,9 +69,7 @@ class NodeMeasuresTest {
   void healthGaugesShowACrashLoop() {
     await("the swarm is healthy", () -> gauge("swarm.health.status") == 0);
 
-    var crashing = generic("crashing", "crash", "");
-    crashing.spec(spec -> spec.getTaskBuilder().getRestartBuilder().getDelayBuilder().setNanos(1));
-    services.create(crashing);
+    services.create(generic("crashing", "crash", "").restart(RestartCondition.ANY, Duration.ZERO));
 
     await("the gauge shows the loop", () -> gauge("swarm.health.services.crash.looping") == 1);
     assertEquals(1, gauge("swarm.health.status"));

@@ -14,6 +14,7 @@ import dev.swarm.testing.FreePorts;
 import dev.swarm.testing.TestSuite;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.TaskContext;
+import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -122,13 +123,13 @@ class ReturnedDisksTest {
       start(disks, copy);
     }
     copies.values().forEach(copy -> copy.awaitReady(TIMEOUT));
-    var billing = generic("billing", "shard", "").replicas(SHARDS).rescheduleAfter(Duration.ZERO);
-    billing.spec(spec -> spec.getTaskBuilder().getRestartBuilder().getDelayBuilder().setNanos(1));
+    var billing =
+        generic("billing", "shard", "")
+            .replicas(SHARDS)
+            .rescheduleAfter(Duration.ZERO)
+            .restart(RestartCondition.ANY, Duration.ZERO);
     copy(0).client().services().apply(billing);
-    for (int i = 0; i < 100 && writers.size() != SHARDS; i++) java.util.concurrent.locks.LockSupport.parkNanos(100_000_000); //DBG
-System.out.println(disks + fences + reconcilerToken + " w" + writers.size()); //DBG
-if (writers.size() != SHARDS) { copy(0).client().tasks().list().forEach(t -> System.out.println(t.getSlot() + " " + t.getDesiredState() + t.getStatus().toString().replace('\n', ' '))); System.out.println(copy(0).health().problems()); throw new AssertionError(); } //DBG
-await("all shards write", () -> writers.size() == SHARDS && reconcilerToken.get() != 0);
+    await("all shards write", () -> writers.size() == SHARDS && reconcilerToken.get() != 0);
     return copy(0).clusterId().orElseThrow();
   }
 

@@ -75,6 +75,7 @@ final class InvariantChecker {
                 new CanaryInvariant(simulation),
                 new DeployInvariant(simulation),
                 new PushedImageInvariant(simulation),
+                new FencingTokenInvariant(simulation),
                 schedules));
   }
 

@@ -51,6 +51,11 @@ final class Setup {
     return line.value("drill").map(SingleFaultScenario.Kind::valueOf);
   }
 
+  /** Whether the managers raise the fencing tokens after they have all restarted. */
+  boolean detectsColdStarts() {
+    return line.has("cold-starts");
+  }
+
   boolean has(Feature condition) {
     return conditions.contains(condition);
   }

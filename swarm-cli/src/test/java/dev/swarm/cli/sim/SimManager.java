@@ -15,9 +15,11 @@ import dev.swarm.manager.ca.RootKeeper;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.manager.loop.ControlLoop;
+import dev.swarm.manager.members.ColdStartDetector;
 import dev.swarm.manager.members.RoleKeeper;
 import dev.swarm.manager.proxy.ProxyRunner;
 import dev.swarm.manager.volume.HostPathProbe;
+import dev.swarm.v1.GetContinuityResponse;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.Peer;
 import docker.swarmkit.v1.WeightedPeer;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A simulated manager machine that runs the real control loop and dispatcher, and can crash and
@@ -221,6 +224,7 @@ final class SimManager {
     private final SimApi api;
     private final List<CommitListener> keepers = new ArrayList<>();
     private Optional<RoleKeeper> roles = Optional.empty();
+    private Optional<ColdStartDetector> coldStart = Optional.empty();
     private boolean alive = true;
     private boolean leads;
 
@@ -240,6 +244,12 @@ final class SimManager {
         control.listen(keeper);
         keepers.add(keeper);
         roles = Optional.of(keeper);
+      }
+      if (simulation.setup().detectsColdStarts()) {
+        coldStart =
+            Optional.of(
+                new ColdStartDetector(log, control, loop(), clock, log.id(), this::continuityOf));
+        coldStart.ifPresent(control::listen);
       }
       RootKeeper roots =
           new RootKeeper(simulation.rotationRequests(control), loop(), simulation.roots());
@@ -279,6 +289,20 @@ final class SimManager {
 
     private boolean reaches(SimManager other) {
       return !simulation.network().isCut(new SimNetwork.DirectedLink(index, other.index));
+    }
+
+    private CompletionStage<GetContinuityResponse> continuityOf(ReplicatedLog.Peer peer) {
+      SimManager other = simulation.manager(peer.id()).orElseThrow();
+      CompletableFuture<GetContinuityResponse> answer = new CompletableFuture<>();
+      other
+          .process
+          .filter(_ -> reaches(other))
+          .flatMap(asked -> asked.coldStart)
+          .map(ColdStartDetector::continuity)
+          .ifPresent(reply -> port.schedule(simRandom.millis(0, 50), () -> answer.complete(reply)));
+      port.schedule(
+          Duration.ofSeconds(2), () -> answer.completeExceptionally(new TimeoutException()));
+      return answer;
     }
 
     private void enter(ReplicatedLog.Peer peer) {

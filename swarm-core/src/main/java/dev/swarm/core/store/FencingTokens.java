@@ -22,10 +22,10 @@ public final class FencingTokens {
   /** Fits one Raft entry. Further tasks get a higher token when they have been rejected once. */
   private static final int RENEWED_MAX = 4000;
 
-  /** A smaller lead of a backup's tokens may come from the restoring machine's clock. */
+  /** A smaller lead of a backup's time may come from the restoring machine's clock. */
   private static final Duration FAR_AHEAD = Duration.ofDays(1);
 
-  /** Leaves 256 entries per second between two restores, and adds under a day to their lead. */
+  /** Leaves 256 entries per second between two restores, and lets the clock catch up. */
   private static final int RESTORE_SLOWDOWN = 4096;
 
   private FencingTokens() {}
@@ -52,7 +52,7 @@ public final class FencingTokens {
     }
     Cluster cluster = state.cluster().orElseThrow();
     Cluster raised = withOffset(cluster, cluster.object().getTokenOffset() + lag);
-    long token = at(Optional.of(raised), index);
+    long token = at(Optional.of(raised), index - 1); // below a replacement in the same entry
     List<Change> changes = new ArrayList<>(List.of(new Change.PutCluster(raised)));
     unstarted(state)
         .limit(RENEWED_MAX)
@@ -77,17 +77,17 @@ public final class FencingTokens {
 
   /**
    * Returns {@code restored}, whose first Raft entry is {@code index}, with tokens above the
-   * backup's. If those are far ahead of the clock, a later restore still gets higher ones.
+   * backup's. If those are ahead of the clock, a later restore still gets higher ones.
    */
   public static Cluster afterRestore(Cluster restored, long index, Snapshot backup, Instant now) {
     if (backup.featureLevel() < FeatureLevel.TOKEN_OFFSET) {
       return restored;
     }
-    long first = Math.max(index, position(backup.cluster(), backup.index()) + 1);
-    if (first > Generations.indexAt(now.plus(FAR_AHEAD))) {
-      first += Generations.indexAt(now) / RESTORE_SLOWDOWN;
-    }
-    return withOffset(restored, first - index);
+    Instant origin = backup.at().isAfter(now.plus(FAR_AHEAD)) ? Instant.EPOCH : backup.at();
+    long age = Math.max(0, Generations.indexAt(now) - Generations.indexAt(origin));
+    long first =
+        Generations.nextSecond(position(backup.cluster(), backup.index())) + age / RESTORE_SLOWDOWN;
+    return withOffset(restored, Math.max(0, first - index));
   }
 
   private static Cluster withOffset(Cluster cluster, long offset) {

@@ -84,6 +84,11 @@ public final class Generations {
     return (millis << VERSION_BITS) / 1000;
   }
 
+  /** Returns the first {@link #absolute} index of the second that follows {@code index}. */
+  static long nextSecond(long index) {
+    return ((index >>> VERSION_BITS) + 1) << VERSION_BITS;
+  }
+
   /**
    * Puts a Raft index on a scale that rises across restores and from one swarm to the next. Numbers
    * that outlast a swarm use it: fencing tokens, and the generations in volumes' marks.

@@ -195,8 +195,10 @@ class EmbeddedSlotsTest {
     Instant restart = Instant.parse("2030-01-01T00:00:00Z");
     cluster.apply(FencingTokens.raise(cluster.snapshot(), index, restart).toArray(Change[]::new));
 
-    long raised = FencingTokens.at(cluster.snapshot().cluster(), index);
+    long raised = instance(waiting).getFencingToken();
+    assertTrue(raised > FencingTokens.at(cluster.snapshot().cluster(), 0));
     assertTrue(raised > before.get(2).getFencingToken());
+    assertTrue(raised < FencingTokens.at(cluster.snapshot().cluster(), index));
     assertEquals(
         List.of(
             before.get(0),

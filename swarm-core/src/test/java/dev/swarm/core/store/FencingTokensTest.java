@@ -97,4 +97,30 @@ class FencingTokensTest {
       assertTrue(token(restoredAt(backup, FUTURE.plus(Duration.ofDays(1)))) > token(first));
     }
   }
+
+  @Test
+  void restoresOfABackupWithTheRightTimeAreOrderedAroundTheFutureDate() {
+    Snapshot corrected =
+        Snapshot.EMPTY
+            .apply(
+                1, NOW, List.of(new Change.PutCluster(createdAt(FUTURE).cluster().orElseThrow())))
+            .snapshot();
+    for (Snapshot backup : List.of(corrected, restartedAt(createdAt(NOW), FUTURE))) {
+      Snapshot earlier = restoredAt(backup, NOW);
+      for (int minutes = -3000; minutes <= 3000; minutes += 10) {
+        Snapshot later = restoredAt(backup, FUTURE.plus(Duration.ofMinutes(minutes)));
+        assertTrue(token(later) > tokenAfter(earlier, 10_000), minutes + " minutes");
+        earlier = later;
+      }
+    }
+  }
+
+  @Test
+  void restoreWithCorrectClocksStaysBelowALaterSwarm() {
+    for (Duration age : List.of(Duration.ZERO, Duration.ofHours(1), Duration.ofDays(1000))) {
+      Snapshot restored = restoredAt(createdAt(NOW), NOW.plus(age));
+
+      assertTrue(token(restored) < token(createdAt(NOW.plus(age).plusSeconds(1))));
+    }
+  }
 }

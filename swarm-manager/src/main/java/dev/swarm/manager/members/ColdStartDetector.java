@@ -9,6 +9,7 @@ import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.retry.Backoff;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.FencingTokens;
 import dev.swarm.core.store.Snapshot;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * live one.
  */
 public final class ColdStartDetector implements CommitListener {
-  private static final Duration RETRY = Duration.ofMillis(200);
+  private static final Backoff RETRY = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
 
   private final ReplicatedLog log;
   private final Requests requests;
@@ -43,11 +44,10 @@ public final class ColdStartDetector implements CommitListener {
   private final String self;
   private final Function<Peer, CompletionStage<GetContinuityResponse>> ask;
   private final CompletableFuture<Void> running = new CompletableFuture<>();
-  private Leadership leadership = new Leadership("", 0, false); // on the event loop
-  private boolean checking; // on the event loop
+  private volatile Leadership leadership = new Leadership("", 0, false);
 
   /** {@code ask} must complete or fail soon, because a new leader waits for it. */
-  ColdStartDetector(
+  public ColdStartDetector(
       ReplicatedLog log,
       Requests requests,
       EventLoop events,
@@ -84,21 +84,17 @@ public final class ColdStartDetector implements CommitListener {
     if (now.self() && requests.snapshot().featureLevel() < FeatureLevel.TOKEN_OFFSET) {
       running.complete(null);
     }
-    if (!running.isDone()) {
-      events.execute(
-          () -> {
-            leadership = now;
-            check();
-          });
+    if (!now.equals(leadership)) {
+      leadership = now;
+      events.execute(() -> check(now, RETRY.first()));
     }
   }
 
-  private void check() {
-    Leadership now = leadership;
-    if (running.isDone() || checking || now.leaderId().isEmpty()) {
+  /** A new leader does not wait for its last question as a follower, which may time out. */
+  private void check(Leadership now, Duration pause) {
+    if (running.isDone() || !now.equals(leadership) || now.leaderId().isEmpty()) {
       return;
     }
-    checking = true;
     List<CompletableFuture<Optional<GetContinuityResponse>>> answers =
         log.peers().stream()
             .filter(peer -> !peer.id().equals(self))
@@ -109,12 +105,12 @@ public final class ColdStartDetector implements CommitListener {
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
             .thenCompose(
                 all -> {
-                  if (running.isDone() || !now.self()) {
+                  if (running.isDone() || !now.self() || !now.equals(leadership)) {
                     return CompletableFuture.completedFuture(null);
                   }
                   return raise(answers.stream().flatMap(answer -> answer.join().stream()));
                 })
-            .whenComplete((done, failure) -> checked(failure));
+            .whenComplete((done, failure) -> checked(now, pause, failure));
   }
 
   private CompletableFuture<Optional<GetContinuityResponse>> answerOf(Peer peer) {
@@ -145,17 +141,12 @@ public final class ColdStartDetector implements CommitListener {
         .thenRun(() -> running.complete(null));
   }
 
-  private void checked(@Nullable Throwable failure) {
+  private void checked(Leadership now, Duration pause, @Nullable Throwable failure) {
     if (failure != null && !(failure.getCause() instanceof RejectedException)) {
       running.complete(null); // the control loop has logged its internal error, or has stopped
     }
     if (!running.isDone()) {
-      events.schedule(
-          RETRY,
-          () -> {
-            checking = false;
-            check();
-          });
+      events.schedule(pause, () -> check(now, RETRY.after(pause)));
     }
   }
 }

@@ -23,9 +23,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,7 @@ class ColdStartDetectorTest {
   private final FakeRaftLog log = new FakeRaftLog();
   private final Map<String, ColdStartDetector> reachable = new HashMap<>();
   private final Map<String, Duration> clockErrors = new HashMap<>();
+  private final Set<String> hanging = new HashSet<>();
   private Snapshot state = swarm(FeatureLevel.known());
   private boolean quorum = true;
 
@@ -84,6 +87,9 @@ class ColdStartDetectorTest {
   }
 
   private CompletionStage<GetContinuityResponse> ask(Peer peer) {
+    if (hanging.contains(peer.id())) {
+      return new CompletableFuture<>();
+    }
     ColdStartDetector manager = reachable.get(peer.id());
     if (manager == null) {
       return CompletableFuture.failedFuture(new IOException("unreachable"));
@@ -145,6 +151,20 @@ class ColdStartDetectorTest {
 
     assertEquals(365, raisedDays());
     assertTrue(mayServe("a"));
+  }
+
+  @Test
+  void restartedFollowerThatTakesOverDoesNotWaitForTheHangingLeader() {
+    elect("a");
+    long offset = offset();
+    restart("b");
+    hanging.add("a");
+    elect("a");
+
+    elect("b");
+
+    assertTrue(mayServe("b"));
+    assertEquals(offset, offset());
   }
 
   @Test
