@@ -77,19 +77,22 @@ public final class Workload {
 
   /**
    * Gives the tasks a secret, which they read with {@code secret(name)}. If a copy starts with
-   * another value, the tasks restart with that value.
+   * another value, the tasks restart with that value. The swarm stores it as {@code WORKLOAD.NAME},
+   * so each workload has its own.
    *
    * @throws IllegalArgumentException if the name is invalid, or the value is empty
    */
   public Workload withSecret(String name, String value) {
     Arguments.notNull("name", name, "value", value);
-    require(NameRules.fileName("secret", name));
+    String stored = this.name + "." + name;
+    require(NameRules.fileName("secret", name).or(() -> NameRules.fileName("secret", stored)));
     if (value.isEmpty()) {
       throw new IllegalArgumentException("the secret '" + name + "' must not be empty");
     }
     Map<String, ByteString> all = new LinkedHashMap<>(secrets);
-    all.put(name, ByteString.copyFrom(value, UTF_8));
-    return new Workload(this.name, body, settings.andThen(service -> service.secret(name)), all);
+    all.put(stored, ByteString.copyFrom(value, UTF_8));
+    return new Workload(
+        this.name, body, settings.andThen(service -> service.secret(stored, name)), all);
   }
 
   /** Sets other fields of the service, such as its payload, constraints or schedule. */

@@ -104,6 +104,23 @@ class WorkloadTest {
   }
 
   @Test
+  void workloadsKeepTheirOwnSecretsOfOneName() throws IOException {
+    Function<TaskContext, String> key = task -> new String(task.secret("key"), UTF_8);
+    Workload billing = Workload.singleton("billing", recording(key)).withSecret("key", "x");
+    Workload mail = Workload.singleton("mail", recording(key)).withSecret("key", "y");
+    SwarmNode node = start("a", billing, mail);
+    node.init(nodes.address("a"));
+    awaitRunning("x", "y");
+
+    assertEquals(
+        List.of("billing.key", "mail.key"),
+        node.client().secrets().list().stream()
+            .map(secret -> secret.getSpec().getAnnotations().getName())
+            .sorted()
+            .toList());
+  }
+
+  @Test
   void rejectedWorkloadIsRetriedAndDoesNotHoldUpTheOthers() throws IOException {
     Workload waiting =
         Workload.singleton("waiting", recording(task -> "waiting"))
@@ -134,6 +151,7 @@ class WorkloadTest {
     assertThrows(IllegalArgumentException.class, () -> Workload.singleton("a b", task -> {}));
     assertThrows(IllegalArgumentException.class, () -> Workload.sharded("a", 0, task -> {}));
     assertThrows(IllegalArgumentException.class, () -> valid.withSecret("a/b", "x"));
+    assertThrows(IllegalArgumentException.class, () -> valid.withSecret("k".repeat(60), "x"));
     assertThrows(IllegalArgumentException.class, () -> valid.withSecret("key", ""));
     var twice = assertThrows(InvalidRequestException.class, () -> start("a", valid, valid));
     assertEquals(

@@ -65,7 +65,7 @@ final class CopyHealth {
     details.put("ready", obstacle.isEmpty());
     obstacle.ifPresent(reason -> details.put("reason", reason));
     node.manager()
-        .flatMap(Manager::lastDiagnosis)
+        .flatMap(Manager::monitoredHealth)
         .map(Diagnosis::report)
         .ifPresent(
             report -> {

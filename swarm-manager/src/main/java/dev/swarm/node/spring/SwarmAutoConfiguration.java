@@ -4,6 +4,7 @@ import dev.swarm.manager.micrometer.ClusterGauges;
 import dev.swarm.manager.micrometer.MicrometerMeasures;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.client.SwarmClient;
+import dev.swarm.worker.node.WorkerNode;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -28,7 +29,7 @@ import org.springframework.core.annotation.Order;
 /** Runs a node if {@code swarm.enabled} is true, unless the application has a node of its own. */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnProperty(name = "swarm.enabled", havingValue = "true")
-@ConditionalOnMissingBean(SwarmNode.class)
+@ConditionalOnMissingBean({SwarmNode.class, WorkerNode.class})
 @EnableConfigurationProperties(SwarmProperties.class)
 final class SwarmAutoConfiguration {
   private static final String BOOT_3_HEALTH = "org.springframework.boot.actuate.health.Health";

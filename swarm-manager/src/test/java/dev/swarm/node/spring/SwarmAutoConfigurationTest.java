@@ -20,6 +20,7 @@ import dev.swarm.node.client.SwarmClient;
 import dev.swarm.testing.FreePorts;
 import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.engine.SimpleEngine;
+import dev.swarm.worker.node.WorkerNode;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.Service;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -124,6 +125,12 @@ class SwarmAutoConfigurationTest {
     return Objects.requireNonNull(context.getBean(HealthIndicator.class).health());
   }
 
+  private void awaitDetail(String key, String pattern) {
+    EmbeddedNodes.await(
+        key + " is " + pattern,
+        () -> String.valueOf(health().getDetails().get(key)).matches(pattern));
+  }
+
   private String startFailure(Class<?>... beans) {
     var failure = assertThrows(BeansException.class, () -> start(beans));
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
@@ -155,6 +162,16 @@ class SwarmAutoConfigurationTest {
       assertEquals(List.of(), context.getBean(MeterRegistry.class).getMeters());
       assertEquals(ACCEPTING_TRAFFIC, readiness());
       assertFalse(Files.exists(directory));
+    }
+  }
+
+  @Test
+  void applicationsOwnWorkerNodeTurnsEverythingOff() throws IOException {
+    try (WorkerNode node = WorkerNode.builder(directory).start()) {
+      context.registerBean(WorkerNode.class, () -> node);
+      start();
+      assertEquals(Map.of(), context.getBeansOfType(SwarmNode.class));
+      assertEquals(ACCEPTING_TRAFFIC, readiness());
     }
   }
 
@@ -220,7 +237,7 @@ class SwarmAutoConfigurationTest {
 
   @Test
   void reconcilerBeansGetTheObjectsOfTheirKindAndLabels() throws Exception {
-    start(Reconcilers.class);
+    start(Reconcilers.class, SimpleMeterRegistry.class);
     node().init(address);
     var services = node().client().services();
     services.create(generic("other", "none", "").label("queue", "x").label("team", "b"));
@@ -229,6 +246,10 @@ class SwarmAutoConfigurationTest {
     assertEquals("mine", context.getBean(Events.class).next());
     Future<?> reconciled = context.getBean(CompletableFuture.class);
     assertEquals(node().id(), reconciled.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+
+    var calls = context.getBean(MeterRegistry.class).get("swarm.reconciler.calls");
+    calls.tags("reconciler", "node", "outcome", "success");
+    EmbeddedNodes.await("the call is counted", () -> calls.timer().count() > 0);
   }
 
   static class VagueReconciler {
@@ -363,8 +384,11 @@ class SwarmAutoConfigurationTest {
       second.join(node().client().joinTokens().manager(), address);
       second.awaitReady(TIMEOUT);
       node().awaitReady(TIMEOUT);
+      awaitDetail("managers", "2");
+      awaitDetail("cluster", "HEALTHY|DEGRADED");
     }
-    EmbeddedNodes.await("the quorum is lost", () -> !node().isReady());
+    awaitDetail("ready", "false");
+    awaitDetail("cluster", "NO_QUORUM");
 
     assertEquals(Status.UP, health().getStatus());
     assertEquals(ACCEPTING_TRAFFIC, readiness());
