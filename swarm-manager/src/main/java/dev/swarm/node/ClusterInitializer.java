@@ -126,13 +126,15 @@ final class ClusterInitializer {
       Optional<UnlockKey> unlock,
       UnaryOperator<ManagerOptions> firstStart) {
     lifecycle
-        .bootstrap(identity, addresses, startup(unlock, managers.factory(firstStart)))
+        .bootstrap(
+            identity, addresses, startup(Startup.Kind.CREATE, unlock, managers.factory(firstStart)))
         .awaitRegistered();
     return identity.nodeId();
   }
 
-  private static Startup startup(Optional<UnlockKey> unlock, ManagerRole.Factory manager) {
-    return new Startup(Startup.Kind.BOOTSTRAP, LocalManagerRunner.passphrase(unlock), manager);
+  private static Startup startup(
+      Startup.Kind kind, Optional<UnlockKey> unlock, ManagerRole.Factory manager) {
+    return new Startup(kind, LocalManagerRunner.passphrase(unlock), manager);
   }
 
   /** Implements {@link ManagerStarter}. */
@@ -151,7 +153,9 @@ final class ClusterInitializer {
             leading);
     var unused =
         lifecycle.bootstrap(
-            identity, addresses, startup(state.cluster().flatMap(UnlockKey::of), manager));
+            identity,
+            addresses,
+            startup(Startup.Kind.BOOTSTRAP, state.cluster().flatMap(UnlockKey::of), manager));
   }
 
   private String force(InitRequest request, Membership now) {

@@ -27,6 +27,7 @@ import java.util.Optional;
 /** A node's swarm state files, under {@code swarm/} in its data directory. */
 public final class NodeDirectory {
   private static final String JOIN = "join.json";
+  private static final String CREATING = "creating.json";
   private static final String CONFIGURED = "addresses.json";
 
   private final Path root;
@@ -219,6 +220,24 @@ public final class NodeDirectory {
 
   public void forgetJoin() throws IOException {
     Files.deleteIfExists(root.resolve(JOIN));
+  }
+
+  /** Records that this node's new swarm has not started yet. */
+  public void beginCreation(String nodeId) throws IOException {
+    JsonObject json = new JsonObject();
+    json.addProperty("node_id", nodeId);
+    JsonFile.write(root.resolve(CREATING), json);
+  }
+
+  public boolean isCreating(String nodeId) throws IOException {
+    Path file = root.resolve(CREATING);
+    return Files.exists(file) && JsonFile.text(JsonFile.read(file), "node_id").equals(nodeId);
+  }
+
+  public void finishCreation() throws IOException {
+    if (Files.deleteIfExists(root.resolve(CREATING))) {
+      DurableFiles.force(root);
+    }
   }
 
   public void store(Configured addresses) throws IOException {

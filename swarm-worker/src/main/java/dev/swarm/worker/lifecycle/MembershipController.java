@@ -51,7 +51,8 @@ final class MembershipController {
    * prevent the start, because the clock may be wrong.
    *
    * @param addresses returns the addresses to start with, given the stored ones
-   * @return false if either is missing; the node's state is then unchanged
+   * @return false if either is missing, or if the swarm's creation was interrupted; the node's
+   *     state is then unchanged
    */
   boolean resumeStored(
       Optional<KeyPassphrase> unlock,
@@ -66,6 +67,13 @@ final class MembershipController {
     }
     Optional<NodeDirectory.State> state = directory.state();
     if (identity.isEmpty() || state.isEmpty()) {
+      return false;
+    }
+    if (directory.isCreating(identity.get().nodeId())) {
+      LOG.warn(
+          "this node stopped during an init or a restore, so it is in no swarm; the unfinished"
+              + " swarm's files are in {}",
+          directory.quarantine(identity.get().clusterId()));
       return false;
     }
     directory.forgetJoin();
@@ -97,11 +105,14 @@ final class MembershipController {
     try {
       directory.create();
       directory.deleteManager(); // a crash during a leave can leave the former swarm's Raft log
+      if (startup.kind() == Startup.Kind.CREATE) {
+        directory.beginCreation(identity.nodeId());
+      }
       directory.store(state);
       directory.storeIdentity(identity, startup.unlock());
       return start(identity, state, startup);
     } catch (IOException | RuntimeException e) {
-      // A node that was closed meanwhile keeps the files, and resumes from them at its next start.
+      // A node that was closed meanwhile leaves the files to its next start.
       if (!machine.isClosed()) {
         deleteFiles();
       }
@@ -115,9 +126,10 @@ final class MembershipController {
       throws IOException {
     Membership membership = Membership.start(host, identity, state, startup, machine::isClosed);
     try {
+      directory.finishCreation();
       machine.changeTo(new NodeState.Member(membership));
       return membership;
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       membership.close();
       throw e;
     }

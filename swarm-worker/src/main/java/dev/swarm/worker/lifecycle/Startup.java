@@ -24,9 +24,13 @@ public record Startup(
   }
 
   public enum Kind {
-    /** The node becomes the only manager of a new, restored or forced cluster. */
+    /** The node becomes the only manager of an adopted or forced cluster. */
     BOOTSTRAP,
     JOIN,
-    RESUME
+    RESUME,
+    /**
+     * The node creates or restores a cluster. If it stops meanwhile, its next start undoes that.
+     */
+    CREATE
   }
 }

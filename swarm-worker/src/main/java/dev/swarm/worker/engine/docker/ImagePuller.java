@@ -127,11 +127,10 @@ final class ImagePuller {
     // The next call must learn of a failure that comes between two calls.
     CompletableFuture<Image> pull = awaited.computeIfAbsent(request, this::shared);
     try {
-      CompletableFuture<Optional<String>> pulled = pull.thenApply(found -> Optional.of(found.reference()));
- Optional<String> reference = Timeouts.completeAfter(pulled,
-                  Optional.empty(),
-                  BRIEF_WAIT_SECONDS,
-                  TimeUnit.SECONDS)
+      CompletableFuture<Optional<String>> pulled =
+          pull.thenApply(found -> Optional.of(found.reference()));
+      Optional<String> reference =
+          Timeouts.completeAfter(pulled, Optional.empty(), BRIEF_WAIT_SECONDS, TimeUnit.SECONDS)
               .join();
       var unused =
           pull.handle((found, error) -> true)
