@@ -71,6 +71,11 @@
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
+      <artifactId>netty-common</artifactId>
+      <optional>true</optional> <!-- only for dev.swarm.host.tls -->
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
       <optional>true</optional> <!-- only for dev.swarm.host.tls -->
     </dependency>

@@ -56,7 +56,7 @@ class InterruptedInitTest {
           EmbeddedNodes.TIMEOUT,
           () -> {
             while (!Files.exists(keys) && !Thread.currentThread().isInterrupted()) {
-              Thread.yield();
+              Thread.onSpinWait();
             }
           });
       first.close();

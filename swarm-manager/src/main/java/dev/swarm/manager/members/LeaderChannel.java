@@ -4,6 +4,8 @@ import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.host.tls.BorrowedThread;
+import dev.swarm.host.tls.BorrowedThreadCall;
 import dev.swarm.manager.tls.ForwardedCaller;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -98,9 +100,11 @@ public final class LeaderChannel implements AutoCloseable {
   private static Channel forwarding(ManagedChannel connection) {
     if (connection.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       // Reconnect now: gRPC's backoff of up to minutes would fail calls to a live leader.
-      connection.resetConnectBackoff();
+      BorrowedThread.run(connection::resetConnectBackoff);
     }
-    return ClientInterceptors.intercept(connection, new ForwardedCaller());
+    // An in-process call is forwarded on its caller's thread.
+    return ClientInterceptors.intercept(
+        connection, BorrowedThreadCall.INTERCEPTOR, new ForwardedCaller());
   }
 
   /**
@@ -146,6 +150,6 @@ public final class LeaderChannel implements AutoCloseable {
       }
       channels.clear();
     }
-    former.forEach(ManagedChannel::shutdownNow);
+    BorrowedThread.run(() -> former.forEach(ManagedChannel::shutdownNow));
   }
 }

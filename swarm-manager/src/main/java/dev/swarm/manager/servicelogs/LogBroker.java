@@ -144,8 +144,8 @@ public final class LogBroker implements CommitListener, AutoCloseable {
   @Override
   public void close() {
     stop("this manager is stopping");
-    CompletableFuture<Void> notified = new CompletableFuture<>();
-    loop.execute(() -> notified.complete(null));
-    Timeouts.completeAfter(notified, null, 1, TimeUnit.SECONDS).join();
+    CompletableFuture<Boolean> notified = new CompletableFuture<>();
+    loop.execute(() -> notified.complete(true));
+    Timeouts.completeAfter(notified, false, 1, TimeUnit.SECONDS).join();
   }
 }

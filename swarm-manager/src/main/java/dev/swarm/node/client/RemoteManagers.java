@@ -6,12 +6,13 @@ import dev.swarm.core.pki.UserTlsContexts;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.wire.MessageLimits;
 import dev.swarm.host.SystemClock;
+import dev.swarm.host.tls.BorrowedThread;
+import dev.swarm.host.tls.BorrowedThreadCall;
 import dev.swarm.host.tls.TolerantSslContext;
 import dev.swarm.host.tls.UserCredential;
 import dev.swarm.v1.GetCallerRequest;
 import dev.swarm.v1.GetCallerResponse;
 import dev.swarm.v1.UsersGrpc;
-import dev.swarm.worker.library.BorrowedThread;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -147,7 +148,7 @@ final class RemoteManagers extends Channel implements Supplier<Channel>, AutoClo
     }
     Connection used = current;
     return new SimpleForwardingClientCall<>(
-        new BorrowedThreadCall<>(used.channel(), method, options)) {
+        BorrowedThreadCall.of(method, options, used.channel())) {
       @Override
       public void start(Listener<R> listener, Metadata headers) {
         super.start(

@@ -1,6 +1,7 @@
 package dev.swarm.worker.library;
 
 import com.google.protobuf.RuntimeVersion;
+import dev.swarm.host.tls.BorrowedThread;
 import dev.swarm.worker.api.SwarmException;
 import docker.swarmkit.v1.NodeRole;
 import java.net.spi.InetAddressResolverProvider;

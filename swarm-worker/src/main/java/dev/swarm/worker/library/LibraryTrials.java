@@ -1,6 +1,7 @@
 package dev.swarm.worker.library;
 
 import dev.swarm.host.grpc.GrpcProviders;
+import dev.swarm.host.tls.BorrowedThread;
 import io.grpc.ServerBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;

@@ -1,8 +1,8 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.host.tls.BorrowedThread;
 import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.UnavailableException;
-import dev.swarm.worker.library.BorrowedThread;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;

@@ -9,6 +9,7 @@ import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.AgentMethod;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.host.SystemRandom;
 import dev.swarm.host.VolumeStream;
 import dev.swarm.v1.HeldNames;
 import dev.swarm.v1.ListVolumesRequest;
@@ -26,7 +27,6 @@ import dev.swarm.worker.session.RequestHandlers;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -101,9 +101,7 @@ public final class VolumeHandler {
   public static Optional<NodeMarks> marksOf(Engine engine, RandomGenerator random) {
     return engine
         .volumes()
-        .map(
-            present ->
-                new NodeMarks(new MarkFiles(present), new SplittableRandom(random.nextLong())));
+        .map(present -> new NodeMarks(new MarkFiles(present), SystemRandom.seededBy(random)));
   }
 
   /** Returns an engine that runs no task on a missing or superseded copy. */

@@ -1,8 +1,9 @@
-package dev.swarm.node.client;
+package dev.swarm.host.tls;
 
-import dev.swarm.worker.library.BorrowedThread;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -10,9 +11,19 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A call over the network that leaves nothing in the application's threads. */
-final class BorrowedThreadCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
-  BorrowedThreadCall(Channel channel, MethodDescriptor<Q, R> method, CallOptions options) {
-    super(channel.newCall(method, withBorrowedCallbacks(options)));
+public final class BorrowedThreadCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
+  /** Makes every call of a channel such a call. */
+  public static final ClientInterceptor INTERCEPTOR = BorrowedThreadCall::of;
+
+  private BorrowedThreadCall(ClientCall<Q, R> call) {
+    super(call);
+  }
+
+  public static <Q, R> ClientCall<Q, R> of(
+      MethodDescriptor<Q, R> method, CallOptions options, Channel channel) {
+    try (var unused = new BorrowedThread()) { // an idle channel connects here
+      return new BorrowedThreadCall<>(channel.newCall(method, withBorrowedCallbacks(options)));
+    }
   }
 
   /** A blocking stub's executor runs the callbacks on the calling thread. */

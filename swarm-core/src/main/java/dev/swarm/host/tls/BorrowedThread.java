@@ -1,4 +1,4 @@
-package dev.swarm.worker.library;
+package dev.swarm.host.tls;
 
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.FastThreadLocalThread;
