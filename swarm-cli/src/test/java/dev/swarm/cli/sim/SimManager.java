@@ -276,7 +276,7 @@ final class SimManager {
             @Override
             public void committed(Snapshot snapshot, List<Delta> deltas) {}
 
-            /** Unlike Ratis, the simulated log announces only the leader of a new term. */
+            // Unlike Ratis, the simulated log announces only the leader of a new term.
             @Override
             public void current() {
               coldStart.ifPresent(detector -> detector.leadership(log.leadership()));
