@@ -66,7 +66,7 @@ final class BootCopy implements AutoCloseable {
 
   void kill() {
     if (process != null) {
-      var unused = process.destroyForcibly().onExit().join();
+      var _ = process.destroyForcibly().onExit().join();
     }
   }
 
