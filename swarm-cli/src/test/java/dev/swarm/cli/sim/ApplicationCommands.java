@@ -106,7 +106,8 @@ final class ApplicationCommands {
   private Rollout submit(ServiceBuilder service) {
     Services services = swarm.services();
     boolean changes = line.has("changes");
-    if (line.has("customer") && !client.simulation().hasBug(InjectedBug.CUSTOMER_SERVICE_OF_BUILD)) {
+    if (line.has("customer")
+        && !client.simulation().hasBug(InjectedBug.CUSTOMER_SERVICE_OF_BUILD)) {
       return changes ? services.ensureChanges(service) : services.ensure(service);
     }
     if (line.has("apply")) {

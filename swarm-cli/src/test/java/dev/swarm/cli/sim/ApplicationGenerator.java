@@ -22,7 +22,7 @@ final class ApplicationGenerator {
   private final boolean containers;
   private final boolean operators;
   private final boolean failures;
- private final String customerFlags;
+  private final String customerFlags;
 
   /** The kinds of data that {@code app} reads. */
   private final List<String> files;
@@ -49,11 +49,12 @@ final class ApplicationGenerator {
         random.of(
             List.of(List.of(), List.of("secret"), List.of("config"), List.of("secret", "config")));
     customerFlags = choose.maybe(40, "--container") + choose.maybe(40, "--changes");
- installed = new int[choose.setup().workers()];
+    installed = new int[choose.setup().workers()];
     int unversioned =
         choose.setup().applicationVersion() > 0 ? 0 : random.of(List.of(1, BUILDS, BUILDS));
     String flags =
-        choose.maybe(50, "--changes") + choose.maybe(30, "--apply")
+        choose.maybe(50, "--changes")
+            + choose.maybe(30, "--apply")
             + (containers ? " --container" : "")
             + choose.maybe(
                 70,
@@ -151,7 +152,8 @@ final class ApplicationGenerator {
   private String forCustomer(int host) {
     return "client declare --customer%s%s tenant %d 1.%d %d"
         .formatted(
-            customerFlags, files.isEmpty() ? "" : " --secret=" + password,
+            customerFlags,
+            files.isEmpty() ? "" : " --secret=" + password,
             builds.get(installed[host]).version(),
             random.below(2),
             1 + random.below(2));

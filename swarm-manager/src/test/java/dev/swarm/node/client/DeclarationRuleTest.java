@@ -77,7 +77,7 @@ class DeclarationRuleTest {
     operator.services().scale("app", 3);
     broken.clear();
     Rollout retry = send(call, app("p2"));
-    
+
     assertRuns(retry, "p2 old", "p2 old", "p2 old");
     assertDiffers(retry, "replicas 2 → 3");
   }
@@ -86,7 +86,8 @@ class DeclarationRuleTest {
   @EnumSource
   void declarationThatWasRolledBackKeepsLaterScaling(Call call) {
     assertRuns(send(call, app("p1").replicas(1)), "p1 old");
-    ServiceBuilder second = app("p2").spec(spec -> spec.getUpdateBuilder().setFailureAction(FailureAction.ROLLBACK));
+    ServiceBuilder second =
+        app("p2").spec(spec -> spec.getUpdateBuilder().setFailureAction(FailureAction.ROLLBACK));
     broken.add("p2 old");
     assertFails(send(call, second));
     operator.services().scale("app", 3);
@@ -98,7 +99,9 @@ class DeclarationRuleTest {
     assertDiffers(third, "replicas 2 → 3");
   }
 
-  @ParameterizedTest @EnumSource void failedCanaryIsRetried(Call call) {
+  @ParameterizedTest
+  @EnumSource
+  void failedCanaryIsRetried(Call call) {
     assertRuns(send(call, app("p1")), "p1 old", "p1 old");
     ServiceBuilder second = app("p2").canaries(1).promoteAfter(Duration.ofSeconds(5));
     broken.add("p2 old");
@@ -415,7 +418,11 @@ class DeclarationRuleTest {
   private static void assertDiffers(Rollout rollout, String what) {
     assertEquals(1, rollout.warnings().size(), rollout.warnings().toString());
     String warning = rollout.warnings().getFirst();
-    assertTrue(warning.startsWith("service %s differs from its declaration: ".formatted(rollout.service().getSpec().getAnnotations().getName())), warning);
+    assertTrue(
+        warning.startsWith(
+            "service %s differs from its declaration: "
+                .formatted(rollout.service().getSpec().getAnnotations().getName())),
+        warning);
     assertTrue(warning.contains(what), warning);
   }
 }

@@ -86,7 +86,8 @@ record ApplyCheck(RunHistory history, String service) {
     Operation call = declared.call();
     return call.result() != Result.FAILED
             || isOvertaken(declared)
-            || hasFailure(call.began().minus(NEWS), call.ended()) || (declared.wasToldOfDifference() && hasFailedCommand(call.began()))
+            || hasFailure(call.began().minus(NEWS), call.ended())
+            || (declared.wasToldOfDifference() && hasFailedCommand(call.began()))
         ? Optional.empty()
         : Optional.of(
             "an apply fails without a failed task: %s throws [%s]".formatted(call, call.error()));

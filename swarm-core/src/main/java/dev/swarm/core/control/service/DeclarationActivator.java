@@ -1,5 +1,4 @@
 package dev.swarm.core.control.service;
-import dev.swarm.core.spec.SpecDigest;
 
 import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.control.Refuse;
@@ -14,6 +13,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.rollout.LiveCopies;
 import dev.swarm.core.spec.EmbeddedService;
+import dev.swarm.core.spec.SpecDigest;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DeclarationSet;
@@ -173,7 +173,9 @@ final class DeclarationActivator {
       }
     }
     if (rolledBack) {
-      spec = Declarations.withScaling(state, service.orElseThrow().id(), SpecDigest.of(declared), spec);
+      spec =
+          Declarations.withScaling(
+              state, service.orElseThrow().id(), SpecDigest.of(declared), spec);
     }
     // An earlier restart is no difference.
     ServiceSpec.Builder next = spec.toBuilder();

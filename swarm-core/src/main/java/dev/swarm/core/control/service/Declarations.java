@@ -1,6 +1,6 @@
 package dev.swarm.core.control.service;
-import com.google.protobuf.ByteString;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
@@ -89,45 +89,65 @@ final class Declarations {
     }
     Declaration known = stored(state, old.id());
     if (known.getDigest().isEmpty()) {
-      Declaration.Builder rolledBack = known.toBuilder();
-      if (!known.getRolledBackDigest().isEmpty() && !change.origin().restores() && !change.spec().getReplicated().equals(old.spec().getReplicated())) {
-        rolledBack.setReplicas(change.spec().getReplicated().getReplicas());
-      }
-      return Optional.of(rolledBack.build()).filter(next -> !next.equals(last.declaration())).map(next -> put(old.id(), next));
+      return Optional.of(afterScaling(known, old, change))
+          .filter(next -> !next.equals(last.declaration()))
+          .map(next -> put(old.id(), next));
     }
     boolean byOperator = change.origin() != SpecChange.Origin.AUTOMATIC_ROLLBACK;
     boolean rejectsCanaries = byOperator && old.stable().isPresent() && returns.getAsBoolean();
-    Declaration.Builder next = last.declaration().toBuilder();
-    if (!rejectsCanaries && !next.getOverruled() && returns.getAsBoolean() && rollouts.isUnfinishedSince(last.meta().version())) {
-      next.clearDigest();
-      if (state.featureLevel() >= FeatureLevel.DECLARED_VALUES) {
-        next.setRolledBackDigest(known.getDigest()).setReplicas(old.spec().getReplicated().getReplicas());
-      }
-      return Optional.of(put(old.id(), next.build()));
+    if (!rejectsCanaries
+        && !known.getOverruled()
+        && returns.getAsBoolean()
+        && rollouts.isUnfinishedSince(last.meta().version())) {
+      return Optional.of(put(old.id(), rolledBack(state, known, old)));
     }
     List<String> declined =
         byOperator ? OutdatedValue.givenUp(state, old.spec(), change.spec()) : List.of();
     if (state.featureLevel() >= FeatureLevel.DECLARED_VALUES
         && (rejectsCanaries || !declined.isEmpty())) {
-      List<String> ids =
-          Stream.concat(next.getDeclinedIdsList().stream(), declined.stream())
-              .filter(id -> OutdatedValue.isCurrent(state, id))
-              .distinct()
-              .toList();
-      next.setOverruled(true).clearDeclinedIds().addAllDeclinedIds(ids);
-      return Optional.of(put(old.id(), next.build()));
+      return Optional.of(put(old.id(), overruled(state, known, declined)));
     }
     // Stored again, the declaration is not older than the rollback, and so not undone by it.
-    return rejectsCanaries ? Optional.of(put(old.id(), last.declaration())) : Optional.empty();
+    return rejectsCanaries ? Optional.of(put(old.id(), known)) : Optional.empty();
+  }
+
+  private static Declaration rolledBack(Snapshot state, Declaration known, Service old) {
+    Declaration.Builder next = known.toBuilder().clearDigest();
+    if (state.featureLevel() >= FeatureLevel.DECLARED_VALUES) {
+      next.setRolledBackDigest(known.getDigest())
+          .setReplicas(old.spec().getReplicated().getReplicas());
+    }
+    return next.build();
+  }
+
+  private static Declaration afterScaling(Declaration rolledBack, Service old, SpecChange change) {
+    long replicas = change.spec().getReplicated().getReplicas();
+    boolean scales =
+        !change.origin().restores() && replicas != old.spec().getReplicated().getReplicas();
+    return scales && !rolledBack.getRolledBackDigest().isEmpty()
+        ? rolledBack.toBuilder().setReplicas(replicas).build()
+        : rolledBack;
+  }
+
+  private static Declaration overruled(Snapshot state, Declaration known, List<String> declined) {
+    List<String> ids =
+        Stream.concat(known.getDeclinedIdsList().stream(), declined.stream())
+            .filter(id -> OutdatedValue.isCurrent(state, id))
+            .distinct()
+            .toList();
+    return known.toBuilder().setOverruled(true).clearDeclinedIds().addAllDeclinedIds(ids).build();
   }
 
   /** Keeps the scaling of a service whose declaration is deployed again after a rollback. */
-  static ServiceSpec withScaling(Snapshot state, ServiceId service, ByteString digest, ServiceSpec spec) {
+  static ServiceSpec withScaling(
+      Snapshot state, ServiceId service, ByteString digest, ServiceSpec spec) {
     Declaration stored = stored(state, service);
     if (!spec.hasReplicated() || !digest.equals(stored.getRolledBackDigest())) {
       return spec;
     }
-    return spec.toBuilder().setReplicated(spec.getReplicated().toBuilder().setReplicas(stored.getReplicas())).build();
+    return spec.toBuilder()
+        .setReplicated(spec.getReplicated().toBuilder().setReplicas(stored.getReplicas()))
+        .build();
   }
 
   /** Whether an operator has replaced this version of a secret or config with an earlier one. */

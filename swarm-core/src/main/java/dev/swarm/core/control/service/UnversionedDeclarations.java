@@ -76,7 +76,11 @@ record UnversionedDeclarations(
     List<String> warnings = new ArrayList<>(Declarations.warnings(state, old, declared));
     if (ignored.isEmpty()) {
       var rule = new DeclarationRule(state, context, old, named);
-      ServiceSpec next = rule.withRetry(kept ? rule.withCurrentValues(false) : Declarations.withScaling(state, old.id(), declared.getDigest(), spec));
+      ServiceSpec next =
+          rule.withRetry(
+              kept
+                  ? rule.withCurrentValues(false)
+                  : Declarations.withScaling(state, old.id(), declared.getDigest(), spec));
       if (!kept || !next.equals(old.spec())) {
         ServiceAdmission.Admitted admitted =
             ServiceAdmission.admit(

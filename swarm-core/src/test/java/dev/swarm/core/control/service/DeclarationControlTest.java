@@ -40,6 +40,7 @@ import dev.swarm.v1.Problem;
 import dev.swarm.v1.RunJobRequest;
 import dev.swarm.v1.VersionDeclaration;
 import docker.swarmkit.v1.CreateSecretRequest;
+import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.PortConfig.PublishMode;
 import docker.swarmkit.v1.RemoveSecretRequest;
@@ -497,7 +498,9 @@ class DeclarationControlTest {
     deploy(1, canary);
     rollBack();
     declare(1, canary);
-    assertRollsOut("p1");
+    pass(25);
+    assertEquals(Collections.nCopies(6, "p1"), payloads());
+    assertEquals(UpdateState.ROLLBACK_COMPLETED, UpdateRules.state(service()));
     assertEquals(
         Declaration.newBuilder().setDigest(SpecDigest.of(canary.build())).build(),
         cluster
@@ -517,7 +520,13 @@ class DeclarationControlTest {
 
   @Test
   void portThatTheLeaderAddsToARouteIsNoDifference() {
+    var overlay = NetworkSpec.newBuilder();
+    overlay.getAnnotationsBuilder().setName("front");
+    overlay.getDriverConfigBuilder().setName("overlay");
     ServiceSpec.Builder web = ServiceSpecFixtures.replicated("web", 1).toBuilder();
+    web.getTaskBuilder()
+        .addNetworksBuilder()
+        .setTarget(cluster.network(overlay.build()).orElseThrow().id());
     web.getAnnotationsBuilder().putLabels(DomainRoute.LABEL, "shop.example.com");
     web.getEndpointBuilder().addPortsBuilder().setTargetPort(8000).setPublishMode(PublishMode.HOST);
     declare(1, web);
