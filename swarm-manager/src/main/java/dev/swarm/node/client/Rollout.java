@@ -2,7 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.control.service.DeclarationRule;
+import dev.swarm.core.control.service.internal.DeclaredSpecs;
 import dev.swarm.core.progress.PolledService;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.rollout.Rollouts;
@@ -121,8 +121,7 @@ public final class Rollout {
       throw new IllegalStateException("service " + name() + " is a job: use awaitCompletion");
     }
     return isDeferred()
-            || (kind == Kind.DECLARATION
-                && DeclarationRule.isPausedByOperator(FromWire.service(service)))
+            || (kind == Kind.DECLARATION && service.getUpdateStatus().getPausedOnRequest())
         ? tasksIn(TaskState.RUNNING)
         : await(timeout, ServiceProgressRequest.Goal.RUNNING, "run");
   }
@@ -224,7 +223,7 @@ public final class Rollout {
 
   private void warnOfChanges() {
     Service current = new Services(retryingManagerConnection).byId(id());
-    DeclarationRule.changedDuringWait(service.getSpec(), current.getSpec()).ifPresent(this::warn);
+    DeclaredSpecs.changedDuringWait(service.getSpec(), current.getSpec()).ifPresent(this::warn);
   }
 
   /** A wait continues with a newer version, unless this rollout was aborted or rolled back. */

@@ -2,7 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.spec.SpecDifferences;
+import dev.swarm.core.spec.internal.SpecDifferences;
 import dev.swarm.v1.ApplicationsGrpc;
 import dev.swarm.v1.DeclareServiceRequest;
 import dev.swarm.v1.DeclareServiceResponse;

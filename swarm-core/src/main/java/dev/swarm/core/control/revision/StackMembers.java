@@ -1,8 +1,8 @@
 package dev.swarm.core.control.revision;
 
 import dev.swarm.core.model.Service;
-import dev.swarm.core.spec.SpecDifferences;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.spec.internal.SpecDifferences;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ServiceSpec;

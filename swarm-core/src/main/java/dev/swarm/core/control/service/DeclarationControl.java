@@ -5,6 +5,7 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.DeclarationActivator.Activation;
+import dev.swarm.core.control.service.internal.DeclaredSpecs;
 import dev.swarm.core.model.DeclaredService;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
@@ -177,7 +178,7 @@ public final class DeclarationControl {
       return Optional.of(Refuse.invalid("the declared spec has another name than the request"));
     }
     return ServiceSpecValidator.check(
-        true, DeclaredReferences.withPlaceholderIds(declaration.getSpec()));
+        true, DeclaredSpecs.withPlaceholderIds(declaration.getSpec()));
   }
 
   private static Optional<Rejection> checkSupport(Snapshot state, long version) {

@@ -1,12 +1,15 @@
 package dev.swarm.core.control.service;
 
+import static dev.swarm.core.control.service.internal.DeclaredSpecs.difference;
+import static dev.swarm.core.control.service.internal.DeclaredSpecs.warning;
+
 import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.control.service.internal.DeclaredSpecs;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.rollout.LiveCopies;
 import dev.swarm.core.spec.RoutePorts;
-import dev.swarm.core.spec.SpecDifferences;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.v1.Progress;
@@ -24,9 +27,7 @@ import java.util.Optional;
  * the current values of its secrets and configs, or a warning says what differs and why. To get
  * there, a declaration repeats its own failed rollout, but undoes nothing that an operator did.
  */
-public final class DeclarationRule {
-  private static final String CHANGED = "an operator or another program has changed the service";
-
+final class DeclarationRule {
   private final Snapshot state;
   private final Service service;
   private final ServiceSpec declared;
@@ -42,17 +43,8 @@ public final class DeclarationRule {
     failed = hasFailed(context);
   }
 
-  /** Whether an operator's pause holds the service, so that a wait for it would not end. */
-  public static boolean isPausedByOperator(Service service) {
+  static boolean isPausedByOperator(Service service) {
     return UpdateRules.status(service).getPausedOnRequest();
-  }
-
-  /** Returns the warning for a service that changed while a client waited for its declaration. */
-  public static Optional<String> changedDuringWait(ServiceSpec before, ServiceSpec after) {
-    return fields(
-            DeclaredReferences.withPlaceholderIds(before),
-            DeclaredReferences.withPlaceholderIds(after))
-        .map(what -> warning(before.getAnnotations().getName(), what, CHANGED));
   }
 
   /**
@@ -75,7 +67,7 @@ public final class DeclarationRule {
    * would keep its failures and restart delays, and stop one more working task at each attempt.
    */
   ServiceSpec withRetry(ServiceSpec next) {
-    if (!failed || !isOwnRollout() || !fields(tasks(next), tasks(service.spec())).isEmpty()) {
+    if (!failed || !isOwnRollout() || !difference(tasks(next), tasks(service.spec())).isEmpty()) {
       return next;
     }
     ServiceSpec.Builder again = next.toBuilder();
@@ -90,9 +82,11 @@ public final class DeclarationRule {
    */
   List<String> differences(Optional<String> notInEffect) {
     List<String> warnings = new ArrayList<>();
-    fields(declared, byName(service.spec()))
+    difference(declared, byName(service.spec()))
         .ifPresent(
-            what -> warnings.add(warning(service.name(), what, notInEffect.orElse(CHANGED))));
+            what ->
+                warnings.add(
+                    warning(service.name(), what, notInEffect.orElse(DeclaredSpecs.CHANGED))));
     for (OutdatedValue value : OutdatedValue.in(state, service.spec(), declared)) {
       String why =
           notInEffect.or(() -> obstacle(value, false)).orElse("the value has only just changed");
@@ -161,7 +155,7 @@ public final class DeclarationRule {
     ServiceSpec before =
         service.previous().map(this::byName).map(DeclarationRule::tasks).orElse(wanted);
     ServiceSpec after = tasks(byName(service.spec()));
-    return fields(wanted, ChangedFields.apply(before, after, wanted)).isEmpty();
+    return difference(wanted, ChangedFields.apply(before, after, wanted)).isEmpty();
   }
 
   private ServiceSpec byName(ServiceSpec spec) {
@@ -171,26 +165,16 @@ public final class DeclarationRule {
   /** Returns the part of a spec whose change replaces tasks. */
   private static ServiceSpec tasks(ServiceSpec spec) {
     return ServiceSpec.newBuilder()
-        .setTask(withoutVersion(spec).getTask())
+        .setTask(ApplicationVersion.require(spec, ApplicationVersion.NONE).getTask())
         .setEndpoint(spec.getEndpoint())
         .build();
-  }
-
-  private static Optional<String> fields(ServiceSpec wanted, ServiceSpec actual) {
-    List<String> fields = SpecDifferences.of(withoutVersion(wanted), withoutVersion(actual));
-    return fields.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", fields));
-  }
-
-  private static ServiceSpec withoutVersion(ServiceSpec spec) {
-    return ApplicationVersion.require(spec, ApplicationVersion.NONE);
   }
 
   /** What the leader adds to a spec, such as a route's port, is no difference. */
   private static ServiceSpec asAdmitted(
       Snapshot state, Decision.Context context, Service service, ServiceSpec declared) {
     ServiceSpec stored = service.spec();
-    if (ServiceSpecValidator.check(true, DeclaredReferences.withPlaceholderIds(declared))
-        .isPresent()) {
+    if (ServiceSpecValidator.check(true, DeclaredSpecs.withPlaceholderIds(declared)).isPresent()) {
       return declared;
     }
     ServiceSpec spec =
@@ -200,9 +184,5 @@ public final class DeclarationRule {
     var trial =
         new SpecChange(state, context, SpecChange.Origin.REQUEST, Optional.of(service), spec);
     return PushedImageResolver.admit(trial).isPresent() ? spec : trial.spec();
-  }
-
-  private static String warning(String service, String what, String why) {
-    return "service %s differs from its declaration: %s (%s)".formatted(service, what, why);
   }
 }

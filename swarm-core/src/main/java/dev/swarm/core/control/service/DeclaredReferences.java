@@ -15,19 +15,6 @@ import docker.swarmkit.v1.ServiceSpec;
 final class DeclaredReferences {
   private DeclaredReferences() {}
 
-  /** Secrets and configs get their IDs when the declaration takes effect. */
-  static ServiceSpec withPlaceholderIds(ServiceSpec spec) {
-    if (!TaskFiles.any(spec.getTask())) {
-      return spec;
-    }
-    ServiceSpec.Builder filled = spec.toBuilder();
-    TaskFiles.editSecrets(filled.getTaskBuilder())
-        .forEach(secret -> secret.setSecretId(secret.getSecretName()));
-    TaskFiles.editConfigs(filled.getTaskBuilder())
-        .forEach(config -> config.setConfigId(config.getConfigName()));
-    return filled.build();
-  }
-
   /** Removes the IDs that the names imply. Stored, they would undo a later rotation. */
   static ServiceSpec withoutIds(Snapshot state, ServiceSpec spec) {
     if (!TaskFiles.any(spec.getTask())) {

@@ -1,4 +1,4 @@
-package dev.swarm.core.spec;
+package dev.swarm.core.spec.internal;
 
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;

@@ -1,4 +1,4 @@
-package dev.swarm.core.spec;
+package dev.swarm.core.spec.internal;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
