@@ -15,6 +15,7 @@ import dev.swarm.manager.Manager;
 import dev.swarm.node.bootstrap.Bootstrap;
 import dev.swarm.testing.FreePorts;
 import dev.swarm.testing.TestSuite;
+import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.TaskContext;
 import java.io.IOException;
@@ -32,7 +33,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,11 +48,6 @@ class PeerListChangeTest {
     nodes = new EmbeddedNodes(directory);
   }
 
-  @BeforeEach
-  void requireFullSuite() {
-    assumeTrue(TestSuite.FULL, "needs the full suite");
-  }
-
   @AfterEach
   void stopAll() {
     copies.values().forEach(SwarmNode::shutdown);
@@ -60,6 +55,7 @@ class PeerListChangeTest {
 
   @Test
   void onePeerGrowsToThreeShrinksAndGrowsAgain() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
     startSwarm("a");
 
     roll("cb", "abc");
@@ -67,12 +63,15 @@ class PeerListChangeTest {
     roll("a", "abc");
     assertVoters("abc");
 
-    roll("ab", "a");
+    roll("cb", "a");
     assertVoters("abc");
-    roll("c", "a");
+    roll("a", "a");
     assertVoters("a");
+    stop("bc");
+    roll("a", "a");
+    assertServiceIsKept();
 
-    stop("abc");
+    stop("a");
     start("abc", "abc");
     awaitReady();
     await("all vote again", () -> voters().equals(ids("abc")));
@@ -83,7 +82,7 @@ class PeerListChangeTest {
   void earlierSwarmSurvivesAnEmptyMajority() throws IOException {
     String earlier = startSwarm("a");
     stop("a");
-    start("bc", "abc");
+    start("bcd", "abc");
     awaitReady();
     String later = copy('b').clusterId().orElseThrow();
     assertNotEquals(earlier, later);
@@ -97,12 +96,11 @@ class PeerListChangeTest {
     await(
         "all vote in the earlier swarm",
         () ->
-            copies.values().stream()
-                    .allMatch(copy -> copy.clusterId().orElseThrow().equals(earlier))
+            copies.values().stream().allMatch(copy -> copy.clusterId().orElse("").equals(earlier))
                 && voters().equals(ids("abc")));
     awaitReady();
 
-    assertEquals(earlier, copy('c').clusterId().orElseThrow());
+    assertEquals(earlier, copy('d').clusterId().orElseThrow());
     assertServiceIsKept();
     assertTrue(running.stream().noneMatch(task -> task.payload().equals("twin")));
     assertTrue(Files.isDirectory(quarantine('b').resolve(later).resolve("manager/raft")));
@@ -111,7 +109,24 @@ class PeerListChangeTest {
   }
 
   @Test
+  void peerWhoseVotersStoppedTooEarlyIsUnreadyAndKeepsItsState() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
+    startSwarm("abc");
+    stop("abc");
+
+    start("a", "a");
+    await("it is a member", () -> copy('a').phase() == NodePhase.MEMBER);
+    assertFalse(copy('a').isReady());
+    start("b", "a");
+    await("it is the only voter", () -> voters().equals(ids("a")));
+
+    awaitReady();
+    assertServiceIsKept();
+  }
+
+  @Test
   void threePeersGrowToFiveAndShrinkWithoutDisks() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
     startSwarm("abc");
 
     roll("ed", "abcde");
@@ -129,6 +144,7 @@ class PeerListChangeTest {
 
   @Test
   void peersThatNeverReturnLoseTheirVotesButAnOperatorsManagerKeepsIts() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
     startSwarm("abcde");
     roll("f", "abcde");
     copy('a').client().nodes().promote(copy('f').id());
@@ -144,6 +160,7 @@ class PeerListChangeTest {
 
   @Test
   void newNameTakesOverBeforeTheNextCopyIsReplaced() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
     startSwarm("abc");
 
     stop("c");
@@ -157,6 +174,7 @@ class PeerListChangeTest {
 
   @Test
   void onlyListedPeerReturnsToItsSwarmAfterItLostItsDisk() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
     String earlier = startSwarm("abc");
     roll("cb", "a");
 
@@ -165,7 +183,7 @@ class PeerListChangeTest {
     start("a", "a");
     await(
         "it is the only voter",
-        () -> copy('a').clusterId().orElseThrow().equals(earlier) && voters().equals(ids("a")));
+        () -> copy('a').clusterId().orElse("").equals(earlier) && voters().equals(ids("a")));
 
     awaitReady();
     assertServiceIsKept();
@@ -173,6 +191,7 @@ class PeerListChangeTest {
 
   @Test
   void daemonsKeepTheirVotesWhenTheirListShrinks() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
     for (char name : "abc".toCharArray()) {
       start(name, settings(name, "abc").forDaemon());
     }

@@ -159,10 +159,14 @@ public final class PeerCensus {
         : Finding.QUORUM_LOST;
   }
 
-  /** Counts the voters that this list omits. No answer shows that they have lost their disks. */
+  /**
+   * Counts the voters that this list omits. No answer shows that they have lost their disks. A
+   * demoted one does not count, because it may be a peer's former node.
+   */
   private long votersOfAnotherList(List<BootstrapMember> answering) {
     return self.getSeatsList().stream()
-        .filter(seat -> seat.getVotes() && !self.getPeersList().contains(seat.getName()))
+        .filter(seat -> seat.getVotes() && !seat.getDemoted())
+        .filter(seat -> !self.getPeersList().contains(seat.getName()))
         .filter(
             seat -> answering.stream().noneMatch(peer -> peer.getNodeId().equals(seat.getNodeId())))
         .count();

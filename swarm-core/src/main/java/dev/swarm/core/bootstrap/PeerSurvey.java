@@ -61,8 +61,12 @@ public final class PeerSurvey {
 
   /** Whether this copy lost its vote with a change of the list, and is now listed again. */
   public boolean isListedAgain() {
-    return ownName(self).isPresent()
-        && seatOf(self).filter(seat -> seat.getName().isEmpty()).isPresent();
+    return isListedAgain(self);
+  }
+
+  private boolean isListedAgain(BootstrapMember member) {
+    return ownName(member).isPresent()
+        && seatOf(member).filter(seat -> seat.getName().isEmpty()).isPresent();
   }
 
   /** Whether a name leads to this worker, but it need not vote before the next copy is replaced. */
@@ -180,8 +184,9 @@ public final class PeerSurvey {
     return member != null && member.getNodeId().equals(nodeId);
   }
 
-  static boolean isCandidate(BootstrapMember member) {
-    return member.getCandidate() && !manages(member);
+  /** A former peer reports its candidacy only after its own survey, which may come later. */
+  boolean isCandidate(BootstrapMember member) {
+    return (member.getCandidate() || isListedAgain(member)) && !manages(member);
   }
 
   private static boolean manages(BootstrapMember member) {

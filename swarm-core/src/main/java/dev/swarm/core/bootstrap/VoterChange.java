@@ -180,7 +180,7 @@ public final class VoterChange {
   private Stream<BootstrapMember> candidates() {
     return survey
         .members()
-        .filter(PeerSurvey::isCandidate)
+        .filter(survey::isCandidate)
         .filter(
             member ->
                 nodeOf(member).filter(node -> node.isReady() && !staysManager(node)).isPresent());

@@ -75,18 +75,18 @@ final class ModelCopies implements Voters {
         new Change.PutNode(node.withSpec(node.spec().toBuilder().setDesiredRole(role).build())));
   }
 
-  /** Lets two seconds pass, in which each copy asks its peers and the leader takes a step. */
+  /** Lets two seconds pass, in which the leader takes a step and each copy asks its peers. */
   void step() {
     cluster.advanceTime(Duration.ofSeconds(2));
     if (!canDoWithoutAll(Set.of())) {
       return;
     }
-    running.keySet().stream()
-        .filter(name -> !manages(name) && survey(name).isListedAgain())
-        .forEach(name -> candidates.add(id(name)));
     Set<NodeId> before = changing();
     var unused = cluster.accept(VoterChange.decide(survey(leader()), this, this::isUp));
     assertTrue(changing().size() <= Math.max(1, before.size()), "one voter changes at a time");
+    running.keySet().stream()
+        .filter(name -> !manages(name) && survey(name).isListedAgain())
+        .forEach(name -> candidates.add(id(name)));
   }
 
   void finishRoleChanges() {
@@ -113,7 +113,7 @@ final class ModelCopies implements Voters {
     PeerSurvey survey = survey(name);
     NodeId id = id(name);
     boolean awaitsVote =
-        candidates.contains(id) && survey.answers(id.value()) && !survey.defersPromotion();
+        survey.isCandidate(member(name)) && survey.answers(id.value()) && !survey.defersPromotion();
     return !awaitsVote
         && !changing().contains(id)
         && !survey.isDemotionDue()

@@ -53,6 +53,7 @@ class PeerCensusTest {
           the others are later      | a:led:early  | a         | 3 | a x:new:late y:new:late | NONE
           the others are older copies | a:led:early | a        | 3 | a x:new y:new           | SPLIT
           the list omits two voters | a:renamed    | a b c     | 3 | a x:empty y:empty       | NONE
+          a replaced node still votes | c:replacing | a b c   | 3 | x:joined y:empty c      | QUORUM_LOST
           the peers were demoted    | a:worker     | m n o     | 3 | a:worker b:worker z:empty | NONE
           """)
   void swarmEndsOnlyIfItsQuorumIsGone(
@@ -102,6 +103,7 @@ class PeerCensusTest {
         case "renamed" ->
             Stream.of("b", "c")
                 .forEach(id -> member.addSeatsBuilder().setNodeId(id).setName(id).setVotes(true));
+        case "replacing" -> member.addSeatsBuilder().setNodeId("a").setVotes(true).setDemoted(true);
         case "restored" -> member.setGeneration(7);
         case "locked" -> answer.clearMember();
         case "empty" -> answer.clearMember().setHere(BootstrapNothing.getDefaultInstance());

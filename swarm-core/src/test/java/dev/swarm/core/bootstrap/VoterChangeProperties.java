@@ -96,6 +96,19 @@ class VoterChangeProperties {
   }
 
   @Example
+  void formerPeerThatIsListedAgainVotesBeforeAnotherPeerIsDemoted() {
+    ModelCopies copies = settled(names("abcd"));
+    names("abcd").forEach(name -> copies.start(name, names("abc")));
+    copies.settle();
+    names("abcd").forEach(name -> copies.start(name, names("abd")));
+
+    copies.step();
+    copies.finishRoleChanges();
+
+    assertEquals(Set.copyOf(names("abcd")), copies.voters());
+  }
+
+  @Example
   void operatorsDemotionOfAPeerAndPromotionOfAFormerPeerStay() {
     ModelCopies copies = settled(names("abcde"));
     copies.setRole("b", NodeRole.WORKER);
