@@ -247,8 +247,8 @@ class PeerListChangeTest {
   }
 
   private void start(String names, String list) throws IOException {
-    for (char name : names.toCharArray()) {
-      start(name, settings(name, list));
+    for (int i = 0; i < names.length(); i++) {
+      start(names.charAt(i), settings(names.charAt(i), list));
     }
   }
 
@@ -275,8 +275,8 @@ class PeerListChangeTest {
   }
 
   private void stop(String names) {
-    for (char name : names.toCharArray()) {
-      Stream.ofNullable(copies.remove(name)).forEach(SwarmNode::shutdown);
+    for (int i = 0; i < names.length(); i++) {
+      Stream.ofNullable(copies.remove(names.charAt(i))).forEach(SwarmNode::shutdown);
     }
   }
 

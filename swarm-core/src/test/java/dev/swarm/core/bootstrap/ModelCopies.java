@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.node.RoleDecisions;
 import dev.swarm.core.control.node.Voters;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.stage.ClusterFixture;
@@ -51,7 +52,7 @@ final class ModelCopies implements Voters {
   private NodeId join() {
     nodes++;
     Node node = cluster.node(cluster.node("node" + nodes));
-    var description = node.description().toBuilder();
+    var description = node.description().toBuilder().setFeatureLevel(FeatureLevel.known());
     description.getEngineBuilder().addPlugins(Copies.PLUGIN);
     cluster.apply(new Change.PutNode(node.withDescription(description.build())));
     candidates.add(node.id());

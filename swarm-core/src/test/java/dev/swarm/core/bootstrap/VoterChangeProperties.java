@@ -50,7 +50,8 @@ class VoterChangeProperties {
         }
         copies.start(name, list);
         for (int steps = 0; !copies.isReady(name); steps++) {
-          assertTrue(steps < 100, name + " never becomes ready");
+          assertTrue(
+              steps < 100, name + " never becomes ready with " + list + ": " + copies.voters());
           step(copies, random);
         }
       }
