@@ -62,12 +62,12 @@ public final class VoterChange {
   }
 
   private Optional<Step> next() {
-    if (state.holdsStill()) {
-      return Optional.empty();
-    }
     Optional<Step> record = recordSeat();
     if (record.isPresent() || state.nodes().stream().anyMatch(this::isChangingRole)) {
       return record;
+    }
+    if (state.holdsStill()) {
+      return promote(); // a restore leaves one manager
     }
     // An absent voter goes first, and one that answers last, so the quorum is never at more risk.
     return handOverSeat()
