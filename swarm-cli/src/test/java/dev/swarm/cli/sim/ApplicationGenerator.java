@@ -89,7 +89,7 @@ final class ApplicationGenerator {
     int host = random.below(installed.length);
     return switch (random.below(12)) {
       case 0, 1 -> deployToAll();
-      case 2 -> restart(host, random.below(BUILDS));
+      case 2 -> random.oneIn(2) ? restart(host, random.below(BUILDS)) : olderCopy(host);
       case 3 -> {
         password++;
         yield random.oneIn(2) ? deployToAll(installed[host]) : restart(host, installed[host]);
@@ -147,6 +147,11 @@ final class ApplicationGenerator {
   /** Declares without a restart, as a role listener does. */
   private String declareAlone(int host) {
     return "idle\n" + declare(host, "", "") + "\nidle";
+  }
+
+  /** Returns one host to the first build, while the others keep theirs. */
+  private String olderCopy(int host) {
+    return "idle\n" + restart(host, 0) + "\n" + declareAlone(host);
   }
 
   private String forCustomer(int host) {

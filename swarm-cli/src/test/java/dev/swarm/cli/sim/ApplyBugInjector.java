@@ -28,12 +28,19 @@ record ApplyBugInjector(Simulation simulation, SwarmClient swarm, ScriptLine lin
       return swarm.services().restart(name);
     }
     if (simulation.hasBug(InjectedBug.OLDER_BUILD_ROTATES_SECRET)
-        && rollout.isDeferred()
+        && !line.has("on")
+        && hasNewerCopy()
         && line.has("secret")) {
       byte[] value = simulation.elapsed().toString().getBytes(StandardCharsets.UTF_8);
       var unused = swarm.secrets().rotate(name + "-secret", value, false);
     }
     return rollout;
+  }
+
+  private boolean hasNewerCopy() {
+    return simulation.hosts().stream()
+        .flatMap(host -> host.application().stream())
+        .anyMatch(copy -> copy.version() > Long.parseLong(line.operands().get(1)));
   }
 
   private boolean isRepeated() {

@@ -55,14 +55,16 @@ record ApplyCheck(RunHistory history, String service) {
     List<Container> serving = truth.serving(service, call);
     List<Container> staying = serving.stream().filter(one -> truth.stays(one, call)).toList();
     boolean warned = declared.wasToldOfDifference();
-    boolean otherSpec = warned && commands(at).anyMatch(ApplyCheck::changesTasks);
-    boolean otherCount = warned && commands(at).anyMatch(ApplyCheck::changesReplicas);
-    boolean otherFiles = warned && commands(at).anyMatch(ApplyCheck::holdsFiles);
+    boolean outranked = isOutranked(declared);
+    boolean otherSpec = warned && (outranked || commands(at).anyMatch(ApplyCheck::changesTasks));
+    boolean otherCount =
+        warned && (outranked || commands(at).anyMatch(ApplyCheck::changesReplicas));
+    boolean otherFiles = warned && (outranked || commands(at).anyMatch(ApplyCheck::holdsFiles));
     Predicate<Container> wanted =
         one ->
             (otherSpec || one.image().equals(declared.image()))
                 // A new value does not run a completed job again.
-                && (otherFiles || one.isJob() || one.files().equals(declared.files()));
+                && (otherFiles || one.isJob() || holdsCurrentValues(one, declared));
     long found = slots(serving.stream().filter(wanted));
     return staying.stream()
         .filter(wanted.negate())
@@ -79,6 +81,24 @@ record ApplyCheck(RunHistory history, String service) {
         .map(
             what ->
                 "an apply succeeds, but something else runs: after %s, %s".formatted(call, what));
+  }
+
+  /** A copy without a version gets a warning, and no deferral, while a copy with one lives. */
+  private boolean isOutranked(Declaration declared) {
+    return declared.version() == 0
+        && !declared.isForCustomer()
+        && !history.hasOnlyVersion(0, declared.call().began(), declared.call().ended());
+  }
+
+  /** Applying a secret's value does not undo the rotation that has replaced this value. */
+  private boolean holdsCurrentValues(Container container, Declaration declared) {
+    return container.files().equals(declared.files())
+        || commands(declared.call().ended())
+            .filter(command -> command.is("swarm secret rotate"))
+            .filter(
+                rotation -> declarationsBefore(rotation.began()).anyMatch(declared::hasSecretOf))
+            .map(rotation -> declared.filesWithSecret(rotation.line().operands().getLast()))
+            .anyMatch(container.files()::equals);
   }
 
   /** An exception needs a task that failed in this attempt, and not in an earlier one. */
@@ -116,10 +136,19 @@ record ApplyCheck(RunHistory history, String service) {
           .map(one -> "an older build starts a rollout: %s starts %s".formatted(call, one));
     }
     return unchangedSince(call.began(), declared::repeats)
+        .filter(_ -> wasDelivered(declared))
         .filter(first -> !hasFailure(first.call().began(), call.began()))
         .filter(first -> commands(call.began()).noneMatch(one -> isUndoneByApply(one, first)))
         .flatMap(_ -> started.findFirst())
         .map(one -> "an unchanged declaration starts a task: %s starts %s".formatted(call, one));
+  }
+
+  /** A pause can hold values back, so that only a later declaration delivers them. */
+  private boolean wasDelivered(Declaration declared) {
+    return history
+        .containers(service)
+        .filter(one -> one.created().compareTo(declared.call().began()) < 0)
+        .anyMatch(one -> one.isJob() || holdsCurrentValues(one, declared));
   }
 
   /** Whether a newer build's declaration was in effect, and a copy has had that build since. */

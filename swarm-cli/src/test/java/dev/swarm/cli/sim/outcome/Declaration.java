@@ -45,6 +45,16 @@ record Declaration(Operation call) {
     return files;
   }
 
+  Map<String, String> filesWithSecret(String value) {
+    Map<String, String> files = files();
+    files.replace("secret", value);
+    return files;
+  }
+
+  boolean hasSecretOf(Declaration other) {
+    return call.line().value("secret").equals(other.call.line().value("secret"));
+  }
+
   boolean wasToldOfDifference() {
     return call.warnings().anyMatch(warning -> warning.contains("differs from its declaration"));
   }
