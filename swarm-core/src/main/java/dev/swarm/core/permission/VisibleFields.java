@@ -96,7 +96,7 @@ final class VisibleFields {
           GetConfigResponse: config; ListConfigsResponse: configs;
           Secret: id meta spec internal data_version; SecretSpec: annotations templating driver;
           Config: id meta spec data_version; ConfigSpec: annotations templating;
-          DataVersion: number superseded prunable revoked;
+          DataVersion: number superseded prunable revoked application_version;
 
           ListRevisionsResponse: revisions previous;
           RevisionSummary: number created_at cause status restored current description changes

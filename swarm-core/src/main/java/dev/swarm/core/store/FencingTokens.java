@@ -40,6 +40,11 @@ public final class FencingTokens {
         + cluster.map(stored -> stored.object().getTokenOffset()).orElse(0L);
   }
 
+  /** A swarm that is about to be created or restored gets its tokens from its first entry. */
+  public static boolean canRaise(Snapshot state) {
+    return state.cluster().isPresent() && state.featureLevel() >= FeatureLevel.TOKEN_OFFSET;
+  }
+
   /**
    * Returns the changes that raise the tokens from the entry {@code index} on to those of a swarm
    * that is created at the time {@code now}, unless they are higher. Tasks that have not started
@@ -47,7 +52,7 @@ public final class FencingTokens {
    */
   public static List<Change> raise(Snapshot state, long index, Instant now) {
     long lag = Generations.indexAt(now) - position(state.cluster(), index);
-    if (lag <= 0 || state.featureLevel() < FeatureLevel.TOKEN_OFFSET) {
+    if (lag <= 0 || !canRaise(state)) {
       return List.of();
     }
     Cluster cluster = state.cluster().orElseThrow();

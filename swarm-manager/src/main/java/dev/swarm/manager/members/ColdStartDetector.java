@@ -1,6 +1,5 @@
 package dev.swarm.manager.members;
 
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.plan.Verdict;
@@ -80,8 +79,7 @@ public final class ColdStartDetector implements CommitListener {
 
   @Override
   public void leadership(Leadership now) {
-    // This includes a swarm that is about to be created.
-    if (now.self() && requests.snapshot().featureLevel() < FeatureLevel.TOKEN_OFFSET) {
+    if (now.self() && !FencingTokens.canRaise(requests.snapshot())) {
       running.complete(null);
     }
     if (!now.equals(leadership)) {

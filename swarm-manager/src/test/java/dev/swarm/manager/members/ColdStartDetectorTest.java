@@ -168,6 +168,16 @@ class ColdStartDetectorTest {
   }
 
   @Test
+  void firstLeaderOfANewSwarmServesWithoutARaise() {
+    state = Snapshot.EMPTY;
+    quorum = false;
+
+    elect("a");
+
+    assertTrue(mayServe("a"));
+  }
+
+  @Test
   void nextLeaderRaisesTheTokensIfTheFirstCouldNot() {
     quorum = false;
     elect("a");
