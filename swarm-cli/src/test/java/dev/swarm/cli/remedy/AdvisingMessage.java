@@ -34,7 +34,8 @@ record AdvisingMessage(String owner, String template) {
   /** A command that is the subject of a usage error, or that names a kind of node, is no advice. */
   private static final Pattern MENTION =
       Pattern.compile(
-          "'swarm daemon'|^'swarm [^']+'($| (takes|requires|needs|accepts|acts|is not|does not|has))");
+          "'swarm daemon'|^'swarm [^']+'($| (takes|requires|needs|accepts|acts|is not|does"
+              + " not|has))");
 
   private static final Pattern HELP_CALL = Pattern.compile("Flag\\.\\w+|Command\\.of");
 

@@ -1,6 +1,5 @@
 package dev.swarm.cli.remedy;
 
-import java.util.regex.Pattern;
 import dev.swarm.testing.TestSuite;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**

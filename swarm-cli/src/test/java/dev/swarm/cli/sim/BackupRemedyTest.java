@@ -88,7 +88,11 @@ class BackupRemedyTest extends SimRemedyScenario {
           run(
               DATABASE.formatted("")
                   + ENABLE_BACKUPS
-                  + "swarm backup swarm.backup\nswarm restore swarm.backup\nidle\nswarm restore --finish\nidle");
+                  + "swarm backup swarm.backup\n"
+                  + "swarm restore swarm.backup\n"
+                  + "idle\n"
+                  + "swarm restore --finish\n"
+                  + "idle");
           repair(
               remedy ->
                   remedy

@@ -59,7 +59,9 @@ class LostNodeRemedyTest extends SimRemedyScenario {
         () -> {
           run(
               DATABASE.formatted("--reschedule-after=never --mount=target=/log,source=log")
-                  + "swarm service create --name=files --reschedule-after=never --mount=target=/data,source=files files:0 serve\nidle\n"
+                  + "swarm service create --name=files --reschedule-after=never"
+                  + " --mount=target=/data,source=files files:0 serve\n"
+                  + "idle\n"
                   + ENABLE_BACKUPS);
           NodeId former = reinstall(host(0));
           repair(

@@ -33,7 +33,8 @@ class NetworkRemedyTest extends SimRemedyScenario {
         "--networks",
         () -> {
           run(
-              "swarm network create --subnet=10.50.0.0/29 small\nswarm service create --name=web --replicas=4 --network=small web:0 serve");
+              "swarm network create --subnet=10.50.0.0/29 small\n"
+                  + "swarm service create --name=web --replicas=4 --network=small web:0 serve");
           repair(
               remedy ->
                   remedy.obey(

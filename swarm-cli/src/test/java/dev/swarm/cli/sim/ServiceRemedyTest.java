@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 /** Follows the remedies for services and jobs. */
 class ServiceRemedyTest extends SimRemedyScenario {
   private static final String NIGHTLY_JOB =
-      "swarm service create --name=job --mode=replicated-job --schedule=@daily --restart-condition=none job:0 %s &\nidle\n";
+      "swarm service create --name=job --mode=replicated-job --schedule=@daily"
+          + " --restart-condition=none job:0 %s &\n"
+          + "idle\n";
 
   @Test
   @Repairs(ProblemKind.SERVICE_CRASH_LOOPING)

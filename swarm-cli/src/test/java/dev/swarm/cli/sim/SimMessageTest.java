@@ -1,20 +1,20 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.cli.client.render.BackupFormatter;
-import dev.swarm.core.backup.BackupReport;
-import dev.swarm.cli.json.BackupJsonMappings;
-import java.util.HashSet;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.render.BackupFormatter;
+import dev.swarm.cli.json.BackupJsonMappings;
 import dev.swarm.cli.remedy.MessageCase;
 import dev.swarm.cli.remedy.Terminal;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.control.task.TaskViews;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.proxy.ProxyReport;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.EnableBackupsResponse;
 import dev.swarm.worker.engine.TaskCommand.Output;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -85,16 +85,20 @@ class SimMessageTest extends SimRemedyScenario implements Terminal {
         run(DATABASE.formatted(words[1]));
         variables.put("home", dataHost().toString());
         if (simulation.hosts().size() > 1) {
- variables.put("other", otherHost(dataHost()).toString());
-}
+          variables.put("other", otherHost(dataHost()).toString());
+        }
       }
       case "backups" -> run(ENABLE_BACKUPS);
       case "script" -> run(words[1].strip());
       case "retire" -> host(words[1]).retire();
       case "reinstall" -> simulation.membership().reinstall(host(words[1]));
       case "kill-containers" -> host(words[1]).engine().killContainers();
-      case "host-path" -> simulation.hosts().forEach(host -> host.engine().setVolume(words[1].strip(), new HashSet<>(), null));
-      case "installs" -> simulation.repository().failsBetweenVolumes = _ -> words[1].startsWith("fail");
+      case "host-path" ->
+          simulation
+              .hosts()
+              .forEach(host -> host.engine().setVolume(words[1].strip(), new HashSet<>(), null));
+      case "installs" ->
+          simulation.repository().failsBetweenVolumes = _ -> words[1].startsWith("fail");
       case "gives-up" -> giveUp(words[1].strip());
       default -> run(step);
     }

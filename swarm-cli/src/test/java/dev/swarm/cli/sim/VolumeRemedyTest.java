@@ -176,7 +176,8 @@ class VolumeRemedyTest extends SimRemedyScenario {
         "--feature-level=7",
         () -> {
           run(
-              "swarm service create --name=web --replicas=2 --mount=target=/data,source=data,readonly web:0 serve\n"
+              "swarm service create --name=web --replicas=2"
+                  + " --mount=target=/data,source=data,readonly web:0 serve\n"
                   + DATABASE.formatted("")
                   + "upgrade\nidle");
           repair(Remedy::run);
@@ -213,7 +214,8 @@ class VolumeRemedyTest extends SimRemedyScenario {
   private void createVolumesOnTwoNodes() {
     run(
         DATABASE.formatted("")
-            + "swarm service create --name=files --mount=target=/files,source=files files:0 serve\nidle");
+            + "swarm service create --name=files --mount=target=/files,source=files files:0 serve\n"
+            + "idle");
     assertFalse(dataHost().engine().isInUse("files"));
   }
 }

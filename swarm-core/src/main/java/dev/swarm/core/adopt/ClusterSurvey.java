@@ -196,8 +196,8 @@ public final class ClusterSurvey {
   private static Optional<String> usedDaemon(Host host) {
     return host.daemonIsMember() || host.phase() != Phase.NONE
         ? Optional.of(
-            "its Swarm daemon is in a swarm, or has been: run 'swarm leave' there, with --force on a manager, or empty its"
-                + " data directory")
+            "its Swarm daemon is in a swarm, or has been: run 'swarm leave' there, with --force on"
+                + " a manager, or empty its data directory")
         : Optional.empty();
   }
 }

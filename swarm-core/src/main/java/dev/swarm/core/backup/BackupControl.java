@@ -341,7 +341,8 @@ public record BackupControl(String requestId) {
     }
     if (kind != Kind.ENABLE && kind != Kind.UPDATE && !BackupCatalog.plan(draft).getEnabled()) {
       return Optional.of(
-          "backups are not enabled: run 'swarm backup enable REPOSITORY --recovery-file FILE' first");
+          "backups are not enabled: run 'swarm backup enable REPOSITORY --recovery-file FILE'"
+              + " first");
     }
     if (Drill.isOn(draft) && (kind == Kind.ENABLE || kind == Kind.BACKUP)) {
       return Optional.of("cannot take backups: " + Drill.REASON);

@@ -52,7 +52,8 @@ public final class BackupDates {
     List<String> warnings = new ArrayList<>();
     if (isFuture(of(restored), now)) {
       warnings.add(
-          "Warning: that date is in the future. This machine's clock is behind, or the swarm's clock was ahead during the backup.");
+          "Warning: that date is in the future. This machine's clock is behind, or the swarm's"
+              + " clock was ahead during the backup.");
     }
     BackupCatalog.stored(saved).stream()
         .filter(earlier -> earlier.hasState() && isFuture(of(earlier), of(restored)))

@@ -166,7 +166,8 @@ public final class BackupTargets {
           Checks.refuseIf(
               !filed.equals(old.getRepository()),
               isEarlier
-                  ? "the recovery file belongs to an earlier repository: to change its credentials, add --repository "
+                  ? "the recovery file belongs to an earlier repository: to change its credentials,"
+                      + " add --repository "
                       + filed
                   : FOREIGN_FILE));
     }

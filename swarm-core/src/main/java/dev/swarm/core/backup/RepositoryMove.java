@@ -69,7 +69,8 @@ public record RepositoryMove(String id, Map<String, Boolean> listed, BackupJobSt
     }
     if (!BackupCatalog.plan(state).getEnabled()) {
       return Optional.of(
-          "backups are not enabled: run 'swarm backup enable' with the new address and the repository's recovery file");
+          "backups are not enabled: run 'swarm backup enable' with the new address and the"
+              + " repository's recovery file");
     }
     return Optional.empty();
   }
@@ -88,7 +89,8 @@ public record RepositoryMove(String id, Map<String, Boolean> listed, BackupJobSt
                 .clearCredentials()
                 .build()
                 .equals(BackupSettings.getDefaultInstance()),
-            "the recovery file belongs to an earlier repository, which has only an address and credentials: change the other settings in a separate update"));
+            "the recovery file belongs to an earlier repository, which has only an address and"
+                + " credentials: change the other settings in a separate update"));
     return earlier.orElseThrow();
   }
 

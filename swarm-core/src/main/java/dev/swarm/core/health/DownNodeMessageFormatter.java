@@ -75,6 +75,7 @@ final class DownNodeMessageFormatter {
             .formatted(wait.serviceName(), wait.nodeName(), path),
         recoverable
             ? "bring the node back, or " + RECOVER
-            : "bring the node back, or restore the path on another node and give its services the constraint node.hostname==NODE");
+            : "bring the node back, or restore the path on another node and give its services the"
+                + " constraint node.hostname==NODE");
   }
 }

@@ -95,6 +95,7 @@ public final class LastBackup {
                         + " old",
                     BackupCatalog.plan(state).getEnabled()
                         ? "check 'swarm backup ls', and run 'swarm backup run'"
-                        : "to take a new one, run 'swarm backup --to DIRECTORY --key-file FILE'; if backups are scheduled, check their job"));
+                        : "to take a new one, run 'swarm backup --to DIRECTORY --key-file FILE'; if"
+                            + " backups are scheduled, check their job"));
   }
 }

@@ -38,7 +38,8 @@ final class ManagerHealthRules {
             name,
             "%s (%s) does not respond: %s".formatted(who, manager.address(), manager.silence()),
             ". ",
-            "Start its daemon, or run 'swarm info' on its node for the cause; if the manager is permanently lost, "
+            "Start its daemon, or run 'swarm info' on its node for the cause; if the manager is"
+                + " permanently lost, "
                 + replacement(manager, name, facts));
       }
       return;

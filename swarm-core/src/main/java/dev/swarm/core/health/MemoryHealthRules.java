@@ -19,8 +19,10 @@ final class MemoryHealthRules {
             ProblemKind.HOST_MEMORY_LOW,
             reference,
             (MemoryShortage.hasRecovered(report.getMemory())
-                    ? "the host of node %s was short of memory within the last minute (now %s of %s available)"
-                    : "the host of node %s is short of memory (%s of %s available), so the kernel may kill tasks")
+                    ? "the host of node %s was short of memory within the last minute (now %s of %s"
+                        + " available)"
+                    : "the host of node %s is short of memory (%s of %s available), so the kernel"
+                        + " may kill tasks")
                 .formatted(
                     node.name(),
                     DurationAndSizeFormatter.bytes(report.getMemory().getAvailableBytes()),

@@ -137,7 +137,9 @@ final class PathHealthRules {
               name(cause),
               "overlay traffic cannot pass %s, because the addresses have different IP versions"
                   .formatted(paths),
-              "give all nodes the same IP version: run 'swarm update --advertise-addr ADDRESS' on those that differ; a node that joined with another --data-path-addr must be drained, leave and join again");
+              "give all nodes the same IP version: run 'swarm update --advertise-addr ADDRESS' on"
+                  + " those that differ; a node that joined with another --data-path-addr must be"
+                  + " drained, leave and join again");
       case BLOCKED ->
           problems.add(
               ProblemKind.OVERLAY_PATH_FAILED,
@@ -159,7 +161,9 @@ final class PathHealthRules {
               name(cause),
               "large overlay packets do not pass %s, so large requests and responses hang"
                   .formatted(paths),
-              "raise the MTU of the network between these addresses, or lower the MTU of the nodes' interfaces to match it and restart their tasks; recreate a network that sets com.docker.network.driver.mtu with a smaller value");
+              "raise the MTU of the network between these addresses, or lower the MTU of the nodes'"
+                  + " interfaces to match it and restart their tasks; recreate a network that sets"
+                  + " com.docker.network.driver.mtu with a smaller value");
       case UNKNOWN, UNRECOGNIZED ->
           problems.add(
               ProblemKind.OVERLAY_PATH_FAILED,

@@ -1,5 +1,4 @@
 package dev.swarm.core.maintenance;
-import dev.swarm.core.store.NodeNames;
 
 import dev.swarm.core.maintenance.MaintenanceStep.Effect;
 import dev.swarm.core.model.FeatureLevel;
@@ -8,6 +7,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.v1.AdvanceMaintenanceRequest;
@@ -163,7 +163,7 @@ public record MaintenanceRules(Snapshot state, MaintenanceFacts facts, Instant n
             + currentName(state, run)
             + (staysDrained
                 ? ", which stays drained until you run 'swarm node update --availability active %s'"
- .formatted(NodeNames.argument(state, new NodeId(step.getNodeId())))
+                    .formatted(NodeNames.argument(state, new NodeId(step.getNodeId())))
                 : "");
     return MaintenanceStep.to(
             run.toBuilder()

@@ -84,7 +84,8 @@ public final class ServiceRestarter {
       return changes.size() > MoveRequests.MOVES_MAX
           ? Verdict.reject(
               Refuse.precondition(
-                  "cannot start service %s: more than %d tasks have exited; use 'swarm service update --force %1$s'" .formatted(service.name(), MoveRequests.MOVES_MAX)))
+                  "cannot start service %s: more than %d tasks have exited; use 'swarm service update --force %1$s'"
+                      .formatted(service.name(), MoveRequests.MOVES_MAX)))
           : Verdict.accept(changes, unused -> reply);
     };
   }
@@ -125,7 +126,8 @@ public final class ServiceRestarter {
     }
     return tasks.size() > MoveRequests.MOVES_MAX
         ? Optional.of(
-            "it has more than %d tasks; use --node, or 'swarm service update --force %s'" .formatted(MoveRequests.MOVES_MAX, service.name()))
+            "it has more than %d tasks; use --node, or 'swarm service update --force %s'"
+                .formatted(MoveRequests.MOVES_MAX, service.name()))
         : Optional.empty();
   }
 

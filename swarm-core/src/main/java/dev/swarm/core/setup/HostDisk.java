@@ -40,7 +40,8 @@ public record HostDisk(String directory, long freeMib, boolean noexec) {
     if (isHome && noexec) {
       return Optional.of(
           directory
-              + " is mounted with noexec, so Swarm could not run: remove that option, also from /etc/fstab");
+              + " is mounted with noexec, so Swarm could not run: remove that option, also from"
+              + " /etc/fstab");
     }
     // The archive and its unpacked files exist at the same time.
     long needed = RESERVE_MIB + (isHome || directory.equals(STAGING) ? 2 * archive.sizeMib() : 0);

@@ -33,9 +33,11 @@ final class HostRefusals {
           Optional.of(
               swarm.exists()
                   ? "the host is in another swarm, has not finished joining, or was removed from"
-                      + " this swarm: omit it, or run 'swarm leave' on the host, with --force on a manager"
+                      + " this swarm: omit it, or run 'swarm leave' on the host, with --force on"
+                      + " a manager"
                   : "the host is in a swarm, but no named host is a running manager: name one of"
-                      + " its managers too, or run 'swarm leave' on the host, with --force on a manager");
+                      + " its managers too, or run 'swarm leave' on the host, with --force on a"
+                      + " manager");
     };
   }
 

@@ -147,7 +147,8 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
                 sameVersion ? "may replace" : "replaces",
                 drains
                     ? "The old tasks finish their connections, for up to an hour."
-                    : "Open connections, such as WebSockets, end within 30 s. That happens again after 'swarm upgrade --finish'."));
+                    : "Open connections, such as WebSockets, end within 30 s. That happens again"
+                        + " after 'swarm upgrade --finish'."));
   }
 
   /** Returns the side effects of the daemons' restarts. */

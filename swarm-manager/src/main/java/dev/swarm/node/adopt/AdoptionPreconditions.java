@@ -51,7 +51,8 @@ final class AdoptionPreconditions {
     return phase == NodePhase.INACTIVE
         ? Optional.empty()
         : Optional.of(
-            "this node is already part of a swarm: first run 'swarm leave', which stops its tasks; a manager needs --force, and the last manager erases that swarm");
+            "this node is already part of a swarm: first run 'swarm leave', which stops its tasks;"
+                + " a manager needs --force, and the last manager erases that swarm");
   }
 
   /** Why the directory cannot be taken from Docker Engine. */

@@ -63,7 +63,8 @@ public final class Backups {
     Arguments.notNull("changes", changes);
     if (!changes.getRepository().isEmpty()) {
       throw new IllegalArgumentException(
-          "an update cannot change the repository: call updateRepository if it has moved, or enable for a new one");
+          "an update cannot change the repository: call updateRepository if it has moved, or enable"
+              + " for a new one");
     }
     return enable(EnableBackupsRequest.newBuilder().setSettings(changes).build());
   }
@@ -101,7 +102,8 @@ public final class Backups {
     if (response.getOperation().getPhase() != BackupOperation.Phase.FAILED
         && !response.getRecoveryFile().contains('"' + address + '"')) {
       throw new SwarmException(
-          "cannot change the repository's address, although any other changes are applied: upgrade all managers");
+          "cannot change the repository's address, although any other changes are applied: upgrade"
+              + " all managers");
     }
     return response;
   }

@@ -45,8 +45,10 @@ public final class MaintenanceFormatter {
               + " maintain --resume --run COMMAND' and the run's --local, --sudo or SSH flags.";
       case STOPPED ->
           sentence(message)
-              + "\nContinue with 'swarm node maintain --resume --run COMMAND' and the run's --local, --sudo or SSH flags (add --skip to leave"
-              + " this node out), or end the run with --abort.";
+              + "\n"
+              + "Continue with 'swarm node maintain --resume --run COMMAND' and the run's --local,"
+              + " --sudo or SSH flags (add --skip to leave this node out), or end the run with"
+              + " --abort.";
       default -> sentence(message);
     };
   }

@@ -172,7 +172,8 @@ final class ReinstalledManagerIT {
     String voters =
         machines
             .onLaptop(
-                "swarm node ls --format '{{if .ManagerStatus}}{{.Hostname}} {{.Status}} {{.ManagerStatus}}{{end}}'")
+                "swarm node ls --format '{{if .ManagerStatus}}{{.Hostname}} {{.Status}}"
+                    + " {{.ManagerStatus}}{{end}}'")
             .ok();
     assertEquals(
         List.of("node1 Ready Reachable", "node2 Ready Reachable", "node3 Ready Reachable"),

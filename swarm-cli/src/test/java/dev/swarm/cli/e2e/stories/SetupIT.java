@@ -204,7 +204,8 @@ final class SetupIT {
         machines
             .on(
                 2,
-                "find /etc /opt /usr/bin /var/lib -maxdepth 4 -name 'swarm*' ! -path '/var/lib/docker/*'")
+                "find /etc /opt /usr/bin /var/lib -maxdepth 4 -name 'swarm*' ! -path"
+                    + " '/var/lib/docker/*'")
             .ok());
     machines.onLaptop(staging + url(2)).ok();
   }

@@ -1,12 +1,9 @@
 package dev.swarm.cli.node.daemon;
 
-import com.google.protobuf.ByteString;
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.cli.remedy.Remedy;
 import dev.swarm.cli.remedy.Repairs;
 import dev.swarm.core.health.ProblemKind;
-import dev.swarm.core.model.Node;
-import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.User;
 import dev.swarm.core.pki.CertificateAuthority;
 import dev.swarm.core.store.Change;

@@ -1,39 +1,39 @@
 package dev.swarm.cli.node.daemon;
-import dev.swarm.worker.engine.SimpleEngine;
-import java.nio.file.StandardCopyOption;
-import ch.qos.logback.classic.Level;
 
-import dev.swarm.core.pki.CredentialException;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static java.util.stream.Collectors.joining;
-import dev.swarm.testing.DockerDirectoryWriter;
-import dev.swarm.testing.DockerStateBuilder;
-import org.junit.jupiter.api.AfterEach;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.util.ArrayList;
-import java.util.List;
-import org.slf4j.LoggerFactory;
-import ch.qos.logback.core.read.ListAppender;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.Logger;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.cli.remedy.MessageCase;
 import dev.swarm.cli.remedy.Terminal;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.testing.DockerDirectoryWriter;
+import dev.swarm.testing.DockerStateBuilder;
 import dev.swarm.testing.FreePorts;
+import dev.swarm.worker.engine.SimpleEngine;
 import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.LoggerFactory;
 
 /** Follows the advice of errors and notes about membership, locks and users, on real nodes. */
 class NodeMessageTest extends NodeRemedyScenario implements Terminal {
@@ -43,7 +43,7 @@ class NodeMessageTest extends NodeRemedyScenario implements Terminal {
   private final Map<String, TestNode> named = new HashMap<>();
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final Level level = LOG.getLevel();
-private final List<ServerSocket> occupied = new ArrayList<>();
+  private final List<ServerSocket> occupied = new ArrayList<>();
 
   static Stream<MessageCase> cases() {
     return MessageCase.Table.NODES.cases();
@@ -55,14 +55,14 @@ private final List<ServerSocket> occupied = new ArrayList<>();
     named.put(manager.name, manager);
     log.start();
     LOG.addAppender(log);
-LOG.setLevel(Level.INFO);
+    LOG.setLevel(Level.INFO);
     test.play(this, folder);
   }
 
   @AfterEach
   void release() throws IOException {
     LOG.detachAppender(log);
-LOG.setLevel(level);
+    LOG.setLevel(level);
     for (ServerSocket socket : occupied) {
       socket.close();
     }

@@ -1,13 +1,8 @@
 package dev.swarm.cli.node.daemon;
 
-import com.google.protobuf.ByteString;
-import java.nio.file.Files;
-import java.time.Instant;
-import dev.swarm.core.pki.CredentialException;
-import dev.swarm.node.SwarmNode;
-import java.util.HashMap;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.cli.client.command.AdvisedCommand;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext.ClientEnvironment;
@@ -21,10 +16,12 @@ import dev.swarm.core.health.HealthRules;
 import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.node.SwarmNode;
 import dev.swarm.v1.Problem;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -32,8 +29,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -165,7 +165,8 @@ abstract class NodeRemedyScenario extends RemedyScenario {
   }
 
   /** Powers a node off, and lets its certificate expire after the time that is {@code left}. */
-  final void expireCertificate(TestNode stopped, Duration left) throws IOException, CredentialException {
+  final void expireCertificate(TestNode stopped, Duration left)
+      throws IOException, CredentialException {
     NodeId id = new NodeId(stopped.id());
     powerOff(stopped);
     new StoredCertificate(stopped, manager).expireAt(Instant.now().plus(left));

@@ -155,7 +155,8 @@ class OverlayConnectivityCheckerTest {
         new FakeDnsServer(question -> open.get() ? refusal(question) : Optional.empty())) {
       OverlayPathMonitor monitor = monitor(resolver, network(ingress, false, 1, 0));
       assertEquals(
-          "overlay network traffic does not get from 192.0.2.1 to 192.0.2.2: if both hosts are up, open UDP port 4789 between them",
+          "overlay network traffic does not get from 192.0.2.1 to 192.0.2.2: if both hosts are up,"
+              + " open UDP port 4789 between them",
           awaitWarning(monitor, FailedPath.Cause.BLOCKED));
 
       open.set(true);

@@ -163,7 +163,8 @@ final class MaintenanceDriver {
               "cannot continue the maintenance: "
                   + Reason.of(e)
                   + "\n"
-                  + "To continue on any manager, run 'swarm node maintain --resume --run COMMAND' with the run's --local, --sudo or SSH flags",
+                  + "To continue on any manager, run 'swarm node maintain --resume --run COMMAND'"
+                  + " with the run's --local, --sudo or SSH flags",
               e);
     }
   }

@@ -1,17 +1,16 @@
 package dev.swarm.cli.client.command.stack;
-import io.grpc.Status;
-import java.io.UncheckedIOException;
-import java.util.List;
-
 
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.remedy.MessageCase;
 import dev.swarm.cli.remedy.Terminal;
 import dev.swarm.worker.engine.TaskCommand.Output;
+import io.grpc.Status;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -38,7 +37,9 @@ class StackMessageTest implements Terminal {
 
   @BeforeEach
   void startSwarm() throws IOException {
-    cluster = new StackTestCluster(folder, (engine, node) -> new VolumeEngine(engine, folder.resolve(node + "-volumes")));
+    cluster =
+        new StackTestCluster(
+            folder, (engine, node) -> new VolumeEngine(engine, folder.resolve(node + "-volumes")));
   }
 
   @AfterEach

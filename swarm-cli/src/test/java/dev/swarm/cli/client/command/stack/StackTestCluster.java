@@ -1,6 +1,4 @@
 package dev.swarm.cli.client.command.stack;
-import dev.swarm.worker.engine.Engine;
-import java.util.function.BiFunction;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,6 +20,7 @@ import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.testing.FreePorts;
+import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.TaskContext;
@@ -49,6 +48,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -79,7 +79,9 @@ final class StackTestCluster implements AutoCloseable {
     this(directory, (engine, _) -> engine);
   }
 
-  /** {@code extras} receives the engine and the name of each node, and returns the node's engine. */
+  /**
+   * {@code extras} receives the engine and the name of each node, and returns the node's engine.
+   */
   StackTestCluster(Path directory, BiFunction<Engine, String, Engine> extras) throws IOException {
     String address = FreePorts.address();
     manager = node(directory, "manager", extras).listen(address).start();
@@ -115,9 +117,12 @@ final class StackTestCluster implements AutoCloseable {
         () -> run("", "node", "ls", "--format", "{{.Status}}").out().equals("Ready\nReady\n"));
   }
 
-  private SwarmNode.Builder node(Path directory, String name, BiFunction<Engine, String, Engine> extras) {
+  private SwarmNode.Builder node(
+      Path directory, String name, BiFunction<Engine, String, Engine> extras) {
     engines.add(new FakeContainerEngine());
-    return SwarmNode.builder(directory.resolve(name)).hostname(name).engine(extras.apply(engines.getLast(), name));
+    return SwarmNode.builder(directory.resolve(name))
+        .hostname(name)
+        .engine(extras.apply(engines.getLast(), name));
   }
 
   private final class FakeContainerEngine extends SimpleEngine {

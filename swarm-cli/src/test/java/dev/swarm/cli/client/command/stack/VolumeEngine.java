@@ -1,5 +1,4 @@
 package dev.swarm.cli.client.command.stack;
-import dev.swarm.worker.engine.Unit;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.spec.ProjectLabels;
@@ -9,6 +8,7 @@ import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.TaskCommand;
+import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.VolumeStore;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Task;
@@ -59,7 +59,9 @@ final class VolumeEngine extends ForwardingEngine {
   @Override
   public CompletionStage<TaskCommand> exec(Task task, ExecStart start) {
     String line =
-        task.getSpec().getContainer().getImage() + " ran " + String.join(" ", start.getCommandList());
+        task.getSpec().getContainer().getImage()
+            + " ran "
+            + String.join(" ", start.getCommandList());
     return CompletableFuture.completedFuture(new Echo(line));
   }
 
@@ -69,37 +71,38 @@ final class VolumeEngine extends ForwardingEngine {
   }
 
   private final class Store implements VolumeStore {
-private final Map<String, Volume> volumes = new ConcurrentHashMap<>();
+    private final Map<String, Volume> volumes = new ConcurrentHashMap<>();
 
-  @Override
-  public List<Volume> list() {
-    return List.copyOf(volumes.values());
-  }
-
-  @Override
-  public List<Use> uses() {
-    return List.of();
-  }
-
-  @Override
-  public Volume create(String name, Map<String, String> labels) {
-    try {
-      Path data = Files.createDirectories(root.resolve(name).resolve("_data"));
-      return volumes.computeIfAbsent(name, _ -> new Volume(name, "local", labels, Optional.of(data)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    @Override
+    public List<Volume> list() {
+      return List.copyOf(volumes.values());
     }
-  }
 
-  @Override
-  public void remove(String name) {
-    try {
-      FileTrees.delete(root.resolve(name));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    @Override
+    public List<Use> uses() {
+      return List.of();
     }
-    volumes.remove(name);
-  }
+
+    @Override
+    public Volume create(String name, Map<String, String> labels) {
+      try {
+        Path data = Files.createDirectories(root.resolve(name).resolve("_data"));
+        return volumes.computeIfAbsent(
+            name, _ -> new Volume(name, "local", labels, Optional.of(data)));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public void remove(String name) {
+      try {
+        FileTrees.delete(root.resolve(name));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      volumes.remove(name);
+    }
   }
 
   private static final class Echo implements TaskCommand {
