@@ -23,7 +23,9 @@ public record MessageCase(String name, List<String> steps) {
   public enum Table {
     SIMULATION,
     NODES,
-    STACKS;
+    STACKS,
+    ENGINES,
+    MACHINES;
 
     /** Returns the cases of this test suite. */
     public Stream<MessageCase> cases() {

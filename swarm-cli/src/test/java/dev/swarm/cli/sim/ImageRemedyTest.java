@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.remedy.Follows;
 import dev.swarm.cli.remedy.Repairs;
 import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.image.ImageCopies;
@@ -31,6 +32,7 @@ class ImageRemedyTest extends SimRemedyScenario {
 
   @Test
   @Repairs(ProblemKind.IMAGE_STORAGE_FULL)
+  @Follows("ImageSpace: its disk must keep")
   void removingAnImageMakesRoom() {
     simulate(
         "",

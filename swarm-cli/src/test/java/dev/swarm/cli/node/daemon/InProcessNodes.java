@@ -226,9 +226,9 @@ public final class InProcessNodes implements AutoCloseable {
               == docker.swarmkit.v1.RaftMemberStatus.Reachability.REACHABLE;
     }
 
-    void restartWith(Engine engine) throws IOException {
+    void restartWith(UnaryOperator<SwarmNode.Builder> options) throws IOException {
       node.close();
-      node = builder().engine(engine).start();
+      node = options.apply(builder()).start();
     }
 
     void restart() throws IOException {

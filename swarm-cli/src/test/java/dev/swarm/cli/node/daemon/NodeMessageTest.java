@@ -16,6 +16,7 @@ import dev.swarm.testing.DockerDirectoryWriter;
 import dev.swarm.testing.DockerStateBuilder;
 import dev.swarm.testing.FreePorts;
 import dev.swarm.worker.engine.SimpleEngine;
+import dev.swarm.worker.runtime.DockerRuntime;
 import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
@@ -44,6 +46,7 @@ class NodeMessageTest extends NodeRemedyScenario implements Terminal {
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final Level level = LOG.getLevel();
   private final List<ServerSocket> occupied = new ArrayList<>();
+  @AutoClose private BrokenDockerEngine engine;
 
   static Stream<MessageCase> cases() {
     return MessageCase.Table.NODES.cases();
@@ -114,6 +117,8 @@ class NodeMessageTest extends NodeRemedyScenario implements Terminal {
       case "expire" -> expireCertificate(node(name), Duration.ofDays(-1));
       case "copy" -> copyFiles(name.split(" "));
       case "docker" -> writeDockerState(List.of(name.split(" ")), variables);
+      case "delete" -> Files.delete(folder.resolve(name));
+      case "engine" -> setEngine(name.equals("breaks"));
       case "interrupt" -> interruptAdoption(name);
       default -> throw new IllegalArgumentException("unknown step: " + verb);
     }
@@ -126,7 +131,8 @@ class NodeMessageTest extends NodeRemedyScenario implements Terminal {
 
   /**
    * Writes the directories of a Docker swarm for the node d1, and logs in to it. The swarm can be
-   * {@code locked}, and can have a {@code worker}, for the node d2.
+   * {@code locked}, and can have a {@code worker}, for the node d2. The node d1 can use a Docker
+   * {@code engine}, and can have {@code moved} to another address.
    */
   private void writeDockerState(List<String> options, Map<String, String> variables)
       throws IOException {
@@ -138,10 +144,27 @@ class NodeMessageTest extends NodeRemedyScenario implements Terminal {
       DockerDirectoryWriter.of(docker.worker(DOCKER_WORKER, "d2").build())
           .asWorker(DOCKER_WORKER)
           .write(folder.resolve("d2/swarm"));
-      node("d2").restartWith(SimpleEngine.of("container", _ -> {}));
+      node("d2").restartWith(node -> node.engine(SimpleEngine.of("container", _ -> {})));
+    }
+    if (options.contains("engine")) {
+      node("d1")
+          .restartWith(
+              node -> node.docker(DockerRuntime.builder(folder.resolve("d.sock")).build()));
+    }
+    if (options.contains("moved")) {
+      node("d1").restartWith(node -> node.advertise(FreePorts.address()));
     }
     DockerDirectoryWriter.of(docker.build()).write(folder.resolve("d1/swarm"));
     logInTo(node("d1"));
+  }
+
+  private void setEngine(boolean broken) throws IOException {
+    if (broken) {
+      Files.createDirectories(folder.resolve("d1/swarm")); // as a restarted engine does
+      engine = new BrokenDockerEngine(folder.resolve("d.sock"), folder.resolve("d1"));
+    } else {
+      engine.close();
+    }
   }
 
   /** Restarts the adopted node d1 as if it had crashed in this step of its journal. */

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -72,6 +73,8 @@ class StackMessageTest implements Terminal {
     switch (words.getFirst()) {
       case "cd" -> directory = words.get(1);
       case "move" -> move(words.get(1), words.get(2));
+      case "rename" -> rename(words.get(1));
+      case "during" -> runBeforeSecondCall(words.get(2), step.split(" => ")[1]);
       case "outage" -> failCalls(words.get(1));
       case "recovery" -> cluster.beforeCall = _ -> {};
       default -> throw new IllegalArgumentException("unknown step: " + step);
@@ -93,6 +96,25 @@ class StackMessageTest implements Terminal {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private void rename(String hostname) {
+    try {
+      cluster.renameWorker(hostname);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Lets another client act while a command repeats a gRPC method. */
+  private void runBeforeSecondCall(String method, String line) {
+    AtomicInteger calls = new AtomicInteger();
+    cluster.beforeCall =
+        called -> {
+          if (called.endsWith("/" + method) && calls.incrementAndGet() == 2) {
+            var _ = swarm(line);
+          }
+        };
   }
 
   /** Makes the managers unavailable for the calls of one gRPC method. */

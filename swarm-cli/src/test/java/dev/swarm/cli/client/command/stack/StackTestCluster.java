@@ -71,7 +71,8 @@ final class StackTestCluster implements AutoCloseable {
 
   private final List<SimpleEngine> engines = new ArrayList<>();
   private final SwarmNode manager;
-  private final SwarmNode worker;
+  private final SwarmNode.Builder workerOptions;
+  private SwarmNode worker;
   private final EngineApiServer server;
   private final String host;
 
@@ -85,7 +86,8 @@ final class StackTestCluster implements AutoCloseable {
   StackTestCluster(Path directory, BiFunction<Engine, String, Engine> extras) throws IOException {
     String address = FreePorts.address();
     manager = node(directory, "manager", extras).listen(address).start();
-    worker = node(directory, "worker", extras).start();
+    workerOptions = node(directory, "worker", extras);
+    worker = workerOptions.start();
     var _ = manager.init(address);
     worker.join(manager.client().joinTokens().worker(), address);
     Path socket = directory.resolve("api.sock");
@@ -189,6 +191,11 @@ final class StackTestCluster implements AutoCloseable {
                 new FastSleeper(),
                 false));
     return new Outcome(code, out.toString(UTF_8), err.toString(UTF_8), List.of());
+  }
+
+  void renameWorker(String hostname) throws IOException {
+    worker.close();
+    worker = workerOptions.hostname(hostname).start();
   }
 
   ApiClient api() {
