@@ -74,7 +74,8 @@ record ProxyCommands(SimClient client) {
               UpdateProxyRequest.newBuilder()
                   .setSettings(
                       ProxySettings.newBuilder()
-                          .setHealthPath(line.value("health-path").orElseThrow()))
+                          .setHealthPath(line.value("health-path").orElse(""))
+                          .setImage(line.value("image").orElse("")))
                   .build());
       case "swarm proxy disable" ->
           client.submit(

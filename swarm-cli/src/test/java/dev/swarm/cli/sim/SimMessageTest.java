@@ -97,8 +97,7 @@ class SimMessageTest extends SimRemedyScenario implements Terminal {
           simulation
               .hosts()
               .forEach(host -> host.engine().setVolume(words[1].strip(), new HashSet<>(), null));
-      case "installs" ->
-          simulation.repository().failsBetweenVolumes = _ -> words[1].startsWith("fail");
+      case "repository" -> simulation.repository().fails = _ -> words[1].startsWith("fail");
       case "gives-up" -> giveUp(words[1].strip());
       default -> run(step);
     }

@@ -203,7 +203,9 @@ final class NodeDataPlanner {
   }
 
   private List<Change> handOverPath(PathCopy copy, Node next, Optional<VolumeBackup> saved) {
-    Optional<String> collision = PathRestores.collision(state, copy.path(), copy.node(), next.id());
+    Optional<String> collision =
+        PathRestores.collision(state, copy.path(), copy.node(), next.id())
+            .or(() -> saved.flatMap(backup -> otherRestore(backup, next)));
     if (collision.isPresent()) {
       return leaveBehind(copy, saved, collision.get());
     }
@@ -213,6 +215,20 @@ final class NodeDataPlanner {
     }
     notes.describe(restore, next);
     return PathRestores.begin(state, restore);
+  }
+
+  /** A successor of several nodes has room for only one of their copies of a path. */
+  private Optional<String> otherRestore(VolumeBackup saved, Node next) {
+    return operation.getWork().getRestoresList().stream()
+        .filter(
+            one ->
+                one.getName().equals(saved.getName()) && one.getNodeId().equals(next.id().value()))
+        .map(VolumeRestore::getBackup)
+        .filter(other -> !other.getNodeId().equals(saved.getNodeId()))
+        .findFirst()
+        .map(
+            other ->
+                "node %s gets the copy of node %s".formatted(next.name(), other.getNodeName()));
   }
 
   private List<Change> leaveBehind(PathCopy copy, Optional<VolumeBackup> saved, String why) {

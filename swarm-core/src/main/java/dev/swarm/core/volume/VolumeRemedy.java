@@ -44,7 +44,8 @@ public enum VolumeRemedy {
           + " with 'swarm volume resolve --keep %2$s %1$s'"),
   KEEP_NAME(
       "to keep the data, mount %1$s by its name or start the node's daemon with the former"
-          + " --hostname; to start without it, run 'swarm volume rm %1$s --node %2$s'");
+          + " --hostname; to delete the data and start without it, run 'swarm volume rm --force"
+          + " %1$s --node %2$s'");
 
   /** The two parts of a message. */
   public record Split(String problem, String remedy) {}

@@ -391,7 +391,8 @@ class VolumeRuleTest {
     cluster.advanceTime(Duration.ofMinutes(1));
     cluster.run();
     assertEquals(TaskState.PENDING, current(id).state());
-    assertTrue(current(id).status().err().contains("'swarm volume rm data-home --node new'"));
+    assertTrue(
+        current(id).status().err().contains("'swarm volume rm --force data-home --node new'"));
     apply(VolumeChanges.removed(cluster.snapshot(), "data-home", home));
     cluster.run();
     cluster.advanceTime(Duration.ofMinutes(1));

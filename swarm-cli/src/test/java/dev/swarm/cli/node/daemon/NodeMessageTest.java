@@ -117,7 +117,6 @@ class NodeMessageTest extends NodeRemedyScenario implements Terminal {
       case "expire" -> expireCertificate(node(name), Duration.ofDays(-1));
       case "copy" -> copyFiles(name.split(" "));
       case "docker" -> writeDockerState(List.of(name.split(" ")), variables);
-      case "delete" -> Files.delete(folder.resolve(name));
       case "engine" -> setEngine(name.equals("breaks"));
       case "interrupt" -> interruptAdoption(name);
       default -> throw new IllegalArgumentException("unknown step: " + verb);
@@ -132,7 +131,7 @@ class NodeMessageTest extends NodeRemedyScenario implements Terminal {
   /**
    * Writes the directories of a Docker swarm for the node d1, and logs in to it. The swarm can be
    * {@code locked}, and can have a {@code worker}, for the node d2. The node d1 can use a Docker
-   * {@code engine}, and can have {@code moved} to another address.
+   * {@code engine}.
    */
   private void writeDockerState(List<String> options, Map<String, String> variables)
       throws IOException {
@@ -151,10 +150,9 @@ class NodeMessageTest extends NodeRemedyScenario implements Terminal {
           .restartWith(
               node -> node.docker(DockerRuntime.builder(folder.resolve("d.sock")).build()));
     }
-    if (options.contains("moved")) {
-      node("d1").restartWith(node -> node.advertise(FreePorts.address()));
-    }
     DockerDirectoryWriter.of(docker.build()).write(folder.resolve("d1/swarm"));
+    Path settings = folder.resolve("d1/swarm/docker-state.json");
+    Files.writeString(settings, Files.readString(settings).replace("0.0.0.0", "127.0.0.1"));
     logInTo(node("d1"));
   }
 

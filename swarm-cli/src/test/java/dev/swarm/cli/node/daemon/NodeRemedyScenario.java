@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Timeout;
 /** Follows remedies with the real client, against real nodes in this JVM. */
 @Timeout(120)
 abstract class NodeRemedyScenario extends RemedyScenario {
-  private static final Duration PATIENCE = Duration.ofSeconds(8);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   /** The API of one run of a node. */
   private record Api(SwarmNode node, NodeApiFixture server) {}

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -26,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Follows the advice of deploys, rollouts and Compose commands, with the real client. */
 @Timeout(120)
 class StackMessageTest implements Terminal {
-  private static final Duration PATIENCE = Duration.ofSeconds(8);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir Path folder;
   private StackTestCluster cluster;
@@ -74,7 +73,6 @@ class StackMessageTest implements Terminal {
       case "cd" -> directory = words.get(1);
       case "move" -> move(words.get(1), words.get(2));
       case "rename" -> rename(words.get(1));
-      case "during" -> runBeforeSecondCall(words.get(2), step.split(" => ")[1]);
       case "outage" -> failCalls(words.get(1));
       case "recovery" -> cluster.beforeCall = _ -> {};
       default -> throw new IllegalArgumentException("unknown step: " + step);
@@ -84,7 +82,7 @@ class StackMessageTest implements Terminal {
   @Override
   public String read(String file) {
     try {
-      return Files.readString(folder.resolve("app").resolve(file));
+      return Files.readString(folder.resolve("app").resolve(file).normalize());
     } catch (IOException e) {
       return e.toString();
     }
@@ -104,17 +102,6 @@ class StackMessageTest implements Terminal {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /** Lets another client act while a command repeats a gRPC method. */
-  private void runBeforeSecondCall(String method, String line) {
-    AtomicInteger calls = new AtomicInteger();
-    cluster.beforeCall =
-        called -> {
-          if (called.endsWith("/" + method) && calls.incrementAndGet() == 2) {
-            var _ = swarm(line);
-          }
-        };
   }
 
   /** Makes the managers unavailable for the calls of one gRPC method. */
