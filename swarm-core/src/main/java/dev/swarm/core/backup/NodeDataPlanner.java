@@ -238,7 +238,12 @@ final class NodeDataPlanner {
     String note =
         "Host path %s of node %s is not restored, because %s. Its tasks wait."
             .formatted(copy.path(), state.nodeName(copy.node()), why);
-    if (saved.isPresent()) {
+    if (saved.isPresent() && copy.services().stream().anyMatch(one -> one.mode().isGlobal())) {
+      // No node is free for the path, because the service writes it on each of them.
+      note +=
+          " To get its files as a volume, run 'swarm volume restore --from %s --node NODE --as NAME %s'."
+              .formatted(saved.get().getNodeId(), copy.path());
+    } else if (saved.isPresent()) {
       note +=
           " Run 'swarm volume restore --from %s --node NODE %s'."
               .formatted(saved.get().getNodeId(), copy.path());
