@@ -14,6 +14,7 @@ import dev.swarm.node.client.SwarmClient;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.SimpleEngine;
 import docker.swarmkit.v1.SecretSpec;
+import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -111,6 +112,7 @@ public final class Workload {
 
   private ServiceBuilder service() {
     ServiceBuilder service = Specs.generic(name, runtime(), "").stopOnDisconnect(DISCONNECT_LIMIT);
+    service.spec(spec -> spec.getUpdateBuilder().setFailureAction(FailureAction.ROLLBACK));
     settings.accept(service);
     return service;
   }

@@ -160,6 +160,37 @@ class LostDisksTest {
   }
 
   @Test
+  void quarantinedSwarmReturnsByTheManualsSteps() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
+    String old = startSwarm(3);
+    copy(0).client().services().create(generic("old", "shard", "old").global());
+    await("three tasks run", () -> running.size() == 3);
+    copy(0).close();
+    copy(1).close();
+    for (int peer : List.of(0, 1)) {
+      Files.createDirectory(quarantine(peer));
+      Files.move(quarantine(peer).resolveSibling("swarm"), quarantine(peer).resolve(old));
+      Files.deleteIfExists(quarantine(peer).resolveSibling("bootstrap"));
+    }
+    start(0);
+    start(1);
+    awaitSwarmOtherThan(old);
+
+    copies.values().forEach(SwarmNode::shutdown);
+    for (int peer = 0; peer < listed; peer++) {
+      Path current = quarantine(peer).resolveSibling("swarm");
+      Files.move(current, quarantine(peer).resolve("later"));
+      Files.move(quarantine(peer).resolve(old), current);
+    }
+    for (int peer = 0; peer < listed; peer++) {
+      start(peer);
+    }
+
+    assertEquals(old, awaitSwarmOtherThan(""));
+    await("three tasks run again", () -> running.size() == 3);
+  }
+
+  @Test
   void rollingReplacementKeepsTheSwarmIfItWaitsAndFormsANewOneIfNot() throws IOException {
     assumeTrue(TestSuite.FULL, "needs the full suite");
     String old = startSwarm(4);

@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
@@ -101,6 +103,32 @@ class WorkloadTest {
     }
     start("a", Workload.sharded("billing", 3, body).withSecret("key", "y"));
     awaitRunning("1/3y", "2/3y", "3/3y");
+  }
+
+  @Test
+  void tasksReturnToTheFormerSecretIfTheyFailWithANewOne() throws IOException {
+    Set<String> rejected = ConcurrentHashMap.newKeySet();
+    SimpleEngine.Body body =
+        recording(
+            task -> {
+              String key = new String(task.secret("key"), UTF_8);
+              if (key.equals("mistyped")) {
+                rejected.add(key);
+                throw new IllegalStateException("wrong password");
+              }
+              return key;
+            });
+    Workload billing = Workload.singleton("billing", body);
+    try (SwarmNode node = start("a", billing.withSecret("key", "right"))) {
+      node.init(nodes.address("a"));
+      awaitRunning("right");
+    }
+    try (var unused = start("a", billing.withSecret("key", "mistyped"))) {
+      await("a task has failed", () -> !rejected.isEmpty());
+      awaitRunning("right");
+    }
+    start("a", billing.withSecret("key", "new"));
+    awaitRunning("new");
   }
 
   @Test

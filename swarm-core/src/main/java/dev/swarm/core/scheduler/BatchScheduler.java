@@ -159,7 +159,7 @@ final class BatchScheduler {
    */
   private void spread(Deque<Task> tasks, Access worst, boolean onLowDisks) {
     Filters filters = new Filters(needs);
-    SpreadTree nodes = new CandidateFinder(snapshot, service, now).find(needs, filters);
+    SpreadTree nodes = new CandidateFinder(snapshot, service, tasks, now).find(needs, filters);
     boolean exhausted = false;
     boolean skippedForDisk = false;
     while (!tasks.isEmpty()) {

@@ -8,12 +8,14 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
+import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Collects the candidate nodes for one scheduling pass, visiting as few nodes as possible. */
 final class CandidateFinder {
@@ -34,12 +37,30 @@ final class CandidateFinder {
   private final Service service;
   private final ServiceTasks own;
   private final Instant now;
+  private final Set<NodeId> failingCopies;
 
-  CandidateFinder(Snapshot snapshot, Service service, Instant now) {
+  CandidateFinder(Snapshot snapshot, Service service, Collection<Task> waiting, Instant now) {
     this.snapshot = snapshot;
     this.service = service;
     this.now = now;
     own = snapshot.tasksOf(service.id());
+    failingCopies = EmbeddedService.isEmbedded(service.spec()) ? lastFailedOn(waiting) : Set.of();
+  }
+
+  /**
+   * An embedded task runs its node's code and configuration, so another node may do better. A
+   * single failure says nothing, because a node that restarts reports its tasks as failed.
+   */
+  private Set<NodeId> lastFailedOn(Collection<Task> waiting) {
+    return waiting.stream()
+        .filter(task -> task.attempt().failures() > 1)
+        .flatMap(
+            task ->
+                snapshot.tasksIn(service.id(), task.slot()).reversed().stream()
+                    .map(Task::node)
+                    .filter(node -> !node.isNone())
+                    .limit(1))
+        .collect(Collectors.toSet());
   }
 
   /** Returns candidate nodes. The caller must check that the task fits on the node it chooses. */
@@ -112,7 +133,9 @@ final class CandidateFinder {
     Node node = Objects.requireNonNull(tasks.node());
     // Spreading ignores the tasks that an update will replace.
     int leaving = own.leaving().isEmpty() ? 0 : own.leaving().getOrDefault(node.id(), 0);
-    boolean failing = tasks.isFailing(service.id(), service.template().specVersion(), now);
+    boolean failing =
+        failingCopies.contains(node.id())
+            || tasks.isFailing(service.id(), service.template().specVersion(), now);
     return new CandidateNode(node, tasks.load(), service.id(), leaving, failing);
   }
 

@@ -1,11 +1,13 @@
 package dev.swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.StringValue;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
@@ -80,6 +82,22 @@ class EmbeddedSlotsTest {
     cluster.run();
     assertSlots(4);
     assertEquals(kept, live().stream().map(Task::id).toList());
+  }
+
+  @Test
+  void shardLeavesACopyAfterItsSecondFailure() {
+    cluster.running(spec(3, true));
+    NodeId broken = live().getFirst().node();
+    for (int failures = 0; failures < 2; failures++) {
+      assertEquals(broken, live().getFirst().node());
+      cluster.report(live().getFirst().id(), TaskState.FAILED);
+      cluster.settle();
+      cluster.advanceTime(Duration.ofSeconds(20));
+      cluster.run();
+    }
+
+    assertNotEquals(broken, live().getFirst().node());
+    assertEquals(TaskState.RUNNING, live().getFirst().state());
   }
 
   @Test
