@@ -4,6 +4,7 @@ import dev.swarm.core.control.LeaderToken;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.store.FencingTokens;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +12,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Confirms this manager's leadership with a quorum, and keeps one fencing token per Raft term. */
+/**
+ * Confirms this manager's leadership with a quorum, and keeps one fencing token until the Raft term
+ * ends or the swarm raises its tokens.
+ */
 final class LeadershipConfirmer {
   /** Callers share a round for this long, which is far less than an election timeout. */
   private static final Duration SHARED_FOR = Duration.ofMillis(50);
@@ -21,6 +25,7 @@ final class LeadershipConfirmer {
 
   private record Round(
       Leadership leadership,
+      long tokenOffset,
       long startNanos,
       CompletableFuture<Long> token,
       CompletableFuture<?> confirmed) {}
@@ -52,7 +57,9 @@ final class LeadershipConfirmer {
 
   private synchronized Round round() {
     Leadership now = leadership.get();
-    Round previous = last != null && last.leadership.equals(now) ? last : null;
+    long offset = FencingTokens.offset(requests.snapshot());
+    Round previous =
+        last != null && last.leadership.equals(now) && last.tokenOffset == offset ? last : null;
     if (previous != null && isYounger(previous, SHARED_FOR)) {
       return previous;
     }
@@ -60,7 +67,7 @@ final class LeadershipConfirmer {
         previous == null || previous.token.isCompletedExceptionally()
             ? requests.submit(LeaderToken.issue()).toCompletableFuture()
             : previous.token;
-    last = new Round(now, clock.nanoTime(), token, requests.read().toCompletableFuture());
+    last = new Round(now, offset, clock.nanoTime(), token, requests.read().toCompletableFuture());
     return last;
   }
 

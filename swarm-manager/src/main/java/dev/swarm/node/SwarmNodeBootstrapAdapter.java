@@ -8,7 +8,10 @@ import dev.swarm.core.bootstrap.VoterChange;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.store.FencingTokens;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.SystemClock;
@@ -30,6 +33,7 @@ import dev.swarm.worker.lifecycle.Waits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -167,6 +171,30 @@ record SwarmNodeBootstrapAdapter(
     Path kept = lifecycle.quarantine();
     new DiskReserve(kept.resolve(lifecycle.directory().manager().getFileName())).release();
     LOG.warn("the files of this node's former swarm are now in {}", kept);
+  }
+
+  @Override
+  public Instant quarantinedAt() {
+    // A missing directory has the time 0.
+    return Instant.ofEpochMilli(lifecycle.directory().quarantined().toFile().lastModified());
+  }
+
+  @Override
+  public void succeedSwarm(Instant end) throws IOException {
+    Manager leader = node.manager().filter(Manager::leads).orElse(null);
+    if (leader == null) {
+      return;
+    }
+    Instant now = new SystemClock().now();
+    Snapshot state = leader.requests().snapshot();
+    if (!FencingTokens.succeed(state, state.index() + 1, end, now).isEmpty()) {
+      Decision<Boolean> raise =
+          (draft, context) ->
+              Verdict.accept(FencingTokens.succeed(draft, context.index(), end, now), done -> true);
+      Waits.await(
+          leader.requests().submit(raise), WRITE_TIMEOUT, "cannot raise the fencing tokens");
+      LOG.info("raised the fencing tokens, because a copy has left another swarm for this one");
+    }
   }
 
   @Override

@@ -13,6 +13,8 @@ import dev.swarm.core.net.HostPort;
 import dev.swarm.host.FileTrees;
 import dev.swarm.manager.Manager;
 import dev.swarm.node.bootstrap.Bootstrap;
+import dev.swarm.node.client.Requeue;
+import dev.swarm.node.client.Services;
 import dev.swarm.testing.FreePorts;
 import dev.swarm.testing.TestSuite;
 import dev.swarm.worker.api.NodePhase;
@@ -23,6 +25,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +110,36 @@ class PeerListChangeTest {
     assertTrue(Files.isDirectory(quarantine('b').resolve(later).resolve("manager/raft")));
     assertTrue(Files.isDirectory(quarantine('c').resolve(later).resolve("manager/raft")));
     assertFalse(Files.exists(quarantine('a')));
+  }
+
+  @Test
+  void survivingSwarmOutbidsTheFencingTokensOfTheLaterOne() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
+    String earlier = startSwarm("a");
+    Services services = copy('a').client().services();
+    AtomicLong reconcilerToken = new AtomicLong();
+    copy('a')
+        .reconcile(
+            services,
+            Map.of(),
+            (key, cache, token) -> {
+              reconcilerToken.set(token);
+              return Requeue.after(Duration.ofMillis(100));
+            });
+    start("b", "b");
+    awaitReady();
+    copy('b').client().services().create(generic("twin", "shard", "twin")).awaitRunning(TIMEOUT);
+    long fence = running.stream().mapToLong(TaskContext::fencingToken).max().orElseThrow();
+    assertTrue(reconcilerToken.get() < fence);
+
+    stop("b");
+    start("b", "a");
+    await("b has joined", () -> copy('b').clusterId().orElse("").equals(earlier));
+
+    await("the reconciler's token has risen", () -> reconcilerToken.get() > fence);
+    services.restart("kept").awaitRunning(TIMEOUT);
+    assertServiceIsKept();
+    assertTrue(running.stream().allMatch(task -> task.fencingToken() > fence));
   }
 
   @Test

@@ -36,8 +36,7 @@ public final class FencingTokens {
   }
 
   private static long position(Optional<Cluster> cluster, long index) {
-    return Generations.absolute(cluster, index)
-        + cluster.map(stored -> stored.object().getTokenOffset()).orElse(0L);
+    return Generations.absolute(cluster, index) + offset(cluster);
   }
 
   /** A swarm that is about to be created or restored gets its tokens from its first entry. */
@@ -64,6 +63,24 @@ public final class FencingTokens {
         .map(old -> old.withToken(token))
         .forEach(renewed -> changes.add(new Change.Put<>(StoredKinds.TASK_INSTANCES, renewed)));
     return changes;
+  }
+
+  /**
+   * Raises the tokens above those of a swarm that a member gave up at the time {@code end}. That
+   * swarm may have started later. A repetition changes nothing, so a stale swarm gains nothing by
+   * it.
+   */
+  public static List<Change> succeed(Snapshot state, long index, Instant end, Instant now) {
+    return end.isAfter(now) ? List.of() : raise(state, index, end);
+  }
+
+  /** Returns a value that changes with each raise. */
+  public static long offset(Snapshot state) {
+    return offset(state.cluster());
+  }
+
+  private static long offset(Optional<Cluster> cluster) {
+    return cluster.map(stored -> stored.object().getTokenOffset()).orElse(0L);
   }
 
   /** Takes only a slot's newest task, which must stay above the others. */

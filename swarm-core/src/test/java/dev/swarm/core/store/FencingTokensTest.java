@@ -116,6 +116,18 @@ class FencingTokensTest {
   }
 
   @Test
+  void swarmThatEndedIsOutbidOnceAndNotBeforeItsEnd() {
+    Snapshot state = createdAt(NOW);
+    Instant end = NOW.plusSeconds(60);
+    assertEquals(List.of(), FencingTokens.succeed(state, 2, end, end.minusSeconds(1)));
+
+    Snapshot raised = state.apply(2, end, FencingTokens.succeed(state, 2, end, end)).snapshot();
+
+    assertTrue(token(raised) > token(createdAt(end.minusSeconds(1))));
+    assertEquals(List.of(), FencingTokens.succeed(raised, 3, end, FUTURE));
+  }
+
+  @Test
   void restoreWithCorrectClocksStaysBelowALaterSwarm() {
     for (Duration age : List.of(Duration.ZERO, Duration.ofHours(1), Duration.ofDays(1000))) {
       Snapshot restored = restoredAt(createdAt(NOW), NOW.plus(age));

@@ -7,6 +7,7 @@ import dev.swarm.v1.BootstrapMember;
 import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.v1.BootstrapSwarm;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -68,6 +69,14 @@ public interface BootstrapNodeOperations {
 
   /** Stops the tasks and leaves a swarm that has ended, but keeps the node's files. */
   default void quarantine() {}
+
+  /** Returns when {@link #quarantine} last ran; the epoch if its files are gone. */
+  default Instant quarantinedAt() {
+    return Instant.EPOCH;
+  }
+
+  /** Raises the fencing tokens above those of a swarm that a member gave up at that time. */
+  default void succeedSwarm(Instant end) throws IOException {}
 
   /** Reports a question from a member of any swarm, whose IP address is {@code host}. */
   default void askedBy(BootstrapQuestion question, String host) {}

@@ -13,6 +13,7 @@ import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.SwarmException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -106,6 +107,8 @@ final class PeerFollower {
             .setClusterId(self.getClusterId())
             .setMachine(memory.machine())
             .addAllPeers(self.getPeersList())
+            .setQuarantinedEpochMillis(
+                options.isEmbedded() ? node.quarantinedAt().toEpochMilli() : 0)
             .setNonce(random.nextLong())
             .build();
     Map<HostPort, BootstrapAnswer> answers =
@@ -156,6 +159,9 @@ final class PeerFollower {
       // The move waits for a leader, which needs the next steps.
       move = CompletableFuture.runAsync(() -> moveTo(listed), blocking);
     }
+    if (self.getLeads()) {
+      succeedFormerSwarms(self);
+    }
     if (self.getLeads() && node.changeVoters(survey)) {
       return Outcome.STAYS;
     }
@@ -165,6 +171,15 @@ final class PeerFollower {
       node.replace(new PeerReplacement(options.peers().size(), ids(peers.stream()), candidates));
     }
     return Outcome.STAYS;
+  }
+
+  /** A database may have seen higher fencing tokens from the swarm that a member has given up. */
+  private void succeedFormerSwarms(BootstrapMember self) throws IOException {
+    for (BootstrapQuestion call : memory.callers().questions()) {
+      if (call.getClusterId().equals(self.getClusterId()) && call.getQuarantinedEpochMillis() > 0) {
+        node.succeedSwarm(Instant.ofEpochMilli(call.getQuarantinedEpochMillis()));
+      }
+    }
   }
 
   private Optional<BootstrapMember> self() {
