@@ -4,7 +4,6 @@ import dev.swarm.node.InitRequest;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.testing.FreePorts;
 import dev.swarm.worker.api.JoinRequest;
-import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.identity.IdentityFiles;
 import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.Cluster;
