@@ -9,6 +9,7 @@ import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.NodeStateException;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -64,6 +65,10 @@ final class CopyHealth {
     Optional<String> obstacle = node.whyNotReady();
     details.put("ready", obstacle.isEmpty());
     obstacle.ifPresent(reason -> details.put("reason", reason));
+    List<String> warnings = node.warnings();
+    if (!warnings.isEmpty()) {
+      details.put("warnings", warnings);
+    }
     node.manager()
         .flatMap(Manager::monitoredHealth)
         .map(Diagnosis::report)

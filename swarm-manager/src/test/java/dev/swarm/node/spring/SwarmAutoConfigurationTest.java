@@ -362,6 +362,18 @@ class SwarmAutoConfigurationTest {
   }
 
   @Test
+  void healthNamesAQuarantinedSwarm() throws IOException {
+    start();
+    assertFalse(health().getDetails().containsKey("warnings"));
+
+    Path quarantine = Files.createDirectories(directory.resolve("quarantine"));
+
+    assertTrue(
+        String.valueOf(health().getDetails().get("warnings")).contains(quarantine.toString()));
+    assertEquals(Status.UP, health().getStatus());
+  }
+
+  @Test
   void readinessNeedsBothTheNodeAndTheApplication() {
     start();
     assertEquals(REFUSING_TRAFFIC, readiness());

@@ -43,13 +43,14 @@ final class SpringBootExampleIT {
   @AutoClose private final BootCopy b;
   @AutoClose private final BootCopy c;
   private final List<BootCopy> all;
-  private final Path jar = project.built("spring-boot", "worker.jar");
+  private final Path jar;
 
   SpringBootExampleIT(@TempDir Path directory) {
     a = new BootCopy("a", directory, journal.processLog("a-" + directory.getFileName()));
     b = new BootCopy("b", directory, journal.processLog("b-" + directory.getFileName()));
     c = new BootCopy("c", directory, journal.processLog("c-" + directory.getFileName()));
     all = List.of(a, b, c);
+    jar = project.built("spring-boot", "worker.jar");
   }
 
   @BeforeAll

@@ -22,8 +22,12 @@ final class SetupMessageIT extends ShellTerminal {
 
   private final Path records =
       Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("setup-messages");
-  @AutoClose private RentedMachines machines;
+  @AutoClose private final RentedMachines machines;
   private String host = LAPTOP;
+
+  SetupMessageIT() throws IOException {
+    machines = RentedMachines.boot(ScenarioLog.of("setup-messages", records), 2);
+  }
 
   static Stream<MessageCase> cases() {
     return MessageCase.Table.MACHINES.cases();
@@ -32,7 +36,6 @@ final class SetupMessageIT extends ShellTerminal {
   @ParameterizedTest
   @MethodSource("cases")
   void adviceWorks(MessageCase test) throws IOException {
-    machines = RentedMachines.boot(ScenarioLog.of("setup-messages", records), 2);
     test.play(this, machines.laptop().file("/root"));
   }
 

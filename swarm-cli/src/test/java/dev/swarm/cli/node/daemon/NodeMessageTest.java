@@ -29,8 +29,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +48,7 @@ class NodeMessageTest extends NodeRemedyScenario implements Terminal {
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final Level level = LOG.getLevel();
   private final List<ServerSocket> occupied = new ArrayList<>();
-  @AutoClose private BrokenDockerEngine engine;
+  @AutoClose private @Nullable BrokenDockerEngine engine;
 
   static Stream<MessageCase> cases() {
     return MessageCase.Table.NODES.cases();
@@ -161,7 +163,7 @@ class NodeMessageTest extends NodeRemedyScenario implements Terminal {
       Files.createDirectories(folder.resolve("d1/swarm")); // as a restarted engine does
       engine = new BrokenDockerEngine(folder.resolve("d.sock"), folder.resolve("d1"));
     } else {
-      engine.close();
+      Objects.requireNonNull(engine).close();
     }
   }
 
