@@ -116,6 +116,10 @@ final class ApplicationGenerator {
   }
 
   private String restart(int host, int build) {
+    return restart(host, build, " &");
+  }
+
+  private String restart(int host, int build, String end) {
     installed[host] = build;
     return "fault %s --version=%d --for=%s host-%d\n%s"
         .formatted(
@@ -123,7 +127,7 @@ final class ApplicationGenerator {
             builds.get(build).version(),
             choose.seconds(500, random.oneIn(5) ? 30_000 : 3000),
             host,
-            declare(host, " --on=host-" + host, " &"));
+            declare(host, " --on=host-" + host, end));
   }
 
   private String declare(int host, String flags, String end) {
@@ -149,9 +153,12 @@ final class ApplicationGenerator {
     return "idle\n" + declare(host, "", "") + "\nidle";
   }
 
-  /** Returns one host to the first build, while the others keep theirs. */
+  /**
+   * Returns one host to the first build, while the others keep theirs. The script waits for that
+   * copy's declaration, because a crash writes nothing and so looks idle.
+   */
   private String olderCopy(int host) {
-    return "idle\n" + restart(host, 0) + "\n" + declareAlone(host);
+    return "idle\n" + restart(host, 0, "") + "\n" + declareAlone(host);
   }
 
   private String forCustomer(int host) {

@@ -4,6 +4,7 @@ import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.TaskReason;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
@@ -104,6 +105,10 @@ final class SimApplicationEngine implements Engine {
   @Override
   public CompletionStage<Unit> start(Task task) {
     checkReadable(task);
+    if (TaskFiles.any(task.getSpec()) && !files.containsKey(task.getId())) {
+      // An earlier process prepared the task. SimpleEngine fails it too.
+      return CompletableFuture.failedStage(new EngineException(TaskReason.ENGINE_RESTARTED_SUFFIX));
+    }
     runs.computeIfAbsent(task.getId(), _ -> run(task));
     return CompletableFuture.completedStage(Unit.NONE);
   }

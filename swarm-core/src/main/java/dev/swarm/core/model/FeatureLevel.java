@@ -140,7 +140,10 @@ public final class FeatureLevel {
   /** The format version in which a restore's generation can be lower than its versions imply. */
   public static final int RESTORE_INDEX = 11;
 
-  /** The format version that adds who set a secret's or config's value, and who declined it. */
+  /**
+   * The format version that adds who set a secret's or config's value, who declined it, and whether
+   * a service's latest declaration had a version.
+   */
   public static final int DECLARED_VALUES = 11;
 
   /** The format version in which fencing tokens rise after all managers have restarted. */

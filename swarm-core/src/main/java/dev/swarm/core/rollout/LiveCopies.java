@@ -43,6 +43,9 @@ public final class LiveCopies {
         .allMatch(each -> each.getVersion() == ApplicationVersion.NONE)) {
       // No version of the application claims this service.
       versions.add(ApplicationVersion.NONE);
+    } else if (declared.getLastWithoutVersion() && !anyHasVersion(state)) {
+      // A rollback to such a build has ended. A copy that is only down keeps its version.
+      versions.add(ApplicationVersion.NONE);
     } else {
       nodes.forEach(node -> versions.add(versionOf(node)));
     }
@@ -51,6 +54,10 @@ public final class LiveCopies {
   /** Whether a live node has such a version. */
   public static boolean anyHas(Snapshot state, LongPredicate version) {
     return state.nodes().stream().anyMatch(node -> isLive(node) && version.test(versionOf(node)));
+  }
+
+  private static boolean anyHasVersion(Snapshot state) {
+    return state.nodes().stream().anyMatch(node -> versionOf(node) != ApplicationVersion.NONE);
   }
 
   public NavigableSet<Long> versions() {
@@ -71,7 +78,9 @@ public final class LiveCopies {
 
   /** Returns a text such as "version 1 on a, b; version 2 on c". */
   public String describe() {
-    return versions.stream().map(this::describe).collect(Collectors.joining("; "));
+    return nodes.isEmpty()
+        ? "no version, and the nodes with a version are down"
+        : versions.stream().map(this::describe).collect(Collectors.joining("; "));
   }
 
   private String describe(long version) {

@@ -145,7 +145,10 @@ public final class DeclarationControl {
 
   /** Returns an activation's changes, and the one that stores its declarations. */
   static List<Change> changes(Snapshot state, Activation activation) throws RejectedException {
-    DeclarationSet set = activation.set();
+    DeclarationSet set =
+        state.featureLevel() >= FeatureLevel.DECLARED_VALUES
+            ? activation.set()
+            : activation.set().toBuilder().clearLastWithoutVersion().build();
     Refuse.ifPresent(
         Checks.refuseIf(
             set.getSerializedSize() > SET_BYTES_MAX,
@@ -232,6 +235,10 @@ public final class DeclarationControl {
               .orElseGet(byVersion::firstKey));
     }
     byVersion.put(declaration.getVersion(), declaration);
-    return set.toBuilder().clearDeclarations().addAllDeclarations(byVersion.values()).build();
+    return set.toBuilder()
+        .clearDeclarations()
+        .addAllDeclarations(byVersion.values())
+        .setLastWithoutVersion(declaration.getVersion() == ApplicationVersion.NONE)
+        .build();
   }
 }

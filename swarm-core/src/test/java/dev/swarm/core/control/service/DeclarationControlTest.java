@@ -333,6 +333,44 @@ class DeclarationControlTest {
   }
 
   @Test
+  void containerServiceIsRolledBackOnceNoNodeHasAVersion() {
+    cluster.cluster(FeatureLevel.DECLARED_VALUES, 5);
+    declare(1, web("web:1"));
+    start("a", 0);
+    assertTrue(declare(0, web("web:0")).getDeferred());
+    start("b", 0);
+    cluster.state(new NodeId("c"), Node.State.DOWN);
+    pass(25);
+    assertEquals("web:1", imageOfWeb());
+    assertTrue(declare(0, web("web:0")).getWarnings(0).contains("with a version are down"));
+
+    start("c", 0); // a worker, which declares nothing
+    pass(25);
+    assertEquals("web:0", imageOfWeb());
+  }
+
+  @Test
+  void containerServiceIsNotRolledBackToABuildWithoutAVersionThatHasGone() {
+    cluster.cluster(FeatureLevel.DECLARED_VALUES, 5);
+    declare(0, web("web:0"));
+    declare(1, web("web:1"));
+    startAll(0); // as if the copies had left, and only daemons remained
+    pass(25);
+    assertEquals("web:1", imageOfWeb());
+  }
+
+  @Test
+  void containerServiceIsRolledBackByTheNextDeclarationBelowLevel11() {
+    declare(1, web("web:1"));
+    startAll(0);
+    assertFalse(declare(0, web("web:0")).getDeferred());
+    pass(25);
+    assertEquals("web:0", imageOfWeb());
+    assertFalse(
+        DeclarationControl.find(cluster.snapshot(), "web").orElseThrow().getLastWithoutVersion());
+  }
+
+  @Test
   void serviceIsNotRolledBackToAVersionThatHasGone() {
     deploy(2, shards("p2"));
     deploy(1, shards("p1"));
@@ -707,6 +745,17 @@ class DeclarationControlTest {
         .getPayloadBuilder()
         .setTypeUrl("text")
         .setValue(ByteString.copyFromUtf8(payload));
+    return spec;
+  }
+
+  private String imageOfWeb() {
+    ServiceSpec spec = cluster.snapshot().serviceNamed("web").orElseThrow().spec();
+    return spec.getTask().getContainer().getImage();
+  }
+
+  private static ServiceSpec.Builder web(String image) {
+    ServiceSpec.Builder spec = ServiceSpecFixtures.replicated("web", 1).toBuilder();
+    spec.getTaskBuilder().getContainerBuilder().setImage(image);
     return spec;
   }
 
