@@ -116,10 +116,6 @@ final class ApplicationGenerator {
   }
 
   private String restart(int host, int build) {
-    return restart(host, build, " &");
-  }
-
-  private String restart(int host, int build, String end) {
     installed[host] = build;
     return "fault %s --version=%d --for=%s host-%d\n%s"
         .formatted(
@@ -127,7 +123,7 @@ final class ApplicationGenerator {
             builds.get(build).version(),
             choose.seconds(500, random.oneIn(5) ? 30_000 : 3000),
             host,
-            declare(host, " --on=host-" + host, end));
+            declare(host, " --on=host-" + host, " &"));
   }
 
   private String declare(int host, String flags, String end) {
@@ -153,12 +149,16 @@ final class ApplicationGenerator {
     return "idle\n" + declare(host, "", "") + "\nidle";
   }
 
-  /**
-   * Returns one host to the first build, while the others keep theirs. The script waits for that
-   * copy's declaration, because a crash writes nothing and so looks idle.
-   */
+  /** Deploys a later build, and returns one host to the first. */
   private String olderCopy(int host) {
-    return "idle\n" + restart(host, 0, "") + "\n" + declareAlone(host);
+    return String.join(
+        "\n",
+        deployToAll(1 + random.below(BUILDS - 1)),
+        declareAlone(host),
+        restart(host, 0),
+        "sleep 30s", // a crash writes nothing, and so looks idle
+        "idle",
+        declare(host, "", "\nidle"));
   }
 
   private String forCustomer(int host) {

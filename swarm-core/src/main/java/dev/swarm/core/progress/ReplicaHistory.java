@@ -8,6 +8,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.store.SlotAttempts;
+import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.ServiceProgress;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param task the task that stands for the replica
  * @param lastFailure the newest failed task, if it has not been replaced by a running one
  * @param failures how often the replica has failed since the awaited change
+ * @param crashes those of the failures that were not a restart of the application's copy
  * @param ended whether the replica has exited and is not restarted
  * @param crashedAfter the longest run of the tasks that have just failed in a row, unless it was a
  *     healthy one
@@ -32,6 +34,7 @@ record ReplicaHistory(
     boolean running,
     Optional<Task> lastFailure,
     int failures,
+    int crashes,
     boolean ended,
     Duration crashedAfter) {
   /**
@@ -60,13 +63,22 @@ record ReplicaHistory(
     // The task history may be shorter than the series of failures.
     int recorded =
         !failed.isEmpty() && task.template().specVersion() > since ? task.attempt().failures() : 0;
+    int failures = Math.max(failed.size(), recorded);
     return new ReplicaHistory(
         task,
         task.state() == TaskState.RUNNING && task.isRunnable() && !seen.isStranded(task),
         failed.isEmpty() ? Optional.empty() : Optional.of(failed.getLast()),
-        Math.max(failed.size(), recorded),
+        failures,
+        crashes(failed, failures),
         ended,
         crashedAfter(task, tasks));
+  }
+
+  /** If a restart of the copy was the last failure, it also stands for those beyond the history. */
+  private static int crashes(List<Task> failed, int failures) {
+    int restarts = (int) failed.stream().filter(UpdateRules::endedWithItsCopy).count();
+    boolean lastWasRestart = restarts > 0 && UpdateRules.endedWithItsCopy(failed.getLast());
+    return (lastWasRestart ? failed.size() : failures) - restarts;
   }
 
   private static Duration crashedAfter(Task task, List<Task> tasks) {

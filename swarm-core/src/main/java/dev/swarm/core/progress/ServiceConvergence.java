@@ -329,7 +329,7 @@ public final class ServiceConvergence {
             || obstacles.stream()
                 .anyMatch(task -> !task.status().err().isEmpty() || seen.isStranded(task)));
     out.setCrashLoop(
-        matching(replica -> replica.failures() >= CRASH_LOOP_FAILURES).findAny().isPresent());
+        matching(replica -> replica.crashes() >= CRASH_LOOP_FAILURES).findAny().isPresent());
     if (out.getCrashLoop()) {
       out.setAdvice(FailureAdvice.inCrashLoop(service));
     }

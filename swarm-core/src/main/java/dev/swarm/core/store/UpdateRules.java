@@ -141,7 +141,7 @@ public final class UpdateRules {
   }
 
   /** Deploys restart the copies of an application, and no operator would resume the update. */
-  private static boolean endedWithItsCopy(Task task) {
+  public static boolean endedWithItsCopy(Task task) {
     return task.status().err().endsWith(TaskReason.ENGINE_RESTARTED_SUFFIX);
   }
 

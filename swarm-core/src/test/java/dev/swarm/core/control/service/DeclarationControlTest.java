@@ -23,6 +23,7 @@ import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.SpecDigest;
@@ -37,7 +38,9 @@ import dev.swarm.v1.DeclarationSet;
 import dev.swarm.v1.DeclareServiceRequest;
 import dev.swarm.v1.DeclareServiceResponse;
 import dev.swarm.v1.Problem;
+import dev.swarm.v1.Progress;
 import dev.swarm.v1.RunJobRequest;
+import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.VersionDeclaration;
 import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.NetworkSpec;
@@ -236,6 +239,31 @@ class DeclarationControlTest {
     declare(2, shards("p2"));
     failANewTask(TaskReason.ENGINE_RESTARTED_SUFFIX);
     assertRollsOut("p2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 5", "true, 1", "false, 5", "false, 1"})
+  void waitFailsAfterRepeatedCrashesButNotAfterRestartsOfTheCopies(boolean restarts, int history) {
+    cluster.cluster(FeatureLevel.PROJECT_STATE, history);
+    deploy(2, shards("p2"));
+    String error = restarts ? TaskReason.ENGINE_RESTARTED_SUFFIX : "boom";
+    for (int round = 0; round < 5; round++) {
+      while (payloads().size() < 6) {
+        pass(1);
+      }
+      for (Task task : running("app").toList()) {
+        TaskStatus failed = TaskStatus.of(TaskState.FAILED, cluster.now(), "").withErr(error);
+        cluster.apply(Change.AdvanceTask.report(task.id(), failed));
+      }
+      cluster.settle();
+    }
+    var request = ServiceProgressRequest.newBuilder().setServiceId(service().id().value()).build();
+    Progress progress =
+        ServiceConvergence.of(cluster.snapshot(), request, cluster.now())
+            .orElseThrow()
+            .getProgress();
+    assertEquals(restarts ? Progress.State.WAITING : Progress.State.FAILED, progress.getState());
+    assertTrue(progress.getMessage().contains(error), progress::getMessage);
   }
 
   @Test
