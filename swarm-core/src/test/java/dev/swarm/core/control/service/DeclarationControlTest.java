@@ -242,7 +242,7 @@ class DeclarationControlTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 5", "true, 1", "false, 5", "false, 1"})
+  @CsvSource({"true, 5", "true, 2", "false, 5", "false, 2"})
   void waitFailsAfterRepeatedCrashesButNotAfterRestartsOfTheCopies(boolean restarts, int history) {
     cluster.cluster(FeatureLevel.PROJECT_STATE, history);
     deploy(2, shards("p2"));
