@@ -118,14 +118,12 @@ final class ApplicationCommands {
 
   private void applySecret(String value) {
     SecretSpec.Builder secret = SecretSpec.newBuilder().setAnnotations(named("secret"));
-    var unused =
-        swarm.secrets().apply(secret.setData(ByteString.copyFromUtf8(value)).build(), false);
+    var _ = swarm.secrets().apply(secret.setData(ByteString.copyFromUtf8(value)).build(), false);
   }
 
   private void applyConfig(String value) {
     ConfigSpec.Builder config = ConfigSpec.newBuilder().setAnnotations(named("config"));
-    var unused =
-        swarm.configs().apply(config.setData(ByteString.copyFromUtf8(value)).build(), false);
+    var _ = swarm.configs().apply(config.setData(ByteString.copyFromUtf8(value)).build(), false);
   }
 
   private Annotations named(String kind) {

@@ -32,7 +32,7 @@ record ApplyBugInjector(Simulation simulation, SwarmClient swarm, ScriptLine lin
         && hasNewerCopy()
         && line.has("secret")) {
       byte[] value = simulation.elapsed().toString().getBytes(StandardCharsets.UTF_8);
-      var unused = swarm.secrets().rotate(name + "-secret", value, false);
+      var _ = swarm.secrets().rotate(name + "-secret", value, false);
     }
     return rollout;
   }
